@@ -50,12 +50,12 @@ export const verbs = [
     description: 'Show the start order, the longest possible wait and any problems of this node.',
     options: [
       { flags: '--strict', description: 'exit with 1 for warnings too, not only for errors' },
-      { flags: '--fix', description: 'first make systemd stop required units and mounts after pacemaker' },
+      { flags: '--fix', description: "first make systemd stop the file's units and mounts after pacemaker" },
     ],
     formats: ['text', 'json', 'dot'],
     examples: [
       ['muster plan', ''],
-      ['muster plan --fix', 'after you changed required prerequisites'],
+      ['muster plan --fix', 'after you changed the file'],
       ['muster plan --format dot | dot -Tsvg >plan.svg', ''],
     ],
   },

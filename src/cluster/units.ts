@@ -25,3 +25,6 @@ export function behindTheCluster<Service extends { readonly unit: string }>(
   const last = lastOfTheCluster(units);
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);
 }
+
+/** pacemaker is ordered after it, so systemd stops pacemaker before every unit that this target is ordered after. */
+export const stopOrderTarget = 'resource-agents-deps.target';

@@ -16,7 +16,7 @@ export interface UnitSettings {
   readonly start?: boolean | undefined;
 }
 
-const name = z.pipe(
+export const unitName = z.pipe(
   noted(
     z
       .string({ error: 'must be the name of a systemd unit, such as `iscsid.service`' })
@@ -32,7 +32,7 @@ export const unit: Kind<UnitSettings> = {
   polled: false,
   schema: z
     .strictObject({
-      unit: name,
+      unit: unitName,
       state: noted(
         z._default(z.enum(wantedStates, { error: 'must be `active`, `finished` or `inactive`' }), 'active'),
         {

@@ -16,6 +16,8 @@ export interface Config {
   readonly prerequisites: readonly Prerequisite[];
   /** In start order. */
   readonly services: readonly Service[];
+  /** Units that are in the stop order without being prerequisites. */
+  readonly stopAfterPacemaker: readonly string[];
   readonly stack: Stack;
   readonly rejoin: Rejoin;
   /** How the run goes is told to all nodes, as attributes of this one in pacemaker. */

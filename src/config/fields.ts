@@ -2,6 +2,7 @@
 import * as z from 'zod/mini';
 import type { Polling } from '../conditions/condition.ts';
 import { servicePattern } from '../conditions/patterns.ts';
+import { unitName } from '../conditions/unit.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { writeDuration } from '../lib/duration.ts';
 import { duration } from '../lib/duration-schema.ts';
@@ -141,6 +142,10 @@ export const topFields = z.strictObject({
     ),
     { description: 'whether this node rejoins the cluster after an unclean shutdown' },
   ),
+  stopAfterPacemaker: noted(z.optional(z.array(unitName)), {
+    description: 'units that systemd must stop only after pacemaker; muster does not wait for their state',
+    examples: [['SAPNW1_00.service']],
+  }),
   prerequisites: noted(z.optional(z.unknown()), {
     description: 'what must be there before corosync starts: for each, a name of your choice and one kind',
   }),

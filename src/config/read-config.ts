@@ -66,6 +66,8 @@ export function readConfig(
       onUnmet: top.onUnmet ?? defaults.onUnmet,
       prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
       services,
+      // A drop-in adds to the list, because a unit that drops out unnoticed gets the node fenced.
+      stopAfterPacemaker: [...new Set(parts.flatMap(part => part?.top.stopAfterPacemaker ?? []))],
       stack: {
         stopLoneCorosync: top.stack?.stopLoneCorosync ?? defaults.stack.stopLoneCorosync,
         requireQuorum: top.stack?.requireQuorum ?? defaults.stack.requireQuorum,

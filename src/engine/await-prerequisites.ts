@@ -80,6 +80,7 @@ export async function awaitPrerequisites(
         const all = isFirstWait ? standpoints : watchlist.judge(deadlineAt, config.onUnmet, atTheGate).standpoints;
         return { is: 'go', missing: notHolding(atTheGate, all) };
       }
+      if (clock.now() >= deadlineAt && context.patience.isLater && (await gate.giveUpOptional())) continue;
       if (clock.now() >= deadlineAt) return { is: 'ended', ending: blockedEnding(blockers, config.deadline) };
     } else tellWait(stillAwaited(awaited, standpoints));
     await wait(verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt);

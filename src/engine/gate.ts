@@ -1,11 +1,13 @@
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
-import { corosync, managerOf } from '../cluster/units.ts';
+import { corosync, managerOf, stopOrderTarget } from '../cluster/units.ts';
+import { prerequisiteUnits, unitsUnderTheCluster } from '../plan/prerequisite-units.ts';
+import { typed } from '../systemd/unit-name.ts';
 import { isUp } from '../systemd/unit-state.ts';
 import { requestStart } from './request-start.ts';
 
 /** Targets that corosync and pacemaker pull in: started early, so that nothing of theirs is queued at the gate. */
-const pulledIn = ['network-online.target', 'resource-agents-deps.target'];
+const pulledIn = ['network-online.target', stopOrderTarget];
 
 /**
  * What systemd itself would still make the cluster's units wait for. If corosync were requested while a job is queued
@@ -14,6 +16,8 @@ const pulledIn = ['network-online.target', 'resource-agents-deps.target'];
 export interface Gate {
   /** The queued jobs ahead, as `time-sync.target/start`; empty: the gate is open. */
   blockers(): string[];
+  /** Stops waiting for the jobs of units that the cluster does not require. True if there were any, and no others. */
+  giveUpOptional(): Promise<boolean>;
 }
 
 /**
@@ -28,6 +32,7 @@ export async function openGate(context: RunContext, details: ReadonlyMap<string,
   const upToLast = services.slice(0, services.indexOf(last) + 1);
   const ahead = new Set(upToLast.flatMap(unit => details.get(unit)?.after ?? []));
   for (const unit of services) ahead.delete(unit);
+  for (const unit of await onlyInStopOrder(context)) ahead.add(unit);
   // What still stops stands against a start of it: systemd would refuse that of pacemaker, with corosync up.
   const needed = upToLast.flatMap(unit => [
     ...(details.get(unit)?.requires ?? []),
@@ -48,7 +53,46 @@ export async function openGate(context: RunContext, details: ReadonlyMap<string,
       }),
       ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
     ],
+    async giveUpOptional() {
+      const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined);
+      if (!(await startPast(busy, context))) return false;
+      for (const unit of busy) ahead.delete(unit);
+      return true;
+    },
   };
+}
+
+/** Without the units that `muster install` has not ordered, because their jobs may wait for muster. */
+async function onlyInStopOrder({ config, ports }: RunContext): Promise<readonly string[]> {
+  if (config.stopAfterPacemaker.length === 0) return [];
+  const ordered = await ports.systemd.order(stopOrderTarget, 'after');
+  return config.stopAfterPacemaker.filter(unit => ordered.includes(unit));
+}
+
+/**
+ * For systemd, a stop order is also a start order. So an optional unit whose start never ends would keep a node down
+ * that starts without muster. Once the target is active, pacemaker does not wait, and the stop order still holds.
+ */
+async function startPast(busy: readonly string[], context: RunContext): Promise<boolean> {
+  const { config, board, ports, stop, emit, leftOut } = context;
+  const job = board.get(stopOrderTarget)?.job;
+  const before = job ? await ports.systemd.jobsBefore(job.id) : [];
+  const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
+  units.delete(stopOrderTarget);
+  const optional = new Set(unitsUnderTheCluster(config));
+  for (const { unit, prerequisite, alternative } of prerequisiteUnits(config))
+    if (prerequisite.required && !alternative && !leftOut.has(prerequisite.name)) optional.delete(unit);
+  // If a service is ordered after the unit by itself, systemd would still hold that service back.
+  for (const { after } of context.facts.values()) for (const unit of after) optional.delete(unit);
+  if (units.size === 0 || [...units].some(unit => !optional.has(unit))) return false;
+  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', stopOrderTarget];
+  if ((await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0) return false;
+  for (const unit of units) {
+    const message = `the start of ${unit} did not end, so muster started the cluster without it`;
+    const remedy = `see what it waits for: systemctl status ${typed(unit)}`;
+    emit({ type: 'finding', finding: { code: 'job-given-up', severity: 'warning', message, remedy } });
+  }
+  return true;
 }
 
 /** A signal reports a job without its type. */

@@ -12,7 +12,7 @@ export async function stopOrderFile(sight: Sight): Promise<DesiredFile | undefin
   const units = await unitsToStopLater(sight);
   if (units.length === 0) return undefined;
   const lines = [
-    '# Written by muster from the required prerequisites of its file: at power-off systemd',
+    '# Written by muster from its prerequisites file: at power-off systemd',
     '# stops these only after pacemaker, which may need them to stop its resources.',
     '[Unit]',
     ...units.map(name => `After=${name}`),

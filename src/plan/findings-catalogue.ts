@@ -74,6 +74,12 @@ export const findings = {
       'The file has `rejoin:`, but muster-guard.service is not installed or not enabled. Nothing would notice a crash of this node.',
     remedy: 'Run `muster install`. The guard works from the next start of corosync on.',
   },
+  'job-given-up': {
+    severity: 'warning',
+    cause:
+      'A unit that is optional or only in the stop order was still starting after the second deadline of the boot. muster started the cluster without it.',
+    remedy: 'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
+  },
   'last-valid-file': {
     severity: 'error',
     cause:
@@ -194,7 +200,7 @@ export const findings = {
   'stop-order': {
     severity: 'warning',
     cause:
-      'At shutdown, systemd may stop a required unit or mount while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already.',
+      'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A unit that starts after the cluster cannot also stop after it.',
     remedy:
       'Run `muster plan --fix` or `muster install`, also after each change of the file. They write `After=` lines for resource-agents-deps.target.',
   },

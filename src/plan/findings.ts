@@ -23,7 +23,7 @@ import { checkSavedText } from './checks/saved-text-check.ts';
 import { checkSbd } from './checks/sbd-check.ts';
 import { checkSbdQuorum } from './checks/sbd-quorum-check.ts';
 import { checkSleeps } from './checks/sleep-check.ts';
-import { checkStopOrder } from './checks/stop-order-check.ts';
+import { checkStopAfterPacemaker, checkStopOrder } from './checks/stop-order-check.ts';
 import { checkTimeouts } from './checks/timeout-check.ts';
 import { checkUnits } from './checks/unit-check.ts';
 import { checkVersions } from './checks/version-check.ts';
@@ -44,6 +44,7 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkConflicts, 'units that conflict with a service'],
   [checkRequires, 'requires: of services'],
   [checkStopOrder, 'the stop order'],
+  [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
   [checkFencing, 'whether peers may fence this node at boot'],
   [checkQuorumProvider, 'the quorum provider'],

@@ -18,10 +18,32 @@ const shutdownTargets = new Set([
  * `unit` and everything that systemd starts after it, each with the way there: the units between, `unit` first. The
  * walk follows Before=, which leads to few units. After= of an ordinary unit leads to nearly all of the boot.
  */
-export async function startsAfter(unit: string, sight: Sight): Promise<ReadonlyMap<string, readonly string[]>> {
+async function startsAfter(unit: string, sight: Sight): Promise<ReadonlyMap<string, readonly string[]>> {
   const next = async (name: string) => (await sight.order(name, 'before')).filter(other => !shutdownTargets.has(other));
   const ways = await walk(unit, level => Promise.all(level.map(next)));
   return ways.set(unit, [unit]);
+}
+
+/** Those of the `units` that systemd starts only after one of `firsts`, each with the shortest way from there. */
+export async function waysFrom(
+  firsts: readonly string[],
+  units: readonly string[],
+  sight: Sight,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  if (units.length === 0) return new Map();
+  const orders = await Promise.all(firsts.map(first => startsAfter(first, sight)));
+  const down = await factsOfThoseDown(units, sight);
+  return new Map(
+    units.flatMap(unit => {
+      const ways = orders.map(order => {
+        // systemd forgets a unit that nothing pulls in, and then only the After= of that unit shows the order.
+        const before = down.get(unit)?.after.find(other => order.has(other));
+        return order.get(unit) ?? (before === undefined ? [] : [...(order.get(before) ?? []), unit]);
+      });
+      const [shortest] = ways.filter(way => way.length > 0).sort((a, b) => a.length - b.length);
+      return shortest ? [[unit, shortest] as const] : [];
+    }),
+  );
 }
 
 /**

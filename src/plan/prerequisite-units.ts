@@ -25,17 +25,17 @@ export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
 }
 
 /**
- * Units that must stop after pacemaker, because a resource that cannot stop gets this node fenced. Alternatives are
- * included, because any of them may carry the cluster. Prerequisites that only services after pacemaker require are
- * left out.
+ * Units that must stop after pacemaker, because a resource that cannot stop gets this node fenced. Alternatives and
+ * optional ones are included, because any of them may carry the cluster. Prerequisites that only services after
+ * pacemaker require are left out.
  */
 export function unitsUnderTheCluster(config: Config): string[] {
   const behind = behindTheGate(config);
   const own = new Set(config.services.map(service => service.unit));
   const units = prerequisiteUnits(config).filter(
-    ({ prerequisite, state }) => prerequisite.required && state === 'active' && !behind.has(prerequisite.name),
+    ({ prerequisite, state }) => state === 'active' && !behind.has(prerequisite.name),
   );
-  return [...new Set(units.map(({ unit }) => unit))].filter(unit => !own.has(unit));
+  return [...new Set([...units.map(({ unit }) => unit), ...config.stopAfterPacemaker])].filter(unit => !own.has(unit));
 }
 
 function unitsOf(spec: ConditionSpec, alternative: boolean): Omit<PrerequisiteUnit, 'prerequisite'>[] {

@@ -44,6 +44,7 @@ describe('defaults', () => {
         settle: 0,
         standby: 'keep',
       },
+      stopAfterPacemaker: [],
       publish: false,
       rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined },
     } satisfies Config);

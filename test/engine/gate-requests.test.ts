@@ -18,7 +18,7 @@ test('a target that was asked for counts as queued before systemd has told of it
   const wakeup = new Wakeup();
   const context = {
     board,
-    config: { services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }] },
+    config: { services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }], stopAfterPacemaker: [] },
     ports: { systemd: { start: () => Promise.resolve({ job: { id: 7, ended } }) } },
     stop: new Stop(),
     wakeup,

@@ -50,7 +50,7 @@ test('says line by line what it does, and starts and stops nothing', async () =>
   expect(node.commands).toEqual(['corosync -v', 'crm_mon --version', '/usr/local/sbin/muster --version']);
 });
 
-test('the launcher needs no PATH, and the stop order names what is required and stays up', async () => {
+test('the launcher needs no PATH, and the stop order names what stays up', async () => {
   const node = machine();
   await node.install(storage);
   expect(node.tree.text(paths.launcher)).toMatch(
@@ -62,7 +62,7 @@ test('the launcher needs no PATH, and the stop order names what is required and 
       .text(paths.stopOrder)
       ?.split('\n')
       .filter(line => line.startsWith('After=')),
-  ).toEqual(['After=srv-data.mount', 'After=store.service']);
+  ).toEqual(['After=srv-data.mount', 'After=store.service', 'After=x.service']);
 });
 
 test("the distribution's node is used where it is what runs, and no copy is made", async () => {

@@ -1,8 +1,19 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isFull } from '../lab/debian-tree.ts';
+import { poll } from '../lab/poll.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
-import { addUnit, awaitBootRun, deploy, dropIn, readReport } from '../lab-tier/support/site.ts';
+import {
+  addUnit,
+  awaitBootRun,
+  clusterWasNeverStarted,
+  deploy,
+  dropIn,
+  enable,
+  readReport,
+} from '../lab-tier/support/site.ts';
 import { entries, story } from '../lab-tier/support/story.ts';
+import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
 prerequisites:
@@ -58,6 +69,60 @@ describe('a power-off with a resource that takes its time to stop', () => {
     await node.poweroff();
     expect(await node.read('/var/log/resource')).toBe('stopped\n');
     expect(await stopped(node, 'storage.service')).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
+  });
+});
+
+describe('units that are optional or only in the stop order', () => {
+  let node: LabNode;
+  const oneshot = (start: string) => `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=${start}\n`;
+  useNode(made => (node = made), {
+    config: `version: 1
+stopAfterPacemaker: [sap, hangs, after-boot]
+prerequisites:
+  storage: { unit: storage.service, required: false, timeout: 1min }
+`,
+    prepare: async made => {
+      await addUnit(made, 'storage.service', storage);
+      await addUnit(made, 'after-boot.service', `[Unit]\nAfter=multi-user.target\n${oneshot('/bin/true')}`);
+      await made.write('/etc/systemd/system/sap.service', oneshot('/bin/true'));
+      await made.write('/etc/systemd/system/hangs.service', oneshot('/bin/sleep infinity'));
+      await made.write('/opt/stop-resource', stopResource, 0o755);
+      await dropIn(made, 'pacemaker.service', '[Service]\nExecStop=/opt/stop-resource\n');
+    },
+  });
+
+  it('hold corosync back only while they have a job, and stop after pacemaker', async () => {
+    await node.muster(['plan', '--fix']);
+    await enable(node, 'muster.service');
+    await enable(node, 'hangs.service');
+    await node.poweroff();
+    await node.boot();
+    await poll('muster waits for the job', 60_000, async () =>
+      /jobs that come first.*hangs/.test(await node.journal('muster.service')),
+    );
+    expect(await clusterWasNeverStarted(node)).toBe(true);
+    await node.systemctl('stop', 'hangs.service');
+    await awaitBootRun(node);
+    expect((await readReport(node)).outcome).toBe('ready');
+    await node.systemctl('start', 'sap.service');
+    await node.poweroff();
+    for (const unit of ['storage.service', 'sap.service'])
+      expect(await stopped(node, unit)).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
+  });
+
+  // The second attempt of a boot lasts ten minutes.
+  it.runIf(isFull)('do not keep the node down if their start never ends', { timeout: 900_000 }, async () => {
+    await node.write('/etc/muster/muster.d/short.yaml', 'deadline: 5s\n');
+    await node.boot();
+    await poll(
+      'the cluster starts',
+      800_000,
+      async () => (await node.unit('muster.service')).activeState === 'active',
+      5000,
+    );
+    const { outcome, findings } = await readReport(node);
+    expect(outcome).toBe('ready');
+    expect(findings.map(({ code }) => code)).toContain('job-given-up');
   });
 });
 

@@ -1,9 +1,11 @@
+import { stopOrderTarget } from '../../cluster/units.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
+import { whyNotLoaded } from '../../systemd/why.ts';
 import type { Finding } from '../finding.ts';
-import { stopsAfter } from '../ordered-after.ts';
+import { stopsAfter, waysFrom } from '../ordered-after.ts';
 import { unitsUnderTheCluster } from '../prerequisite-units.ts';
 import type { Sight } from '../sight.ts';
-import { findCircles } from './deadlock-check.ts';
+import { removeOrder, waitForMuster } from './deadlock-check.ts';
 
 /** The service that runs the resources, on a cluster member and on a remote node. */
 const managers = ['pacemaker.service', 'pacemaker_remote.service'];
@@ -26,10 +28,39 @@ export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
   }));
 }
 
-/** Units that can be ordered before pacemaker. One that starts only after the cluster would make a cycle, which systemd breaks. */
+/** Units of `stopAfterPacemaker` for which the setting has no effect. */
+export async function checkStopAfterPacemaker(sight: Sight): Promise<Finding[]> {
+  const units = sight.config.stopAfterPacemaker;
+  const [ways, facts] = await Promise.all([
+    afterTheCluster(units, sight),
+    Promise.all(units.map(unit => sight.unit(unit))),
+  ]);
+  return facts.flatMap((unit): Finding[] => {
+    const subject = `${unit.name}, which is in stopAfterPacemaker,`;
+    const why = canRun(unit) ? undefined : whyNotLoaded(unit.name, unit);
+    if (why) return [{ code: why.code, severity: 'warning', message: `${subject} ${why.fact}`, remedy: why.remedy }];
+    const way = ways.get(unit.name);
+    if (way === undefined) return [];
+    const [fact, remedy] =
+      way.length > 1
+        ? [`starts only after ${way[0] ?? ''}`, `${removeOrder(way)}; then: muster plan --fix`]
+        : ['belongs to the start of the cluster itself', 'remove it from stopAfterPacemaker'];
+    const message = `${subject} ${fact}, so systemd cannot stop it after pacemaker`;
+    return [{ code: 'stop-order', severity: 'warning', message, remedy }];
+  });
+}
+
+/** Units that can be ordered before pacemaker. */
 export async function unitsToStopLater(sight: Sight): Promise<string[]> {
-  const circles = new Set((await findCircles(sight)).map(({ unit }) => unit));
-  return unitsUnderTheCluster(sight.config).filter(unit => !circles.has(unit));
+  const units = unitsUnderTheCluster(sight.config);
+  const later = await afterTheCluster(units, sight);
+  return units.filter(unit => !later.has(unit));
+}
+
+/** Ordered before pacemaker, these would make a cycle or wait for muster, and the cluster would not start. */
+function afterTheCluster(units: readonly string[], sight: Sight): ReturnType<typeof waysFrom> {
+  const services = sight.config.services.map(({ unit }) => unit);
+  return waysFrom([...waitForMuster, ...services, stopOrderTarget], units, sight);
 }
 
 /** Another check reports the other units. A mount can exist without a unit file. */

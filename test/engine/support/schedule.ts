@@ -25,6 +25,7 @@ export interface Schedule {
   readonly deadline?: string;
   readonly onUnmet?: Config['onUnmet'];
   readonly stack?: Partial<Config['stack']>;
+  readonly stopAfterPacemaker?: readonly string[];
   readonly publish?: boolean;
   /** Of all services; backoff without jitter. */
   readonly service?: Partial<Service>;
@@ -225,6 +226,7 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
       const standard = defaultService(own.unit);
       return { ...standard, backoff: { ...standard.backoff, jitter: false }, ...service, ...own };
     }),
+    stopAfterPacemaker: schedule.stopAfterPacemaker ?? [],
     stack: { ...defaults.stack, ...stack },
     rejoin: defaults.rejoin,
     publish: schedule.publish ?? defaults.publish,

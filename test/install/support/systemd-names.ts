@@ -45,7 +45,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   systemctl: words(`
     cat daemon-reload disable edit emergency enable is-active is-enabled is-system-running isolate kill list-dependencies list-jobs mask
     reenable rescue reset-failed restart show start status stop unmask
-    -p -s --after --before --full --kill-who --no-block --now --property --reverse --root --runtime --signal --user --value --version
+    -p -s --after --before --full --job-mode --kill-who --no-block --now --property --reverse --root --runtime --signal --user --value --version
   `),
   'systemd-analyze': words('security verify'),
   'systemd-cat': words('--identifier --priority'),

@@ -29,6 +29,7 @@ const units: Site[] = [
       'unit-missing error: missing.service … missing … does not exist',
       'unit-masked warning: masked.service … soft … is masked',
       'unit-missing warning: absent.service … either … does not exist',
+      'stop-order warning: srv-handmade.mount',
     ],
   },
   {
@@ -61,6 +62,7 @@ const units: Site[] = [
     links: { 'sockets.target.wants/called.socket': '/etc/systemd/system/called.socket' },
     found: [
       'nothing-starts warning: static.service … static … is not running',
+      ...['called.service', 'dev-sdx.device', 'off.service', 'own.service'].map(unit => `stop-order warning: ${unit}`),
       'nothing-starts note: off.service … off … is not running',
     ],
   },
@@ -122,7 +124,11 @@ const order: Site[] = [
       'srv-own.mount': '[Mount]\nWhat=tmpfs\nWhere=/srv/own\n[Unit]\nDefaultDependencies=no\n',
     },
     links: enabled('exposed.service', 'guarded.service', 'soft.service', 'srv-own.mount'),
-    found: ['stop-order warning: exposed.service … pacemaker', 'stop-order warning: srv-own.mount … pacemaker'],
+    found: [
+      'stop-order warning: exposed.service … pacemaker',
+      'stop-order warning: soft.service … pacemaker',
+      'stop-order warning: srv-own.mount … pacemaker',
+    ],
   },
   {
     when: 'the file itself puts something between corosync and pacemaker',

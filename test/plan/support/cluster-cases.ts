@@ -89,7 +89,7 @@ export const clusterCases: Case[] = [
   {
     when: 'a unit that the cluster starts, by a template of a clone',
     file: 'prerequisites: { web: { unit: nginx, required: false, timeout: 1min }, down: { unit: nginx, state: inactive } }',
-    units: { 'nginx.service': { unitFileState: 'disabled', activeState: 'active' } },
+    units: { 'nginx.service': { unitFileState: 'disabled', activeState: 'active', before: ['pacemaker.service'] } },
     files: {
       [cibPath]: cib(
         '<template id="t" class="systemd" type="nginx"/><clone id="c"><primitive id="web" template="t"/></clone>',
@@ -100,7 +100,7 @@ export const clusterCases: Case[] = [
   {
     when: 'a unit of the cluster that systemd starts as well',
     file: 'prerequisites: { web: { unit: nginx, required: false, timeout: 1min } }',
-    units: { 'nginx.service': started },
+    units: { 'nginx.service': { ...started, before: ['pacemaker.service'] } },
     files: resources(web),
     found: [],
   },

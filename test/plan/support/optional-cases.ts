@@ -39,9 +39,26 @@ export const optionalCases: readonly Case[] = [
     found: ['no-timeout note: a and b … deadline', 'requires note: pcsd.service requires c'],
   },
   {
-    when: 'an optional unit may stop whenever it likes',
+    when: 'an optional unit is outside the stop order',
     file: 'prerequisites: { store: { unit: store, required: false, timeout: 1min } }',
     units: { 'store.service': started },
-    found: [],
+    found: ['stop-order warning: may stop store.service'],
+  },
+  {
+    when: 'units that nothing starts are only to stop after pacemaker',
+    file: 'stopAfterPacemaker: [sap, ordered]',
+    units: { 'sap.service': {}, 'ordered.service': { before: ['resource-agents-deps.target'] } },
+    found: ['stop-order warning: may stop sap.service'],
+  },
+  {
+    when: 'units cannot stop after pacemaker',
+    file: 'stopAfterPacemaker: [typo, late, above, corosync]',
+    units: { 'late.service': { after: ['multi-user.target'] }, 'above.service': { after: ['pacemaker.service'] } },
+    found: [
+      'unit-missing warning: typo.service … does not exist',
+      'stop-order warning: late.service … only after multi-user.target',
+      'stop-order warning: above.service … only after pacemaker.service',
+      'stop-order warning: corosync.service … the cluster itself',
+    ],
   },
 ];
