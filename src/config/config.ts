@@ -89,4 +89,6 @@ export interface Rejoin {
   readonly maxUncleanBoots: number | undefined;
   /** Only those younger than this count. Undefined: all since the last orderly stop. */
   readonly within: Milliseconds | undefined;
+  /** From the boot to the earliest start, so that the peers can finish fencing this node. */
+  readonly pause: Milliseconds;
 }

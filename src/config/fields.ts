@@ -38,7 +38,7 @@ export const defaults = {
     standby: 'keep',
   } satisfies Stack,
   publish: false,
-  rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined } satisfies Rejoin,
+  rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 } satisfies Rejoin,
 };
 
 export const longestName = 64;
@@ -123,6 +123,11 @@ export const topFields = z.strictObject({
             description:
               'after a crash, fencing or power cut while the cluster was running: `start` it again, or `hold` the node until `muster release`',
             default: defaults.rejoin.afterUncleanShutdown,
+          }),
+          pause: noted(z.optional(duration(0)), {
+            description:
+              'after a crash or fencing, start the cluster no sooner than this after the boot; `deadline` begins then',
+            default: writeDuration(defaults.rejoin.pause),
           }),
           maxUncleanBoots: noted(z.optional(z.int().check(z.gte(1), z.lte(100))), {
             description:

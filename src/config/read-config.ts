@@ -82,6 +82,7 @@ export function readConfig(
         afterUncleanShutdown: top.rejoin?.afterUncleanShutdown ?? defaults.rejoin.afterUncleanShutdown,
         maxUncleanBoots: top.rejoin?.maxUncleanBoots,
         within: top.rejoin?.within,
+        pause: top.rejoin?.pause ?? defaults.rejoin.pause,
       },
     }),
   };

@@ -66,6 +66,10 @@ export async function awaitPrerequisites(
       const ending = unmetEnding(verdict, standpoints, watchlist, config.deadline);
       return { is: 'ended', ending: { ...ending, mayGoOn: isUntouched(context) } };
     }
+    if (verdict.is === 'holds' && clock.now() < context.pausedUntil) {
+      await wait(context.pausedUntil);
+      continue;
+    }
     const blockers = verdict.is === 'holds' ? gate.blockers() : [];
     if (verdict.is === 'holds') {
       tellBlockers(blockers);

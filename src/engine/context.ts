@@ -1,5 +1,6 @@
 import type { Config } from '../config/config.ts';
 import type { RejoinGuard } from '../guard/rejoin-guard.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { Emit } from './emitter.ts';
@@ -39,6 +40,8 @@ export interface RunContext {
   readonly recover: boolean;
   /** Undefined where there is none: the user's own systemd manager. */
   readonly guard: RejoinGuard | undefined;
+  /** The end of the pause after a crash; 0 if there is none. */
+  pausedUntil: Milliseconds;
   /** What was read of the services before anything was waited for. */
   readonly facts: Map<string, UnitFacts>;
   /** By the wall clock. */

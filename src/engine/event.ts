@@ -107,6 +107,8 @@ export type RunEventBody =
   | { readonly type: 'config-kept'; readonly reason: string; readonly problems: readonly string[] }
   /** Jobs are queued ahead of the cluster's units; told again when the list changes. */
   | { readonly type: 'gate-blocked'; readonly jobs: readonly string[] }
+  /** The node has crashed, so the start and the deadline wait for the rest of `rejoin: pause`. */
+  | { readonly type: 'stack-paused'; readonly delay: Milliseconds }
   /** All hold, and the start waits its random part of `stagger`; they are looked at again after it. */
   | { readonly type: 'stack-staggered'; readonly delay: Milliseconds }
   /** All hold at the same moment and nothing is queued ahead. */

@@ -81,10 +81,10 @@ async function waitAndStart(
 ): Promise<Ending> {
   const { ports } = context;
   const heldBy = heedStops(context);
-  // The deadline is for all these waits together.
+  // The deadline is for all these waits together, without the pause after a crash.
   let spent = 0;
   const waitAtTheGate = async (retriedUnit?: string) => {
-    const began = ports.clock.now();
+    const began = Math.max(ports.clock.now(), context.pausedUntil);
     try {
       for (;;) {
         const atTheGate = awaitedAtTheGate(context.config);

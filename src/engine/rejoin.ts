@@ -1,8 +1,9 @@
 /** The rejoin guard in a run: asked before anything is waited for, told when the wait is over, looked after once corosync is up. */
-import { canHold, type RejoinGuard, type Verdict } from '../guard/rejoin-guard.ts';
+import { usesGuard, type RejoinGuard, type Verdict } from '../guard/rejoin-guard.ts';
 import { guardFolder, guardUnit } from '../guard/places.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { timedOut, within } from '../lib/race.ts';
+import type { Ports } from '../ports.ts';
 import type { UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -24,12 +25,34 @@ const diskLimit: Milliseconds = 20_000;
 /** Why this node may not join again by itself; undefined: it may, or somebody else has just started it. The stack was found down. */
 export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
   const { guard, config, dryRun, emit } = context;
-  if (guard === undefined || !canHold(config.rejoin)) return undefined;
+  if (guard === undefined || !usesGuard(config.rejoin)) return undefined;
   if ((await untilAtRest(context)) === 'starting' || stackOf(context) !== 'down') return undefined;
-  const { held, trouble } = await answer(context, dryRun ? guard.look() : guard.enter());
+  const { held, trouble, hasCrashed } = await answer(context, dryRun ? guard.look() : guard.enter());
   if (held) return { outcome: 'held', ...held, culprit: guardUnit };
   if (trouble !== undefined) emit({ type: 'finding', finding: cannotGuard(trouble) });
+  // In doubt it pauses, because a fenced node that is back too soon stays down.
+  if (hasCrashed !== false && config.rejoin.pause > 0 && !dryRun) await beginPause(context);
   return undefined;
+}
+
+async function beginPause(context: RunContext): Promise<void> {
+  const { config, ports, emit } = context;
+  const delay = Math.ceil(config.rejoin.pause - (await sinceBoot(ports)));
+  if (delay <= 0) return;
+  context.pausedUntil = ports.clock.now() + delay;
+  emit({ type: 'stack-paused', delay });
+}
+
+/** The age of process 1, because the clock of a container counts from the boot of its host. */
+async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
+  const read = (path: string) => files.read(path).catch(() => undefined);
+  const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
+  // proc_pid_stat(5): starttime is the 20th field after the name, in hundredths of a second.
+  const started = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]) * 10;
+  const now = Number.parseFloat(uptime) * 1000;
+  if (Number.isNaN(now)) return clock.now();
+  // lxcfs already shows the uptime of the container.
+  return started <= now ? now - started : now;
 }
 
 /** Also when it was never entered. Bounded: how the run ends is decided. */

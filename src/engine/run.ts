@@ -90,6 +90,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     bootId: identity.bootId,
     trigger: identity.trigger,
     patience,
+    pausedUntil: 0,
     facts: new Map(),
     recover: request.recover ?? false,
     guard: request.guard,

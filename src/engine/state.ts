@@ -26,6 +26,8 @@ export interface RunState {
   /** When the last attempt of the cluster began, because the deadline starts again then. Unset for the first attempt. */
   readonly retriedAt: Milliseconds | undefined;
   readonly gatePassedAt: Milliseconds | undefined;
+  /** When the pause after a crash ends. */
+  readonly pausedUntil: Milliseconds | undefined;
   /** When the start is due whose turn `stagger` puts off. */
   readonly staggeredUntil: Milliseconds | undefined;
   /** Until when all have to stay ready. */
@@ -66,6 +68,7 @@ export const initialState: RunState = {
   gateBlockedBy: [],
   retriedAt: undefined,
   gatePassedAt: undefined,
+  pausedUntil: undefined,
   staggeredUntil: undefined,
   settlesAt: undefined,
   waitBeganAt: undefined,
@@ -141,6 +144,8 @@ function advance(state: RunState, event: Exclude<RunEvent, EventOf<'run-started'
         gatePassedAt: event.at,
         waitEndedAt: state.waitEndedAt ?? event.at,
       };
+    case 'stack-paused':
+      return { ...state, pausedUntil: event.at + event.delay };
     case 'stack-staggered':
       return { ...state, staggeredUntil: event.at + event.delay };
     case 'stack-settling':
@@ -271,4 +276,9 @@ function loneCorosync(state: RunState, event: EventOf<'lone-corosync'>): RunStat
 
 function defect(state: RunState, event: RunEvent, reason: string): RunState {
   return { ...state, defects: [...state.defects, { event, reason }] };
+}
+
+/** When the deadline of the current attempt passes. */
+export function deadlineOf({ run, retriedAt, pausedUntil }: RunState): Milliseconds {
+  return (retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
 }

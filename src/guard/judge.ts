@@ -34,6 +34,8 @@ export interface Held {
 export interface Judgement {
   /** Undefined if the node may join. */
   readonly held: Held | undefined;
+  /** True if the node has crashed since the cluster was last stopped in order. */
+  readonly hasCrashed: boolean;
   /** The new record. If the node may join, it notes that a run is waiting. */
   readonly record: GuardRecord;
 }
@@ -52,7 +54,8 @@ export function judge(facts: GuardFacts): Judgement {
   const held = isReleasedOnce(facts)
     ? undefined
     : (holdUnclean(facts) ?? (tooMany ? holdLoop(counted, facts) : undefined));
-  return { held, record: { ...known, tooMany, waiting: held ? null : facts.bootId } };
+  const hasCrashed = facts.lastRun?.end === 'running' || known.unclean.length > 0;
+  return { held, hasCrashed, record: { ...known, tooMany, waiting: held ? null : facts.bootId } };
 }
 
 /** Returns the record after `muster release`. With `once`, the count is kept. */

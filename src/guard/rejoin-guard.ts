@@ -17,6 +17,8 @@ export interface GuardOptions {
 export interface Verdict {
   /** Undefined if this node may join. */
   readonly held: Held | undefined;
+  /** Undefined if that is unknown. */
+  readonly hasCrashed?: boolean;
   /** Describes a problem of the guard that does not stop the run. */
   readonly trouble: string | undefined;
 }
@@ -34,9 +36,9 @@ export interface RejoinGuard {
   release(once: boolean): Promise<void>;
 }
 
-/** True if the settings can hold a node. Otherwise muster does not use the guard's files. */
-export function canHold({ afterUncleanShutdown, maxUncleanBoots }: Rejoin): boolean {
-  return afterUncleanShutdown === 'hold' || maxUncleanBoots !== undefined;
+/** True if the settings depend on how the node went down. Otherwise muster does not use the guard's files. */
+export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejoin): boolean {
+  return afterUncleanShutdown === 'hold' || maxUncleanBoots !== undefined || pause > 0;
 }
 
 export function createRejoinGuard(options: GuardOptions): RejoinGuard {
@@ -44,7 +46,7 @@ export function createRejoinGuard(options: GuardOptions): RejoinGuard {
   let entered: Promise<GuardRecord | undefined> | undefined;
 
   const consider = async (write: boolean): Promise<Verdict & { readonly record?: GuardRecord }> => {
-    if (!canHold(rejoin)) return { held: undefined, trouble: undefined };
+    if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
     try {
       const { lastRun, record, damaged } = await read(options);
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return refuse(damagedRecord);
@@ -53,6 +55,7 @@ export function createRejoinGuard(options: GuardOptions): RejoinGuard {
       if (write) await store.writeAtomic(recordName, printRecord(judgement.record));
       return {
         held: judgement.held,
+        hasCrashed: judgement.hasCrashed,
         trouble: damaged ? `${damagedRecord}, so the count starts again at 0` : undefined,
         record: judgement.record,
       };

@@ -71,8 +71,8 @@ export const findings = {
   'guard-missing': {
     severity: 'warning, or an error with `afterUncleanShutdown: hold`',
     cause:
-      'The file has `rejoin:`, but muster-guard.service is not installed or not enabled. Nothing would notice a crash of this node.',
-    remedy: 'Run `muster install`. The guard works from the next start of corosync on.',
+      'The file has `rejoin:`, but muster-guard.service is not installed, not enabled or not started yet. Nothing would notice a crash of this node.',
+    remedy: 'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
   },
   'job-given-up': {
     severity: 'warning',
@@ -184,7 +184,8 @@ export const findings = {
     severity: 'warning',
     cause:
       'A drop-in delays a service with a sleep in `ExecStartPre=`. It slows every start, and before pacemaker it leaves a node that votes but cannot act.',
-    remedy: 'Remove the line, and declare what it waited for as a prerequisite.',
+    remedy:
+      'Declare what it waited for as a prerequisite, then remove the line. If it keeps a fenced virtual machine from returning too soon, set `rejoin: { pause: 60s }` first.',
   },
   'standby-kept': {
     severity: 'warning',

@@ -9,7 +9,7 @@ import { checkConflicts } from './checks/conflict-check.ts';
 import { checkDeadlock } from './checks/deadlock-check.ts';
 import { checkFencing } from './checks/fencing-check.ts';
 import { checkGap } from './checks/gap-check.ts';
-import { checkGuard } from './checks/guard-check.ts';
+import { checkGuard, checkGuardWatches } from './checks/guard-check.ts';
 import { checkKernelCommandLine } from './checks/kernel-check.ts';
 import { checkOptional } from './checks/optional-check.ts';
 import { checkPeers } from './checks/peer-check.ts';
@@ -71,6 +71,7 @@ export function findingsByHand(sight: Sight, commands: Ports['commands'], signal
   const askPeers: Check = () => checkPeers(sight, commands, signal);
   const askVersions: Check = () => checkVersions(sight, commands, signal);
   const byHand: typeof checks = [
+    [checkGuardWatches, 'whether the rejoin guard runs'],
     [askVersions, 'the versions of systemd, corosync and pacemaker'],
     [askPeers, 'whether the peers have the same corosync.conf'],
   ];

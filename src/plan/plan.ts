@@ -7,6 +7,9 @@ import type { Milliseconds } from '../lib/duration.ts';
 export interface Plan {
   readonly deadline: Milliseconds;
   /** Each prerequisite comes after all that its `after` names. Otherwise the order of the file counts. */
+  /** After a crash, from the boot to the start of the deadline. */
+  readonly pause: Milliseconds;
+  readonly stopAfterPacemaker: readonly string[];
   readonly prerequisites: readonly PlannedPrerequisite[];
   readonly services: readonly PlannedService[];
   readonly longest: LongestWait;
@@ -62,7 +65,7 @@ export interface UnitTimeouts {
 export const noneKnown: UnitTimeouts = { start: new Map(), stop: new Map() };
 
 export interface LongestWait {
-  /** Includes `stagger`. */
+  /** Includes `stagger` and the pause after a crash. */
   readonly prerequisites: Milliseconds;
   /**
    * The time to start all services with all attempts and their own prerequisites, until the last one is ready and has
@@ -105,6 +108,8 @@ export function planRun(config: Config, { start: startTimeouts, stop: stopTimeou
     Math.max(...units.map(unit => config.deadline + turnOf(unit, services) + config.deadline));
   return {
     deadline: config.deadline,
+    pause: config.rejoin.pause,
+    stopAfterPacemaker: config.stopAfterPacemaker,
     prerequisites: inOrder(config.prerequisites).map(prerequisite => ({
       name: prerequisite.name,
       description: prerequisite.description,
@@ -160,7 +165,8 @@ function longestWait(config: Config, services: readonly PlannedService[], timeou
   const once = parts.prerequisites + parts.services + parts.queued;
   const stops = stack.attempts - 1 + (stack.onFailure === 'stop' ? 1 : 0);
   const again = (stack.attempts - 1) * once + stops * sum(services.map(service => stopTimeout(service, timeouts.stop)));
-  return { ...parts, again, total: once + again };
+  const { pause } = config.rejoin;
+  return { ...parts, prerequisites: pause + parts.prerequisites, again, total: pause + once + again };
 }
 
 function mayQueue(

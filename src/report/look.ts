@@ -13,6 +13,7 @@ const chainLooks: Readonly<Record<ChainKind, Look>> = {
   stable: 'stable',
   gate: 'pause',
   queue: 'queued',
+  pause: 'pause',
   stagger: 'pause',
   requires: 'wait',
   queued: 'queued',

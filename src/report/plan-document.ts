@@ -8,6 +8,8 @@ export function planDocument(plan: Plan, findings: readonly Finding[], ok: boole
     schema: 'muster.plan/1',
     ok,
     deadlineMs: deadline,
+    pauseMs: plan.pause,
+    stopAfterPacemaker: plan.stopAfterPacemaker,
     prerequisites: prerequisites.map(({ description = '', stable, timeout, latest, ...rest }) => ({
       ...rest,
       description,

@@ -46,7 +46,7 @@ describe('defaults', () => {
       },
       stopAfterPacemaker: [],
       publish: false,
-      rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined },
+      rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 },
     } satisfies Config);
   });
 

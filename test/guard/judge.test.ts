@@ -3,7 +3,7 @@ import type { Rejoin } from '../../src/config/config.ts';
 import { judge } from '../../src/guard/judge.ts';
 import { crash, history, minute } from './support/history.ts';
 
-const start: Rejoin = { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined };
+const start: Rejoin = { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 };
 const hold: Rejoin = { ...start, afterUncleanShutdown: 'hold' };
 const most = (maxUncleanBoots: number, within?: number): Rejoin => ({ ...start, maxUncleanBoots, within });
 const hour = 60 * minute;

@@ -5,7 +5,7 @@ import { emptyRecord, parseRecord, printRecord } from '../../src/guard/record.ts
 import { createVolatileFolder, createVolatileStore, type FolderContent } from '../../src/simulation/volatile-folder.ts';
 
 const clock = { wallTime: () => new Date('2026-03-01T00:00:00Z') };
-const hold: Rejoin = { afterUncleanShutdown: 'hold', maxUncleanBoots: 2, within: undefined };
+const hold: Rejoin = { afterUncleanShutdown: 'hold', maxUncleanBoots: 2, within: undefined, pause: 0 };
 
 class PowerCut extends Error {}
 

@@ -1,4 +1,5 @@
 import { readCorosyncConf } from '../../cluster/corosync-file.ts';
+import { corosync } from '../../cluster/units.ts';
 import { quorumOptions } from '../../config/quorum-options.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
@@ -12,15 +13,15 @@ export const defaultWatchdogTimeout: Milliseconds = 5000;
 export async function checkSbd(sight: Sight): Promise<Finding[]> {
   const isRemote = sight.config.services.some(({ unit }) => unit === 'pacemaker_remote.service');
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
-  const { unitFileState, loadState } = await sight.unit(unit);
+  const { unitFileState, loadState, before } = await sight.unit(unit);
   if (loadState !== 'loaded' || unitFileState !== 'enabled') return [];
   const { file: place = '', values } = await daemonSettings('sbd', sight.files);
   const delay = delayOf(values);
   if (delay === undefined || delay === 0) return [];
   const limit = (await sight.settings(unit))?.timeoutStartMs ?? Infinity;
   if (delay >= limit) return [tooLong(unit, delay, limit, place)];
-  // A remote node does not vote, so a delay does no harm.
-  if (isRemote) return [];
+  // A remote node does not vote, and neither does a corosync that waits for sbd.
+  if (isRemote || before.includes(corosync) || (await sight.order(corosync, 'after')).includes(unit)) return [];
   const { waitForAll } = quorumOptions((await readCorosyncConf(sight.files)) ?? '');
   return [between(delay, place, waitForAll)];
 }

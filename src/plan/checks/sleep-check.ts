@@ -1,3 +1,4 @@
+import { corosync, pacemaker } from '../../cluster/units.ts';
 import type { Finding } from '../finding.ts';
 import type { Sight } from '../sight.ts';
 
@@ -12,11 +13,20 @@ export async function checkSleeps(sight: Sight): Promise<Finding[]> {
         code: 'sleep-drop-in',
         severity: 'warning',
         message: `${unit} sleeps before it starts (ExecStartPre=${argv.join(' ')}). This delays every start, and a node that waits between corosync and pacemaker may be fenced`,
-        remedy: `remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}, and add a prerequisite for what it waited for`,
+        remedy: `${inItsPlace(unit, argv, sight)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`,
       }));
     }),
   );
   return found.flat();
+}
+
+/** Guides for clouds have a sleep, because a fenced virtual machine may be back before its fencing is confirmed. */
+function inItsPlace(unit: string, argv: readonly string[], { config }: Sight): string {
+  const prerequisite = 'add a prerequisite for what it waited for';
+  if (![corosync, pacemaker].includes(unit) || config.rejoin.pause > 0) return `${prerequisite}, if there is none`;
+  const [, amount = '60', suffix] = /sleep\s+(\d+(?:\.\d+)?)(m)?/.exec(argv.join(' ')) ?? [];
+  const pause = `${amount}${suffix === undefined ? 's' : 'min'}`;
+  return `if it keeps a fenced node from returning too soon, set \`rejoin: { pause: ${pause} }\`; otherwise ${prerequisite}`;
 }
 
 export function isSleep(argv: readonly string[]): boolean {

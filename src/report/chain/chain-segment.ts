@@ -2,7 +2,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 
 /**
  * `prepare`: before the first look. `prerequisite`: it was not met; `stable`: it was, and had to hold. `gate`: all held, a last
- * look; `queue`: systemd's queue ahead of the cluster; `stagger`. `requires`: a service behind corosync waits for its own
+ * look; `queue`: systemd's queue ahead of the cluster; `pause` after a crash; `stagger`. `requires`: a service behind corosync waits for its own
  * prerequisites. `queued`, `start`, `backoff`, `readiness` (active, not yet proved to work), `lost` (no longer ready), `stop`: of a
  * service. `settle`: all ready, and has to stay so. `muster`: between two steps. `finish`: after the last step.
  */
@@ -12,6 +12,7 @@ export type ChainKind =
   | 'stable'
   | 'gate'
   | 'queue'
+  | 'pause'
   | 'stagger'
   | 'requires'
   | 'queued'

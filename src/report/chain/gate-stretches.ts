@@ -5,7 +5,7 @@ import type { ToldEvent } from './told-events.ts';
 export interface GateStretch {
   readonly since: Moment;
   readonly until: Moment;
-  readonly kind: 'prepare' | 'gate' | 'queue' | 'stagger';
+  readonly kind: 'prepare' | 'gate' | 'queue' | 'pause' | 'stagger';
   /** Where they are not those of the kind. */
   readonly words?: string;
 }
@@ -18,7 +18,7 @@ export function gateStretches(events: readonly ToldEvent[], from: Moment, to: Mo
   let what: What = from.index < 0 ? prepare : lastLook;
   let since = from;
   for (const [index, event] of events.slice(0, to.index).entries()) {
-    const next = whatFollows(event);
+    const next = whatFollows(event, from);
     if (!next) continue;
     const now: Moment = { at: event.at, index };
     if (index > from.index) {
@@ -33,10 +33,12 @@ export function gateStretches(events: readonly ToldEvent[], from: Moment, to: Mo
 const prepare: What = { kind: 'prepare' };
 const lastLook: What = { kind: 'gate' };
 
-function whatFollows(event: ToldEvent): What | undefined {
+function whatFollows(event: ToldEvent, allHeld: Moment): What | undefined {
   switch (event.type) {
     case 'gate-blocked':
       return event.jobs.length === 0 ? lastLook : { kind: 'queue', words: queueWords(event.jobs) };
+    case 'stack-paused':
+      return event.at + event.delay > allHeld.at ? { kind: 'pause' } : undefined;
     case 'stack-staggered':
       return { kind: 'stagger' };
     case 'gate-passed':

@@ -30,6 +30,7 @@ const told = z.discriminatedUnion('type', [
   event('prerequisite-late', { name: text, limit: text }),
   event('prerequisite-skipped', { name: text, reason: text }),
   event('gate-blocked', { jobs: names }),
+  event('stack-paused', { delay: z.number() }),
   event('stack-staggered', { delay: z.number() }),
   event('gate-passed', {}),
   event('service-found-active', { unit: text }),

@@ -11,12 +11,22 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   const atTheGate = plan.prerequisites.filter(({ requiredBy }) => requiredBy.length === 0);
   const heading = (text: string) => paint(text, 'bold', style);
   const lines = [
+    ...(plan.pause > 0
+      ? [`${heading('Pause')} until ${formatDuration(plan.pause)} after the boot, only after a crash or fencing`, '']
+      : []),
     `${heading('Wait')} for all of these, at most ${formatDuration(plan.deadline)} together`,
     ...(atTheGate.length === 0 ? ['  nothing'] : treeLines(atTheGate, style)),
     '',
     `${heading('Start')} these in order, once all prerequisites are met`,
     ...serviceLines(plan, style),
     '',
+    ...(plan.stopAfterPacemaker.length > 0
+      ? [
+          `${heading('Stop')} these only after pacemaker`,
+          ...wrap('  ', plan.stopAfterPacemaker.join(', '), style.columns),
+          '',
+        ]
+      : []),
     ...longestLines(plan, style).map(line => line.replace(/^(Longest possible wait|Critical path)/, heading)),
     '',
     ...(findings.length === 0 ? ['No findings'] : findingLines(findings, style)),

@@ -5,7 +5,7 @@ import { describeService } from './service.ts';
 import { queueWords, stages } from './stage.ts';
 import type { PrerequisiteState } from '../../engine/prerequisite-state.ts';
 import type { ServiceState } from '../../engine/service-state.ts';
-import type { RunState } from '../../engine/state.ts';
+import { deadlineOf, type RunState } from '../../engine/state.ts';
 
 /**
  * One line: what the run waits for, and what was seen of it last. With `now` (on the events' clock) also for how long; without,
@@ -32,10 +32,12 @@ export function describeNow(state: RunState, now?: Milliseconds): string {
 }
 
 /** The line above the unmet prerequisites. */
-export function waitHead({ prerequisites, retriedAt, run }: RunState, now: Milliseconds, isNarrow: boolean): string {
+export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean): string {
+  const { prerequisites, retriedAt, run } = state;
+  const since = retriedAt ?? run?.at ?? now;
   const met = prerequisites.rows().filter(({ status }) => status === 'met').length;
-  const elapsed = formatDuration(now - (retriedAt ?? run?.at ?? now));
-  const limit = formatDuration(run?.deadline ?? 0);
+  const elapsed = formatDuration(now - since);
+  const limit = formatDuration(Math.round(deadlineOf(state) - since));
   return isNarrow
     ? `${met}/${prerequisites.size} met, ${elapsed} of ${limit}`
     : `Waiting ${elapsed} of at most ${limit}: ${met} of ${prerequisites.size} met`;
@@ -52,7 +54,11 @@ export function startHead({ services, waitEndedAt, run }: RunState, now: Millise
 }
 
 /** What delays the start although all prerequisites are met; empty: nothing. */
-export function holdUpWords({ staggeredUntil, gateBlockedBy }: RunState, now?: Milliseconds): string {
+export function holdUpWords(
+  { at, pausedUntil = 0, staggeredUntil, gateBlockedBy }: RunState,
+  now?: Milliseconds,
+): string {
+  if ((now ?? at) < pausedUntil) return `${stages.pause}${remaining(pausedUntil, now)}`;
   if (staggeredUntil !== undefined) return `${stages.stagger}${remaining(staggeredUntil, now)}`;
   return gateBlockedBy.length > 0 ? queueWords(gateBlockedBy) : '';
 }
@@ -65,7 +71,7 @@ function remaining(until: Milliseconds, now: Milliseconds | undefined): string {
 function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
   const own = ownLimit(row, state);
   const since = own === undefined ? (state.retriedAt ?? state.run?.at) : row.watchedAt;
-  return `${formatDuration(now - (since ?? now))} of at most ${formatDuration(own ?? state.run?.deadline ?? 0)}`;
+  return `${formatDuration(now - (since ?? now))} of at most ${formatDuration(own ?? Math.round(deadlineOf(state) - (since ?? now)))}`;
 }
 
 /** Optional ones are counted apart: the cluster can start without them. */

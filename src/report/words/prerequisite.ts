@@ -6,7 +6,7 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/join-names.ts';
 import { stages } from './stage.ts';
 import type { PrerequisiteEvent, PrerequisiteState } from '../../engine/prerequisite-state.ts';
-import type { RunState } from '../../engine/state.ts';
+import { deadlineOf, type RunState } from '../../engine/state.ts';
 import type { Line, Step } from '../live/narration.ts';
 import type { ReportedPrerequisite } from '../report.ts';
 import type { Verdict } from '../timeline/lane.ts';
@@ -32,8 +32,7 @@ export function inBrackets(marks: readonly string[]): string {
 
 /** Its own timeout, where that passes before the deadline of all. The deadline of what only some services need begins later. */
 export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunState): Milliseconds | undefined {
-  const { run, retriedAt } = state;
-  const deadlineAt = planned.requiredBy.length > 0 ? Infinity : (retriedAt ?? run?.at ?? 0) + (run?.deadline ?? 0);
+  const deadlineAt = planned.requiredBy.length > 0 ? Infinity : deadlineOf(state);
   const { timeout } = planned;
   return timeout !== undefined && (watchedAt ?? state.at) + timeout < deadlineAt ? timeout : undefined;
 }

@@ -38,6 +38,8 @@ export function runText({ before, after }: Step, event: OfTheRun): Line[] {
       return event.jobs.length === 0 ? [] : info(`all prerequisites are met; ${queueWords(event.jobs)}`);
     case 'gate-passed':
       return info(gatePassedWords(after));
+    case 'stack-paused':
+      return info(`${stages.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
     case 'stack-staggered':
       return info(`all prerequisites are met; ${stages.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':

@@ -10,6 +10,7 @@ export const stages: Readonly<Record<ChainKind, string>> = {
   stable: 'met, not stable yet',
   gate: 'last check before the start',
   queue: 'waiting for systemd jobs that come first',
+  pause: 'pause after a crash or fencing (rejoin)',
   stagger: 'random delay before the start (stagger)',
   requires: 'waiting for its prerequisites',
   queued: 'start queued in systemd',
@@ -53,7 +54,7 @@ export function spanWords({ kind, end, again, attempt, words }: Span, required =
 /** Whose stretch it is. */
 export function stageName({ name, kind }: Pick<ChainSegment, 'name' | 'kind'>): string {
   if (name !== '') return name;
-  return kind === 'queue' ? 'systemd' : kind === 'stagger' || kind === 'settle' ? kind : 'muster';
+  return kind === 'queue' ? 'systemd' : ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
 }
 
 /** The legend of a picture, in its order. */

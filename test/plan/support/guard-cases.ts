@@ -25,6 +25,17 @@ export const guardCases: readonly Case[] = [
     found: ['guard-missing warning: muster-guard.service is not enabled'],
   },
   {
+    when: 'nobody would notice the crash after which to pause',
+    file: 'rejoin: { pause: 1min }',
+    found: ['guard-missing warning: muster-guard.service is not installed'],
+  },
+  {
+    when: 'the cluster ran before the guard came',
+    file: 'rejoin: { pause: 1min }',
+    units: { 'muster-guard.service': { unitFileState: 'enabled' }, 'corosync.service': { activeState: 'active' } },
+    found: ['guard-missing warning: does not watch the running cluster yet'],
+  },
+  {
     when: 'the guard is in place',
     file: 'rejoin: { afterUncleanShutdown: hold }',
     units: { 'muster-guard.service': { unitFileState: 'enabled' } },

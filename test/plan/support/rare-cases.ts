@@ -19,6 +19,12 @@ export const rareCases: Case[] = [
     files: settings('SBD_DEVICE=/dev/sdx\n'),
     found: [],
   },
+  {
+    when: 'sbd that sleeps before corosync, which does not vote meanwhile',
+    units: { ...sbd, 'corosync.service': { after: ['sbd.service'] } },
+    files: settings('SBD_DELAY_START=60\n'),
+    found: [],
+  },
   { when: 'sbd that must not sleep', units: sbd, files: settings('SBD_DELAY_START=no\n'), found: [] },
   {
     when: 'sbd that sleeps for twice a watchdog timeout that cannot be read: for twice the default',
