@@ -68,6 +68,14 @@ export interface FileEntry {
   readonly changedAt: Milliseconds;
 }
 
+/** In bytes, as df shows it: without what is reserved for root. */
+export interface Space {
+  readonly free: number;
+  readonly size: number;
+  /** False if no further file can be created, however much is free. */
+  readonly hasInodes: boolean;
+}
+
 export interface Files {
   /**
    * The text of a file, undefined when it does not exist; throws for any other reason. At most `limit` bytes (default 1 MiB), read as UTF-8
@@ -80,10 +88,12 @@ export interface Files {
   list(path: string): Promise<readonly string[] | undefined>;
   /** What is at `path` itself, a link not followed; undefined when nothing is. Throws for any other reason. */
   entry(path: string): Promise<FileEntry | undefined>;
+  /** Of the file system that holds `path`; undefined when nothing is there. Throws for any other reason. */
+  space(path: string): Promise<Space | undefined>;
   /**
    * Calls back whenever something at `path` may have changed (created, removed, replaced, written, permissions), until
    * abort. Works when the parent folders do not exist yet or are replaced. May call too often, never too seldom on a
-   * file system that reports its events.
+   * file system that reports its events. A last name `*` stands for all names in its folder.
    */
   watch(path: string, changed: () => void, signal: AbortSignal): void;
   /** Calls back whenever something may have been mounted, remounted or unmounted anywhere, until abort. */
@@ -108,6 +118,9 @@ export interface HttpAnswer {
 export interface HttpRequest {
   /** `http:` or `https:`. A user and password in it are sent as `Authorization`. */
   readonly url: string;
+  /** Default GET. No request has a body. */
+  readonly method?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** PEM text: the only authorities to trust; undefined for those of the system. */
   readonly ca: string | undefined;
   /** Without it the body is left empty, and the status is the answer as soon as it is there. */
@@ -151,7 +164,7 @@ export interface Network {
     timeout: Milliseconds,
     signal: AbortSignal,
   ): Promise<Pick<HttpAnswer, 'status'> | string>;
-  /** GET, certificates verified, redirects not followed; at most 1 MiB of the body. Never throws but on abort. */
+  /** One request, certificates verified, redirects not followed; at most 1 MiB of the body. Never throws but on abort. */
   get(request: HttpRequest, timeout: Milliseconds, signal: AbortSignal): Promise<HttpAnswer | HttpFailure>;
   /** Never throws but on abort. */
   resolve(query: NameQuery, timeout: Milliseconds, signal: AbortSignal): Promise<NameAnswer>;

@@ -38,7 +38,7 @@ function tell({ checked, found }: Looked, options: CommonOptions, context: CliCo
     const document = { schema: 'muster.check/1', met: !unmet, prerequisites: checked, findings: found };
     console.out(`${JSON.stringify(document, null, 2)}\n`);
   } else if (options.quiet !== true) console.out(renderCheck(checked, textOptions(context, options), found));
-  return unmet ? 1 : 0;
+  return unmet || found.some(({ code }) => code === 'not-a-pattern') ? 1 : 0;
 }
 
 function choose({ prerequisites }: Config, names: readonly string[]): readonly Prerequisite[] {

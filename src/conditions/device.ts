@@ -4,6 +4,7 @@ import { noted } from '../lib/schema-notes.ts';
 import { oneAtATime } from '../lib/one-at-a-time.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { isUp } from '../systemd/unit-state.ts';
+import { countField, describePattern, needsPattern, pathsOf } from './path-pattern.ts';
 import { ignoreAbort, untilAborted } from './until-aborted.ts';
 import type { Condition, Kind, Observation } from './condition.ts';
 import type { Ports } from '../ports.ts';
@@ -12,6 +13,7 @@ import { messageOf } from '../lib/message-of.ts';
 export interface DeviceSettings {
   /** Without doubled or trailing slashes. */
   readonly device: string;
+  readonly count?: number | undefined;
 }
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
@@ -34,9 +36,11 @@ export const device: Kind<DeviceSettings> = {
   key: 'device',
   metWhen: 'the block device exists and udev has finished with it',
   polled: false,
-  schema: z.strictObject({ device: devicePath }),
-  describe: ({ device }) => `device ${device}`,
-  condition: ({ device }, _polling, ports) => deviceCondition(device, ports),
+  schema: z
+    .strictObject({ device: devicePath, count: countField })
+    .check(z.refine(({ device, count }) => count === undefined || device.includes('*'), needsPattern)),
+  describe: ({ device, count }) => `device ${describePattern(device, count)}`,
+  condition: (settings, _polling, ports) => deviceCondition(settings, ports),
 };
 
 function badDevice(text: string): string {
@@ -60,27 +64,32 @@ function isDevicePath(text: string): boolean {
   return simple !== undefined && /^\/dev\/./.test(simple) && deviceUnitName(simple) !== undefined;
 }
 
-function deviceCondition(path: string, ports: Ports): Condition {
-  const unit = deviceUnitName(path);
-  if (unit === undefined) throw new Error(`no device unit can stand for ${path}`);
+function deviceCondition({ device, count }: DeviceSettings, ports: Ports): Condition {
+  const paths = pathsOf(device, count, ports.files);
+  const look = () => paths.observe(path => observe(path, ports));
   return {
-    look: signal => untilAborted(observe(path, unit, ports), signal),
+    look: signal => untilAborted(look(), signal),
     watch(tell, signal) {
       const lookNow = oneAtATime(async () => {
-        const observation = await observe(path, unit, ports);
+        const observation = await look();
         if (signal.aborted) return;
         tell(observation);
         if (observation.status === 'unknown')
           void ports.clock.sleep(retryAfter, signal).then(lookNow, ignoreAbort(signal));
       });
-      for (const each of [path, udevSocket]) ports.files.watch(each, lookNow, signal);
-      ports.systemd.watch(unit, lookNow, signal);
+      ports.files.watch(udevSocket, lookNow, signal);
+      paths.watch((path, until) => {
+        const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
+        ports.files.watch(path, lookNow, until);
+        if (unit !== undefined) ports.systemd.watch(unit, lookNow, until);
+      }, signal);
+      lookNow();
     },
     freshFor: undefined,
   };
 }
 
-async function observe(path: string, unit: string, { files, systemd }: Ports): Promise<Observation> {
+async function observe(path: string, { files, systemd }: Ports): Promise<Observation> {
   try {
     const type = await files.type(path);
     if (type === undefined) {
@@ -88,7 +97,7 @@ async function observe(path: string, unit: string, { files, systemd }: Ports): P
         status: 'unmet',
         reason: `${path} does not exist`,
         hint: /[*?[]/.test(path)
-          ? 'patterns do not work here; give the full name of one device'
+          ? 'a pattern has only `*`, and needs `count:` with the number of devices'
           : 'its disk or the path to it is missing; see: lsblk',
       };
     }
@@ -96,8 +105,9 @@ async function observe(path: string, unit: string, { files, systemd }: Ports): P
     if ((await files.type(udevSocket)) === undefined) {
       return { status: 'met', reason: `${path} exists (there is no udev to say whether it is ready)` };
     }
-    const [state] = await systemd.list([unit]);
-    if (state && isUp(state)) return { status: 'met', reason: `${path} exists` };
+    // A match of a pattern may be too long for the name of a unit.
+    const unit = deviceUnitName(path);
+    if (unit === undefined || isUp((await systemd.list([unit]))[0])) return { status: 'met', reason: `${path} exists` };
     return {
       status: 'unmet',
       reason: `${path} exists, but udev has not finished with it`,

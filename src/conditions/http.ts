@@ -1,6 +1,6 @@
 /**
  * `http: URL`: a server answers as wanted. Polled. No text of this kind contains the user, password or query of the
- * URL, or what the server says.
+ * URL, a header, or what the server says.
  */
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema-notes.ts';
@@ -18,6 +18,8 @@ import { messageOf } from '../lib/message-of.ts';
 export interface HttpSettings {
   /** Includes its secrets. */
   readonly http: string;
+  readonly method?: (typeof methods)[number] | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Undefined: 200 to 299. */
   readonly status: readonly number[] | undefined;
   readonly contains: string | undefined;
@@ -44,6 +46,29 @@ const status = z
   .number({ error: badStatus })
   .check(z.refine(code => Number.isInteger(code) && code >= 100 && code <= 599, { error: badStatus }));
 
+const methods = ['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS'] as const;
+
+/** YAML makes a boolean of `Metadata: true`. No message repeats a value, because it may be a secret. */
+const badValue = 'must be one line of ASCII text';
+const headerValue = z.pipe(
+  z
+    .union([z.string(), z.int(), z.boolean()], { error: `${badValue}; put quotes around it` })
+    .check(z.refine(value => /^[\t -~]*$/.test(String(value)), badValue)),
+  z.transform(String),
+);
+
+/** A name is a token of RFC 9110. With a length of its own, the server would wait for a body. */
+const headerName = z
+  .string()
+  .check(z.refine(name => /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i.test(name)));
+
+const headers = z.record(headerName, headerValue, {
+  error: ({ code }) =>
+    code === 'invalid_key'
+      ? 'cannot be sent: a name has letters, digits and hyphens, and muster sets the length of the request'
+      : 'must be a mapping of names to values, such as `{ Metadata: "true" }`',
+});
+
 const pemPath = z.pipe(
   noted(
     z.string({ error: 'must be the path of a PEM file, such as `/etc/ssl/site-ca.pem`' }).check(
@@ -60,6 +85,8 @@ const schema = z.pipe(
   z
     .strictObject({
       http: url,
+      method: noted(z.optional(z.enum(methods)), { description: 'the request, which has no body', default: 'GET' }),
+      headers: noted(z.optional(headers), { description: 'headers of the request', examples: [{ Metadata: 'true' }] }),
       status: noted(z.optional(z.union([status, z.array(status).check(z.minLength(1))], { error: badStatus })), {
         description: 'the expected status, or a list; without it 200 to 299',
         examples: [[200, 401]],
@@ -75,26 +102,29 @@ const schema = z.pipe(
       tryTimeout: tryTimeoutField(normally),
     })
     .check(
+      z.refine(({ method, contains }) => method !== 'HEAD' || contains === undefined, {
+        path: ['contains'],
+        error: 'the answer to HEAD has no body: leave out `contains` or `method`',
+      }),
       z.refine(({ http, ca }) => ca === undefined || http.startsWith('https:'), {
         path: ['ca'],
         error: 'means nothing without TLS: write `https://` in the URL, or leave out `ca`',
       }),
     ),
   z.transform((raw): HttpSettings => ({
-    http: raw.http,
+    ...raw,
     status: typeof raw.status === 'number' ? [raw.status] : raw.status,
     contains: raw.contains,
     ca: raw.ca,
-    ...(raw.tryTimeout === undefined ? {} : { tryTimeout: raw.tryTimeout }),
   })),
 );
 
 export const http: Kind<HttpSettings> = {
   key: 'http',
-  metWhen: 'the server answers a GET with status 2xx, or with `status:`, and the body matches `contains:`',
+  metWhen: 'the server answers with status 2xx, or with `status:`, and the body matches `contains:`',
   polled: true,
   schema,
-  describe: ({ http }) => `http ${shown(http)}`,
+  describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
   condition: (settings, polling, ports) => {
     const { tryTimeout = normally } = settings;
     const look = (signal: AbortSignal) => ask({ ...settings, tryTimeout }, ports, signal);
@@ -139,7 +169,8 @@ async function ask(
 ): Promise<Observation> {
   const ca = await readAuthorities(settings.ca, ports);
   if ('status' in ca) return ca;
-  const request = { url: settings.http, ca: ca.pem, wantsBody: settings.contains !== undefined };
+  const { http: url, method, headers, contains } = settings;
+  const request = { url, method, headers, ca: ca.pem, wantsBody: contains !== undefined };
   return judge(settings, await ports.network.get(request, settings.tryTimeout, signal));
 }
 

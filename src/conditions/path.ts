@@ -7,6 +7,7 @@ import { noted } from '../lib/schema-notes.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { lookAgain, oneAtATime, type OneAtATime } from '../lib/one-at-a-time.ts';
 import { onceLater } from './once-later.ts';
+import { countField, describePattern, needsPattern, pathsOf } from './path-pattern.ts';
 import { ignoreAbort } from './until-aborted.ts';
 import { expression, matches } from './expression.ts';
 import type { Condition, Kind, Observation } from './condition.ts';
@@ -22,28 +23,31 @@ export interface PathSettings {
   readonly type: (typeof types)[number] | undefined;
   /** A regular expression that the text of the file has to match. */
   readonly contains?: string | undefined;
+  readonly count?: number | undefined;
 }
 
 /** Of a file with `contains`. */
 const mostRead = 1024 * 1024;
 
-const absolutePath = z.pipe(
-  noted(
-    z.string({ error: 'must be a path from the root, such as `/srv/data/.ready`' }).check(
-      z.refine(text => simplifyPath(text) !== undefined, {
-        error: issue =>
-          `\`${String(issue.input).slice(0, 60)}\` must be a path from the root without \`..\`, such as \`/srv/data/.ready\``,
-      }),
+export function absolutePath(example: string): z.ZodMiniType<string> {
+  return z.pipe(
+    noted(
+      z.string({ error: `must be a path from the root, such as \`${example}\`` }).check(
+        z.refine(text => simplifyPath(text) !== undefined, {
+          error: issue =>
+            `\`${String(issue.input).slice(0, 60)}\` must be a path from the root without \`..\`, such as \`${example}\``,
+        }),
+      ),
+      { pattern: absolutePathPattern, examples: [example] },
     ),
-    { pattern: absolutePathPattern, examples: ['/srv/data/.ready'] },
-  ),
-  z.transform(text => simplifyPath(text) ?? text),
-);
+    z.transform(text => simplifyPath(text) ?? text),
+  );
+}
 
 const schema = z.pipe(
   z
     .strictObject({
-      path: absolutePath,
+      path: absolutePath('/srv/data/.ready'),
       absent: noted(z._default(z.boolean(), false), {
         description: '`true`: the path must not exist',
       }),
@@ -55,8 +59,14 @@ const schema = z.pipe(
         description: 'a regular expression for the text of the file',
         examples: ['^ready$'],
       }),
+      count: countField,
     })
     .check(
+      z.refine(({ path, count }) => count === undefined || path.includes('*'), needsPattern),
+      z.refine(({ absent, count }) => !absent || count === undefined, {
+        path: ['absent'],
+        error: 'does not work with `count`: write `not: { path: PATTERN, count: 1 }`',
+      }),
       z.refine(({ absent, type, contains }) => contains === undefined || (!absent && (type ?? 'file') === 'file'), {
         path: ['contains'],
         error: 'only a file that is there contains anything: leave out `contains`, `type` or `absent`',
@@ -66,9 +76,7 @@ const schema = z.pipe(
         error: 'a path that must be absent has no type: leave out `type` or `absent`',
       }),
     ),
-  z.transform(({ path, absent, type, contains }): PathSettings => {
-    return { path, absent, type, ...(contains === undefined ? {} : { contains }) };
-  }),
+  z.transform((given): PathSettings => ({ ...given, type: given.type })),
 );
 
 export const path: Kind<PathSettings> = {
@@ -76,8 +84,8 @@ export const path: Kind<PathSettings> = {
   metWhen: 'the path exists, or with `absent: true` does not',
   polled: false,
   schema,
-  describe: ({ path, absent, type, contains }) =>
-    `path ${path}${absent ? ' absent' : ''}${type ? ` (${type})` : ''}${contains === undefined ? '' : ` with ${shown(contains)}`}`,
+  describe: ({ path, absent, type, contains, count }) =>
+    `path ${describePattern(path, count)}${absent ? ' absent' : ''}${type ? ` (${type})` : ''}${contains === undefined ? '' : ` with ${shown(contains)}`}`,
   condition: (settings, _polling, ports) => pathCondition(settings, ports),
 };
 
@@ -91,8 +99,9 @@ function pathCondition(settings: PathSettings, { files, clock }: Pick<Ports, 'fi
   /** A check that hangs blocks a thread of this process, so there is never a second one. */
   let hanging: Promise<Observation> | undefined;
   let lookNow: OneAtATime | undefined;
+  const paths = pathsOf(settings.path, settings.count, files);
   const look = async (signal: AbortSignal): Promise<Observation> => {
-    const looking = hanging ?? observe(settings, files);
+    const looking = hanging ?? paths.observe(path => observe({ ...settings, path }, files));
     const seen = await within(looking, patience, clock, signal);
     if (seen !== timedOut) return seen;
     hanging ??= looking.finally(() => {
@@ -116,7 +125,8 @@ function pathCondition(settings: PathSettings, { files, clock }: Pick<Ports, 'fi
         // An error may end without an event.
         if (observation.status === 'unknown' && !hanging) retry();
       });
-      files.watch(settings.path, lookNow, signal);
+      const changed = lookNow;
+      paths.watch((path, until) => files.watch(path, changed, until), signal);
       lookNow();
     },
     freshFor: undefined,

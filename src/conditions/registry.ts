@@ -19,6 +19,7 @@ import { ping } from './ping.ts';
 import { resolve } from './resolve.ts';
 import { resource } from './resource.ts';
 import { route } from './route.ts';
+import { space } from './space.ts';
 import { tcp } from './tcp.ts';
 import { unit } from './unit.ts';
 import { unix } from './unix.ts';
@@ -28,6 +29,7 @@ export const kinds = {
   mount,
   device,
   path,
+  space,
   link,
   address,
   route,

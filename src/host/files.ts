@@ -1,11 +1,11 @@
 /** The file system. Nothing here blocks the event loop: a look at a dead network mount hangs alone. */
 import { constants } from 'node:fs';
-import { lstat, open, readdir, readlink, stat } from 'node:fs/promises';
+import { lstat, open, readdir, readlink, stat, statfs } from 'node:fs/promises';
 import { isAbsence } from './absence.ts';
 import { createMountWatcher } from './mount-watcher.ts';
 import { seenPath } from './node-view.ts';
 import { createPathWatcher } from './path-watcher.ts';
-import type { Files, FileType } from '../ports.ts';
+import type { Files, FileType, Space } from '../ports.ts';
 import type { Stats } from 'node:fs';
 
 const defaultLimit = 1024 * 1024;
@@ -23,9 +23,24 @@ export const hostFiles: Files = {
       const { uid: owner, mode, mtimeMs: modifiedAt, ctimeMs: changedAt } = found;
       return { type: typeOf(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
     }),
+  space,
   watch: createPathWatcher(mounts),
   watchMounts: (changed, signal) => mounts.listen(changed, signal),
 };
+
+const measuring = new Map<string, Promise<Space | undefined>>();
+
+/** A question to a dead file system blocks a thread of this process, so a poll joins the one before it. */
+function space(path: string): Promise<Space | undefined> {
+  const measure = async (): Promise<Space> => {
+    const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(await seenPath(path));
+    // btrfs has no fixed number of inodes, and reports none.
+    return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
+  };
+  const answer = measuring.get(path) ?? unlessAbsent(measure).finally(() => measuring.delete(path));
+  measuring.set(path, answer);
+  return answer;
+}
 
 async function unlessAbsent<Value>(look: () => Promise<Value>): Promise<Value | undefined> {
   try {

@@ -1,4 +1,4 @@
-/** GET from a server, its certificate verified as the system's own programs do. Redirects are not followed. */
+/** A request to a server, its certificate verified as the system's own programs do. Redirects are not followed. */
 import { exchange } from './http-exchange.ts';
 import { systemAuthorities } from './system-authorities.ts';
 import type { HttpRequest, Network } from '../ports.ts';
@@ -10,9 +10,13 @@ export const getUrl: Network['get'] = async (wanted, timeout, signal) => {
   return exchange({ begin, wantsBody: wanted.wantsBody, timeout, signal });
 };
 
-async function beginnerFor({ url, ca }: HttpRequest): Promise<() => ClientRequest> {
+async function beginnerFor({ url, method, headers, ca }: HttpRequest): Promise<() => ClientRequest> {
   const target = new URL(url);
-  const options: RequestOptions = { agent: false, headers: { 'user-agent': 'muster', accept: '*/*' } };
+  const options: RequestOptions = {
+    agent: false,
+    method,
+    headers: { 'user-agent': 'muster', accept: '*/*', ...headers },
+  };
   if (target.protocol === 'http:') {
     const { request } = await import('node:http');
     return () => request(target, options);

@@ -121,7 +121,7 @@ function createArmed(changed: () => void, signal: AbortSignal) {
           // It was itself moved or removed, and one that is made in its place may get the same inode.
           watcher.close();
           if (watchers.get(key) === watcher) watchers.delete(key);
-        } else if (about !== null && about !== name) return;
+        } else if (about !== null && about !== name && name !== '*') return;
         changed();
       });
       watchers.set(key, watcher);

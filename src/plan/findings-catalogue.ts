@@ -98,6 +98,12 @@ export const findings = {
       'The kernel command line keeps a service from starting (`ConditionKernelCommandLine=`), as `nocluster` does for corosync. The node must not join the cluster during this boot, and `muster up` ends as `held`.',
     remedy: 'Reboot without the parameter. In a container, the arguments of process 1 count.',
   },
+  'not-a-pattern': {
+    severity: 'error, or a warning in a run',
+    cause:
+      'A name in the file has a `*`, which is a pattern only in `device` and `path` together with `count`. muster looks for exactly that name, and never finds it.',
+    remedy: 'Add `count`, or write the full name. A boot that waits for it continues after `muster skip NAME`.',
+  },
   'not-at-boot': {
     severity: 'note, or an error if muster.service should start the cluster and cannot',
     cause:

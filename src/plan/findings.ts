@@ -23,6 +23,7 @@ import { checkSavedText } from './checks/saved-text-check.ts';
 import { checkSbd } from './checks/sbd-check.ts';
 import { checkSbdQuorum } from './checks/sbd-quorum-check.ts';
 import { checkSleeps } from './checks/sleep-check.ts';
+import { checkStars } from './checks/star-check.ts';
 import { checkStopAfterPacemaker, checkStopOrder } from './checks/stop-order-check.ts';
 import { checkTimeouts } from './checks/timeout-check.ts';
 import { checkUnits } from './checks/unit-check.ts';
@@ -59,11 +60,13 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkSleeps, 'sleeps before the daemons'],
 ];
 
+const starsAsErrors = [checkStars('error'), 'patterns'] as const;
+
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** The worst first. Never throws: a check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
 export function findings(sight: Sight): Promise<Finding[]> {
-  return run(checks, sight);
+  return run([...checks, [checkStars('warning'), 'patterns']], sight);
 }
 
 /** The same, plus the checks that run programs and ask the peers. Only for commands run by hand, because a peer that is down costs seconds. */
@@ -71,6 +74,7 @@ export function findingsByHand(sight: Sight, commands: Ports['commands'], signal
   const askPeers: Check = () => checkPeers(sight, commands, signal);
   const askVersions: Check = () => checkVersions(sight, commands, signal);
   const byHand: typeof checks = [
+    starsAsErrors,
     [checkGuardWatches, 'whether the rejoin guard runs'],
     [askVersions, 'the versions of systemd, corosync and pacemaker'],
     [askPeers, 'whether the peers have the same corosync.conf'],
@@ -86,7 +90,7 @@ export async function prerequisiteFindings(
   signal?: AbortSignal,
 ): Promise<Finding[]> {
   const ofPrerequisites = checks.filter(([check]) => check === checkDeadlock || check === checkCircular);
-  const found = await run(ofPrerequisites, look(config, ports, { signal }));
+  const found = await run([...ofPrerequisites, starsAsErrors], look(config, ports, { signal }));
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 

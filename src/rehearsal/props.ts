@@ -1,5 +1,7 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
 import type { ConditionSpec } from '../conditions/registry.ts';
+import { bytesOf } from '../conditions/space.ts';
+import type { FileType } from '../ports.ts';
 import type { Cluster } from '../simulation/virtual-cluster.ts';
 import type { VirtualHost } from '../simulation/virtual-host.ts';
 import type { VirtualSystemd } from '../simulation/virtual-systemd.ts';
@@ -78,10 +80,15 @@ export function propOf(spec: ConditionSpec, stage: Stage): Prop {
     case 'mount':
       return mountProp(spec.settings, stage);
     case 'device':
-      return met => put(files, spec.settings.device, met && { type: 'block' });
+      return filesProp(files, spec.settings.device, spec.settings.count, 'block');
     case 'path': {
-      const { path, absent, type = 'file' } = spec.settings;
-      return met => put(files, path, met !== absent && { type });
+      const { path, absent, count, type = 'file' } = spec.settings;
+      const prop = filesProp(files, path, count, type);
+      return met => prop(met !== absent);
+    }
+    case 'space': {
+      const size = Math.max(2 ** 34, 2 * bytesOf(spec.settings.free, 0));
+      return met => files.setSpace(spec.settings.space, { size, free: met ? size : 0, hasInodes: true });
     }
     case 'link':
       return met => links.set(spec.settings.link, { up: true, carrier: met });
@@ -178,13 +185,17 @@ function mountProp({ mount, fstype = 'ext4', options = [] }: Settings<'mount'>, 
   };
 }
 
-function put(
-  files: VirtualHost['files'],
-  path: string,
-  file: false | Parameters<VirtualHost['files']['put']>[1],
-): void {
-  if (file === false) files.remove(path);
-  else files.put(path, file);
+/** One path, or `count` matches of a pattern. */
+function filesProp(files: VirtualHost['files'], pattern: string, count: number | undefined, type: FileType): Prop {
+  const matches = Array.from({ length: count ?? 0 }, (_, index) => pattern.replaceAll('*', String(index + 1)));
+  // This makes the folders that the pattern lists.
+  for (const path of matches) files.put(path);
+  return met => {
+    for (const path of count === undefined ? [pattern] : matches) {
+      if (met) files.put(path, { type });
+      else files.remove(path);
+    }
+  };
 }
 
 function setRoute(settings: Settings<'route'>, met: boolean, { host: { links }, routes }: Stage): void {

@@ -1,5 +1,5 @@
 /** A tree of files in memory. A path that nobody has said anything about throws: a rehearsal must not guess. */
-import type { FileEntry, Files, FileType } from '../ports.ts';
+import type { FileEntry, Files, FileType, Space } from '../ports.ts';
 
 export interface VirtualFile {
   /** Default `file`. */
@@ -17,6 +17,7 @@ export interface VirtualFiles extends Files {
   put(path: string, file?: VirtualFile): void;
   /** Says that nothing is there, or removes it with all below it. */
   remove(path: string): void;
+  setSpace(path: string, space: Space): void;
   /** Every look at it throws this message. */
   fail(path: string, message: string): void;
   /** From now on changes are, or are not, told to those who watch. */
@@ -36,6 +37,7 @@ export function createVirtualFiles(): VirtualFiles {
   const known = new Map<string, Known>([['/', { there: { type: 'directory' } }]]);
   const watches = new Set<{ readonly path: string; readonly changed: () => void }>();
 
+  const spaces = new Map<string, Space>();
   let tells = true;
 
   function find(path: string): VirtualFile | undefined {
@@ -61,7 +63,8 @@ export function createVirtualFiles(): VirtualFiles {
   function set(path: string, state: Known): void {
     known.set(path, state);
     for (const watch of tells ? [...watches] : []) {
-      if (watch.path === path || watch.path.startsWith(`${path}/`)) watch.changed();
+      const isBelow = watch.path.endsWith('/*') && path.startsWith(watch.path.slice(0, -1));
+      if (isBelow || watch.path === path || watch.path.startsWith(`${path}/`)) watch.changed();
     }
   }
 
@@ -87,6 +90,8 @@ export function createVirtualFiles(): VirtualFiles {
     type: path => attempt(() => follow(path) && (follow(path)?.type ?? 'file')),
     entry: path => attempt(() => toEntry(find(path))),
     list: path => attempt(() => (find(path) ? namesIn(path, known) : undefined)),
+    space: path => attempt(() => spaces.get(path)),
+    setSpace: (path, space) => void spaces.set(path, space),
     watch(path, changed, signal) {
       if (signal.aborted) return;
       const watch = { path, changed };

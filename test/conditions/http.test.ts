@@ -65,3 +65,16 @@ describe('http', () => {
     }
   });
 });
+
+it.each([
+  [{ headers: { 'X-A': 'secret\r\nX-B: 1' } }, 'one line of ASCII'],
+  [{ headers: { 'X-A': null } }, 'one line of ASCII'],
+  [{ headers: { 'X A': 'secret' } }, 'cannot be sent'],
+  [{ headers: { 'content-length': 5 } }, 'cannot be sent'],
+  [{ headers: ['X-A: secret'] }, 'must be a mapping'],
+  [{ method: 'HEAD', contains: 'ok' }, 'has no body'],
+])('http refuses %j', (fields, words) => {
+  const message = kinds.http.schema.safeParse({ http: 'http://localhost/', ...fields }).error?.issues[0]?.message;
+  expect(message).toContain(words);
+  expect(message).not.toContain('secret');
+});

@@ -174,6 +174,7 @@ function wholeDisk(files: Files): Files {
     type: path => orNothing(files.type(path)),
     entry: path => orNothing(files.entry(path)),
     list: path => orNothing(files.list(path)),
+    space: path => files.space(path),
     watch: (path, changed, signal) => files.watch(path, changed, signal),
     watchMounts: (changed, signal) => files.watchMounts(changed, signal),
   };

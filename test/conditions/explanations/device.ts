@@ -43,7 +43,7 @@ export const devices: readonly Explanation[] = [
     world: ({ files }) => files.remove('/dev/disk/by-id/dm-uuid-mpath-*'),
     status: 'unmet',
     reason: '/dev/disk/by-id/dm-uuid-mpath-* does not exist',
-    hint: 'patterns do not work here; give the full name of one device',
+    hint: 'a pattern has only `*`, and needs `count:` with the number of devices',
   },
   {
     title: 'udev is at work on it, or says that it is not to be used',

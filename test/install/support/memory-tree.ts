@@ -56,6 +56,7 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
       },
       entry: unexpected,
       watch: unexpected,
+      space: () => Promise.resolve(undefined),
       watchMounts: unexpected,
     },
   };

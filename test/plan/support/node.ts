@@ -55,7 +55,7 @@ export function node(changes: Readonly<Record<string, FakeUnit>> = {}): Record<s
   return units;
 }
 
-/** Files by path: text, or the error that looking at it throws. */
+/** Files by path: text, or the error that looking at it throws. A folder with the text `full` has no space. */
 export function files(content: Readonly<Record<string, string | Error>>): Pick<Files, 'read' | 'type'> & Files {
   const at = (path: string) => {
     const found = content[path];
@@ -73,6 +73,8 @@ export function files(content: Readonly<Record<string, string | Error>>): Pick<F
       return Promise.resolve(below.length > 0 ? below.map(path => path.slice(folder.length + 1)) : undefined);
     },
     entry: unexpected,
+    space: path =>
+      Promise.resolve().then(() => ({ free: at(path) === 'full' ? 0 : 2 ** 30, size: 2 ** 30, hasInodes: true })),
     watch: unexpected,
     watchMounts: unexpected,
   };

@@ -39,6 +39,35 @@ export const optionalCases: readonly Case[] = [
     found: ['no-timeout note: a and b … deadline', 'requires note: pcsd.service requires c'],
   },
   {
+    when: 'a * means nothing',
+    file: `prerequisites:
+  a: { device: "/dev/mapper/mpath*" }
+  b: { any: [{ link: "eth*" }, { not: { mount: /srv, options: ["vers=4*"] } }] }
+  c: { command: [ls, "/dev/sd*"] }
+  d: { http: "http://*.example.com/" }
+services: [corosync, pacemaker, { unit: pcsd, ready: { unix: "/run/*.socket" } }]`,
+    files: { '/usr/bin/ls': '' },
+    found: [
+      'a has /dev/mapper/mpath*',
+      'b has eth*',
+      'b has vers=4*',
+      'c has /dev/sd*',
+      'd has *.example.com',
+      'pcsd.service has /run/*.socket',
+    ].map(fact => `not-a-pattern error: ${fact}`),
+  },
+  {
+    when: 'a * has a meaning',
+    file: `prerequisites:
+  a: { device: "/dev/mapper/mpath*", count: 2 }
+  b: { path: /srv/state, contains: "^a.*" }
+  c: { command: [sh, -c, "/bin/ls /dev/sd*"] }
+  d: { http: "http://example.com/*", headers: { Accept: "*/*" } }
+  e: { path: "/srv/*" }`,
+    files: { '/usr/bin/sh': '', '/srv/*': '' },
+    found: [],
+  },
+  {
     when: 'an optional unit is outside the stop order',
     file: 'prerequisites: { store: { unit: store, required: false, timeout: 1min } }',
     units: { 'store.service': started },

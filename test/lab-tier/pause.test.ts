@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
-import type { LabNode } from '../lab/lab-node.ts';
+import { Lab } from '../lab/lab.ts';
 import { poll } from '../lab/poll.ts';
-import { awaitBootRun, clusterWasNeverStarted, readReport } from '../lab-tier/support/site.ts';
-import { useNode } from './support/use-node.ts';
-
-let node: LabNode;
-useNode(made => (node = made), { config: 'version: 1\nrejoin: { pause: 30min }\n' });
+import { awaitBootRun, clusterWasNeverStarted, readReport } from './support/site.ts';
 
 it('a node pauses after a crash, counted from its own boot, and not after an orderly reboot', async () => {
+  await using lab = await Lab.create({ daemons: 'dummy-pcsd' });
+  const node = lab.node('n1');
   const reboot = async () => {
     await node.poweroff();
     await node.boot();
     expect(await awaitBootRun(node)).toBe('active');
   };
-  await node.execChecked(['rm', '/usr/local/sbin/muster', '/etc/systemd/system/muster.service']);
+  await node.write('/etc/muster/muster.yaml', 'version: 1\nrejoin: { pause: 30min }\n');
+  await node.boot();
+  await node.waitForBoot();
   expect(await node.installMuster()).toMatchObject({ exitCode: 0 });
   await reboot();
   await node.crash();
