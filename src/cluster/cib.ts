@@ -47,7 +47,10 @@ function parseCib(text: string): Cib {
   const templates = new Map(named('template').map(each => [attribute(each, 'id'), each]));
   return {
     options: new Map(named('cluster_property_set').toSorted(byWeight).flatMap(pairs)),
-    resources: named('primitive').map(each => readPrimitive(each, templates)),
+    resources: [
+      ...named('primitive').map(each => readPrimitive(each, templates)),
+      ...named('bundle').flatMap(readBundle),
+    ],
     nodes: named('node')
       .filter(each => attribute(each, 'type') !== 'remote')
       .map(each => attribute(each, 'uname')),
@@ -77,6 +80,14 @@ function readPrimitive(primitive: Element, templates: ReadonlyMap<string, Elemen
     agent: [says('class'), says('provider'), says('type')].filter(part => part !== '').join(':'),
     parameters: new Map(sets.flatMap(pairs)),
   };
+}
+
+/** Pacemaker runs the containers of a bundle with the agent of their engine. */
+function readBundle(bundle: Element): Resource[] {
+  const engines = children(bundle)
+    .map(nameOf)
+    .filter(name => name === 'docker' || name === 'podman');
+  return engines.map(name => ({ id: attribute(bundle, 'id'), agent: `ocf:heartbeat:${name}`, parameters: new Map() }));
 }
 
 function pairs(set: Element): [string, string][] {

@@ -11,11 +11,12 @@ const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
 /** The cluster's own, and what muster sees to by itself. */
 const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
 
-export function dropInPart(evidence: Evidence, provided: readonly Provided[]): Part {
+/** `onDemand`: units that may be down on a healthy node, so that a wait for them might never end. */
+export function dropInPart(evidence: Evidence, provided: readonly Provided[], onDemand: readonly string[]): Part {
   const settings = evidence.dropIns.filter(({ text }) => !/^# Written by muster/.test(text)).flatMap(readSettings);
   const before = settings.filter(({ key, value }) => key === 'ExecStartPre' && value !== '');
   const units = settings.flatMap(setting => unitsOf(setting, evidence));
-  const named = units.filter(({ unit }) => isPrerequisite(unit, evidence, provided));
+  const named = units.filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, provided));
   const pulledIn = new Set(named.filter(({ starts }) => starts).map(({ unit }) => unit));
   // After= starts nothing.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));

@@ -3,6 +3,7 @@ import { usualConf } from '../cluster/corosync-file.ts';
 import { readLinks, type LinkAddress } from '../conditions/ip-address-show.ts';
 import { cibPath, readCib, type Cib } from '../cluster/cib.ts';
 import type { Ports } from '../ports.ts';
+import { daemonSettings, type DaemonSettings } from '../systemd/environment-file.ts';
 import type { UnitFile } from '../systemd/systemd.ts';
 import { messageOf } from '../lib/message-of.ts';
 import { asMeant, misreading } from '../lib/saved-text.ts';
@@ -28,8 +29,10 @@ export interface Evidence {
   readonly drbd: readonly TextFile[];
   /** As `10.9.0.1:3260`, of each target that this node is to log in to. */
   readonly iscsiPortals: readonly (readonly string[])[];
-  /** A configuration of multipath, or a map that is there without one. On RHEL systemd skips multipathd without multipath.conf. */
-  readonly hasMultipath: boolean;
+  readonly hasMultipathConf: boolean;
+  /** Other settings of multipath, a map that is there now, or one that multipath remembers. */
+  readonly hasMultipathTraces: boolean;
+  readonly sbd: DaemonSettings;
   readonly dropIns: readonly DropIn[];
   /** Undefined when systemd did not answer. */
   readonly unitFiles: readonly UnitFile[] | undefined;
@@ -100,8 +103,10 @@ export async function gather({ files, commands, systemd }: EvidencePorts, signal
     fstab: (await read('/etc/fstab')) ?? '',
     drbd: await readAll(drbdFolder, '.res'),
     iscsiPortals: (await Promise.all(portals)).flat().filter(found => found.length > 0),
-    hasMultipath:
-      (await isThere('/etc/multipath.conf')) ||
+    sbd: await daemonSettings('sbd', { read }),
+    hasMultipathConf: await isThere('/etc/multipath.conf'),
+    hasMultipathTraces:
+      /^\//m.test((await read('/etc/multipath/wwids')) ?? '') ||
       (await readAll('/etc/multipath/conf.d', '.conf')).length > 0 ||
       ((await list('/dev/disk/by-id')) ?? []).some(name => name.startsWith('dm-uuid-mpath-')),
     dropIns: (await Promise.all(dropIns)).flat(),

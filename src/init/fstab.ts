@@ -2,7 +2,7 @@
 import { mountUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { isBelow, type Provided } from '../plan/cluster-provides.ts';
 import { isOfCluster, serverName, serverOf } from './servers.ts';
-import { keyOf, nameFrom, type Part, type Proposal } from './proposal.ts';
+import { keyOf, nameFrom, optional, type Part, type Proposal } from './proposal.ts';
 
 export interface Mount {
   readonly source: string;
@@ -12,9 +12,11 @@ export interface Mount {
 }
 
 /** No cluster needs them, or systemd does not get as far as muster without them. */
-const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|home|root)?$/;
+const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
 /** They may hold what the cluster runs. systemd waits for them too, unless they are on the network or `nofail`. */
-const ofPrograms = /^\/(opt|(usr|var)(\/\w+)?)$/;
+const ofPrograms = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
+/** Sites share these among many machines, so a network mount here may have nothing to do with the cluster. */
+const ofTheSite = /^\/(home|opt|usr\/sap)(\/|$)/;
 const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs', 'cgroup', 'cgroup2', 'debugfs']);
 
 export function readFstab(text: string): Mount[] {
@@ -28,7 +30,7 @@ export function readFstab(text: string): Mount[] {
 
 export function fstabPart(text: string, provided: readonly Provided[]): Part {
   const mounts = readFstab(text).filter(mount => !virtual.has(mount.type) && !isThereBefore(mount));
-  const owner = ({ path }: Mount) => provided.find(each => isBelow(path, each));
+  const owner = (mount: Mount) => provided.find(each => isBelow(mount.path, each) || isInPool(mount, each));
   const own = mounts.filter(mount => owner(mount) === undefined && mountUnitName(mount.path) !== undefined);
   const whyNot = (mount: Mount) => {
     const server = serverOf(mount);
@@ -36,9 +38,18 @@ export function fstabPart(text: string, provided: readonly Provided[]): Part {
     return whyLeftOut(mount);
   };
   const wanted = own.filter(mount => whyNot(mount) === undefined);
+  // The first access fails if the server is not there yet.
+  const onAccess = own.filter(isAutomount).flatMap(mount => {
+    const server = serverOf(mount);
+    return server === undefined || isOfCluster(server, provided) ? [] : [{ path: mount.path, server }];
+  });
   return {
     heading: 'File systems of /etc/fstab that the cluster does not mount itself.',
-    proposals: wanted.flatMap(proposals),
+    proposals: [
+      ...wanted.flatMap(mount => (isGuess(mount) ? proposals(mount).map(optional) : proposals(mount))),
+      ...onAccess.map(({ server, path }) => optional(serverProposal(server, path))),
+    ],
+    stopAfterPacemaker: onAccess.flatMap(({ path }) => mountUnitName(path) ?? []),
     remarks: [
       ...mounts.flatMap(mount => {
         const by = owner(mount)?.by;
@@ -58,12 +69,25 @@ function isThereBefore(mount: Mount): boolean {
   return ofTheSystem.test(mount.path) || (ofPrograms.test(mount.path) && !isLate);
 }
 
+function isGuess(mount: Mount): boolean {
+  const isRemote = serverOf(mount) !== undefined || mount.options.includes('_netdev');
+  return mount.path === '/home' || (isRemote && ofTheSite.test(mount.path));
+}
+
+function isInPool({ type, source }: Mount, { by }: Provided): boolean {
+  return type === 'zfs' && by.agent.endsWith(':ZFS') && source.split('/')[0] === by.parameters.get('pool');
+}
+
+/** systemd reads the older word as well. */
+function isAutomount({ options }: Mount): boolean {
+  return options.some(option => /^(x-|comment=)systemd\.automount$/.test(option));
+}
+
 /** What is not mounted by the time that the cluster is to be started. */
-export function whyLeftOut({ type, options }: Mount): string | undefined {
+export function whyLeftOut(mount: Mount): string | undefined {
+  const { type, options } = mount;
+  if (isAutomount(mount)) return 'systemd mounts it at the first access';
   if (options.includes('noauto')) return 'it is noauto in fstab';
-  // systemd reads the older word as well.
-  if (options.some(option => /^(x-|comment=)systemd\.automount$/.test(option)))
-    return 'systemd mounts it at the first access';
   if (type === 'gfs2' || type === 'ocfs2') return `${type} may need the lock manager of the cluster (dlm)`;
   return undefined;
 }
@@ -74,14 +98,18 @@ function proposals(mount: Mount): Proposal[] {
   const place = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;
   // Only the administrator knows whether it is nofail because it may be late, or because it may be missing.
   const ifMissing = '; add `required: false` if the cluster may start without it';
-  const why = options.includes('nofail') ? `${place}${ifMissing}` : place;
+  const why = options.includes('nofail') && !isGuess(mount) ? `${place}${ifMissing}` : place;
   const name = nameFrom(path.slice(1), 'mount');
   const target = serverOf(mount);
   const unit = mountUnitName(path);
   if (target === undefined || unit === undefined) return [{ name, fields: { mount: path }, why }];
-  const server = { name: serverName(target), fields: { tcp: target }, why: `the server of ${path}` };
+  const server = serverProposal(target, path);
   // systemd tries the mount only once, so start it again after the server is there.
   return [server, { name, fields: { unit, start: true }, after: [keyOf(server)], why }];
+}
+
+function serverProposal(target: string, path: string): Proposal {
+  return { name: serverName(target), fields: { tcp: target }, why: `the server of ${path}` };
 }
 
 /** fstab(5): a space is `\040`. */

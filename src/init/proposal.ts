@@ -1,7 +1,7 @@
 import { mountUnitName } from '../systemd/unit-name.ts';
 
 /** A list is one of alternatives, or of names. */
-type Value = string | boolean | readonly (string | Readonly<Record<string, string>>)[];
+export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
 /** What a look at the node led to. */
 export interface Proposal {
@@ -19,6 +19,8 @@ export interface Proposal {
 export interface Part {
   readonly heading: string;
   readonly proposals: readonly Proposal[];
+  /** Units that muster does not wait for, but that must outlast the resources at shutdown. */
+  readonly stopAfterPacemaker?: readonly string[];
   /** What the administrator has to know or decide: comments in the file. */
   readonly remarks: readonly string[];
   /** What was taken from where, one line each. */
@@ -27,10 +29,16 @@ export interface Part {
 
 /** What a proposal waits for, in one line. */
 export function thingOf({ fields }: Pick<Proposal, 'fields'>): string {
-  const [kind = ''] = Object.keys(fields);
-  const value = fields[kind] ?? '';
-  if (typeof value !== 'object') return String(value);
-  return value.flatMap(part => (typeof part === 'string' ? part : Object.values(part))).join(` or `);
+  return textsOf(Object.values(fields)[0] ?? '').join(' or ');
+}
+
+function textsOf(value: Value): string[] {
+  return typeof value === 'object' ? Object.values(value).flatMap(textsOf) : [String(value)];
+}
+
+/** For a guess, which must not keep the node down. */
+export function optional(proposal: Proposal): Proposal {
+  return { ...proposal, fields: { ...proposal.fields, timeout: '1min', required: false } };
 }
 
 /** The same for two proposals that wait for the same thing: a mount point and its unit are one. */

@@ -1,6 +1,7 @@
 /** From what the node shows to the text of its file. Pure. */
 import { quorumOptions } from '../config/quorum-options.ts';
 import { clusterProvides } from '../plan/cluster-provides.ts';
+import { daemonPart } from './daemons.ts';
 import { dropInPart } from './drop-ins.ts';
 import { exists, isRemoteNode, type Evidence } from './evidence.ts';
 import { fencingPart } from './fencing.ts';
@@ -8,6 +9,7 @@ import { fstabPart } from './fstab.ts';
 import { keyOf, thingOf, type Part, type Proposal } from './proposal.ts';
 import { render } from './render.ts';
 import { ringPart } from './ring.ts';
+import { sbdPart } from './sbd.ts';
 import { storagePart } from './storage.ts';
 import { timePart } from './time-daemon.ts';
 
@@ -20,12 +22,15 @@ export interface Starter {
 export function propose(evidence: Evidence, schemaPath: string): Starter {
   const drbd = evidence.drbd.map(file => file.text);
   const provided = evidence.cib ? clusterProvides(evidence.cib, drbd) : [];
+  const daemons = daemonPart(evidence, provided);
   const parts = withUniqueNames([
     ringPart(evidence),
+    sbdPart(evidence),
     storagePart(evidence, provided),
     fencingPart(evidence),
     fstabPart(evidence.fstab, provided),
-    dropInPart(evidence, provided),
+    daemons,
+    dropInPart(evidence, provided, daemons.stopAfterPacemaker ?? []),
     timePart(evidence),
   ]);
   const text = render({ parts, services: services(evidence), schemaPath, hostname: evidence.hostname });
@@ -51,12 +56,23 @@ function withUniqueNames(parts: readonly Part[]): Part[] {
     return { ...proposal, name };
   };
   const ordered = ({ after = [], ...proposal }: Proposal): Proposal => {
-    const first = after.flatMap(key => things.get(key) ?? []);
+    const first = [...new Set(after)].flatMap(key => things.get(key) ?? []);
     return first.length === 0 ? proposal : { ...proposal, fields: { ...proposal.fields, after: first } };
   };
-  return parts
+  return withRequired(parts)
     .map(part => ({ ...part, proposals: part.proposals.filter(isText).filter(fresh).map(named) }))
     .map(part => ({ ...part, proposals: part.proposals.map(ordered) }));
+}
+
+/** A guess in one part does not make optional what another part requires. */
+function withRequired(parts: readonly Part[]): Part[] {
+  const all = parts.flatMap(({ proposals }) => proposals);
+  const required = new Set(all.filter(({ fields }) => fields['required'] !== false).map(keyOf));
+  const settled = (proposal: Proposal): Proposal => {
+    const fields = Object.entries(proposal.fields).filter(([key]) => key !== 'required' && key !== 'timeout');
+    return required.has(keyOf(proposal)) ? { ...proposal, fields: Object.fromEntries(fields) } : proposal;
+  };
+  return parts.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
 }
 
 function services(evidence: Evidence): string[] {

@@ -1,6 +1,6 @@
 /** The file as text, with a comment for each thing that says where it comes from. Pure. */
 import { printable } from '../lib/terminal-text.ts';
-import type { Part, Proposal } from './proposal.ts';
+import type { Part, Proposal, Value } from './proposal.ts';
 
 export interface Draft {
   readonly parts: readonly Part[];
@@ -31,11 +31,22 @@ export function render({ parts, services, schemaPath, hostname }: Draft): string
     'prerequisites:',
     sections.map(each => each.join('\n')).join('\n\n'),
     '',
+    ...stopOrder(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker)),
     '# muster starts these in this order.',
     'services:',
     ...services.map(name => `  - ${name}`),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function stopOrder(units: readonly string[]): string[] {
+  if (units.length === 0) return [];
+  return [
+    '# Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',
+    'stopAfterPacemaker:',
+    ...[...new Set(units)].map(unit => `  - ${word(unit)}`),
+    '',
+  ];
 }
 
 function section({ heading, proposals, remarks }: Part): string[] {
@@ -47,21 +58,19 @@ function section({ heading, proposals, remarks }: Part): string[] {
 }
 
 function entry({ name, fields }: Proposal): string {
-  return `  ${word(name)}: ${mapping(fields)}`;
+  return `  ${word(name)}: ${inOneLine(fields)}`;
 }
 
-function mapping(fields: Proposal['fields']): string {
-  const part = (value: string | Readonly<Record<string, string>>) =>
-    typeof value === 'string' ? word(value) : mapping(value);
-  const pairs = Object.entries(fields).map(
-    ([key, value]) => `${key}: ${typeof value === 'object' ? `[${value.map(part).join(', ')}]` : word(value)}`,
-  );
+function inOneLine(value: Value): string {
+  if (typeof value !== 'object') return word(value);
+  if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
+  const pairs = Object.entries(value).map(([key, each]) => `${key}: ${inOneLine(each)}`);
   return `{ ${pairs.join(', ')} }`;
 }
 
 /** Plain where YAML takes a word for nothing but text, else in double quotes, which mean the same as in JSON. */
-function word(value: string | boolean): string {
-  if (typeof value === 'boolean') return String(value);
+function word(value: string | number | boolean): string {
+  if (typeof value !== 'string') return String(value);
   const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);
   const isAddress = /^\d+(\.\d+){3}$/.test(value) || /^\d+(ms|s|min|h)$/.test(value);
   return plain || isAddress ? value : JSON.stringify(value);

@@ -4,29 +4,30 @@ import { canonicalAddress } from '../lib/ip-address.ts';
 import { cibPath, type Resource } from '../cluster/cib.ts';
 import { isBelow, type Provided } from '../plan/cluster-provides.ts';
 import { drbdSection, escapeExpression, sectionOf } from '../plan/drbd.ts';
-import { exists, isEnabled, type Evidence } from './evidence.ts';
-import { keyOf, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
+import type { Evidence } from './evidence.ts';
+import { nameFrom, optional, thingOf, type Part, type Proposal } from './proposal.ts';
+import { sanProposals } from './san.ts';
+import { sbdDisks } from './sbd.ts';
 import { isOfCluster, serverName, serverOf } from './servers.ts';
 
 const heading = "What the cluster's resources need, without what a resource provides itself.";
-/** They log in to the storage network before any resource starts. systemd skips them where no portal is known. */
-const sessionUnits = ['open-iscsi.service', 'iscsi.service'];
 
 export function storagePart(evidence: Evidence, provided: readonly Provided[]): Part {
   const { cib } = evidence;
-  if (!cib) return { heading, proposals: [], remarks: [], taken: [`${cibPath}: missing`] };
+  if (!cib) return { heading, proposals: sanProposals(evidence, false), remarks: [], taken: [`${cibPath}: missing`] };
   const resources = unique(cib.resources);
   const beneath = resources.flatMap(resource => beneathOf(resource, { evidence, provided }));
   const onDisks = resources.some(({ agent }) => /:(Filesystem|LVM(-activate)?|iSCSILogicalUnit|ZFS)$/.test(agent));
-  const storage = onDisks ? sessions(evidence) : [];
-  const proposals = [...storage, ...beneath.flatMap(each => each.proposals ?? [])];
+  const proposals = [...sanProposals(evidence, onDisks), ...beneath.flatMap(each => each.proposals ?? [])];
   return {
     heading,
     proposals,
     remarks: beneath.flatMap(({ remark }) => remark ?? []),
     taken: [
       `${cibPath}: ${resources.length} ${resources.length === 1 ? 'resource' : 'resources'}${
-        proposals.length === 0 ? ', so nothing to wait for' : `; to wait for: ${proposals.map(thingOf).join(', ')}`
+        proposals.length === 0
+          ? ', so nothing to wait for'
+          : `; to wait for: ${[...new Set(proposals.map(thingOf))].join(', ')}`
       }`,
     ],
   };
@@ -58,11 +59,23 @@ function beneathOf({ id, agent, parameters }: Resource, sight: Sight): readonly 
           remark: `${id} activates the volume group ${value('vgname') || value('volgrpname')}. Name its disks here (pvs lists them), such as lun: { device: /dev/disk/by-id/... }.`,
         },
       ];
+    case 'ZFS':
+      return [
+        {
+          remark: `${id} imports the ZFS pool ${value('pool')}. Name its disks here (zpool status -P lists them where it runs), such as lun: { device: /dev/disk/by-id/... }.`,
+        },
+      ];
     case 'crypt':
       return [device(value('encrypted_dev'), `what ${id} opens`, sight)];
     case 'drbd':
       return drbd(id, value('drbd_resource'), sight.evidence);
     case 'fence_sbd':
+    case 'external/sbd':
+      // Only the settings of sbd itself say which disks this node cannot start without.
+      return (value('devices') || value('sbd_device'))
+        .split(/[\s,;]+/)
+        .filter(path => !sbdDisks(sight.evidence).includes(path))
+        .map(path => spare(device(path, `a device of the fence agent ${id}`, sight)));
     case 'fence_scsi':
     case 'fence_mpath':
       return value('devices')
@@ -95,11 +108,11 @@ function device(text: string, why: string, { provided }: Sight): Beneath {
 
 /** Fencing by several devices does without one of them. */
 function lateIfSpare(found: Beneath, index: number): Beneath {
-  const optional = (proposal: Proposal) => ({
-    ...proposal,
-    fields: { ...proposal.fields, timeout: '1min', required: false },
-  });
-  return index === 0 ? found : { proposals: (found.proposals ?? []).map(optional) };
+  return index === 0 ? found : spare(found);
+}
+
+function spare({ proposals = [] }: Beneath): Beneath {
+  return { proposals: proposals.map(optional) };
 }
 
 function diskName(path: string): string {
@@ -192,31 +205,6 @@ function withPort(portal: string, port: number): string {
   return /:\d+$/.test(portal) && !/^[0-9A-Fa-f:]+$/.test(portal.replace(/:\d+$/, '') + ':')
     ? portal
     : `${portal}:${port}`;
-}
-
-/** One portal of each target has to answer: several are paths to the same storage. */
-function sessions(evidence: Evidence): readonly Proposal[] {
-  const portals = evidence.iscsiPortals.map((portals): Proposal => {
-    const [first = '', ...others] = portals;
-    return others.length === 0
-      ? { name: 'portal', fields: { tcp: first }, why: 'an iSCSI portal that this node logs in to' }
-      : {
-          name: 'portal',
-          fields: { any: portals.map(tcp => ({ tcp })) },
-          why: 'the paths to an iSCSI target that this node logs in to; one is enough',
-        };
-  });
-  const isUsed = (unit: string) => isEnabled(evidence, unit) && exists(evidence, unit);
-  const name = (unit: string) => nameFrom(unit.replace('.service', ''), 'storage');
-  const why = 'enabled on this node';
-  // A login gives up after two minutes, and systemd does not begin it again.
-  const logins = (portals.length > 0 ? sessionUnits : [])
-    .filter(isUsed)
-    .map(unit => ({ name: name(unit), fields: { unit, start: true }, after: portals.map(keyOf), why }));
-  const multipath = (evidence.hasMultipath ? ['multipathd.service'] : [])
-    .filter(isUsed)
-    .map(unit => ({ name: name(unit), fields: { unit }, why }));
-  return [...portals, ...logins, ...multipath];
 }
 
 function unique(resources: readonly Resource[]): readonly Resource[] {

@@ -165,7 +165,7 @@ it.each<[string, string, boolean]>([
   ['/opt on the network', 'nas:/opt /opt nfs defaults 0 0', true],
   ['/usr/sap that the boot does not wait for', '/dev/vg0/sap /usr/sap xfs nofail 0 0', true],
   ['/home of the disk', '/dev/vg0/home /home xfs defaults 0 0', false],
-  ['/home on the network', 'nas:/home /home nfs defaults 0 0', false],
+  ['/home on the network', 'nas:/home /home nfs defaults 0 0', true],
   ['the root on the network', 'nas:/root / nfs defaults 0 0', false],
   ['/boot that may be missing', 'LABEL=boot /boot ext4 nofail 0 0', false],
   ['an automount in the older word', 'nas:/x /srv/x nfs comment=systemd.automount 0 0', false],

@@ -27,7 +27,7 @@ prerequisites:
   # The interface of db-ip:
   link-eth0: { link: eth0, timeout: 1min, required: false }
   # A device of the fence agent sbd:
-  wwn-0x600140500000sbd1: { device: /dev/disk/by-id/wwn-0x600140500000sbd1 }
+  wwn-0x600140500000sbd1: { device: /dev/disk/by-id/wwn-0x600140500000sbd1, timeout: 1min, required: false }
   # A device of the fence agent sbd:
   wwn-0x600140500000sbd2: { device: /dev/disk/by-id/wwn-0x600140500000sbd2, timeout: 1min, required: false }
   # db-vg activates the volume group vg-db. Name its disks here (pvs lists them), such as lun: { device:

@@ -29,6 +29,10 @@ prerequisites:
   # /etc/systemd/system/pacemaker.service.d/site.conf names libvirtd.service, which is not enabled. If something
   # starts it at boot, name it here.
 
+# Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
+stopAfterPacemaker:
+  - srv-home.mount
+
 # muster starts these in this order.
 services:
   - corosync

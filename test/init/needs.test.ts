@@ -1,0 +1,163 @@
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { cibPath } from '../../src/cluster/cib.ts';
+import { readConfig } from '../../src/config/read-config.ts';
+import { propose, type Starter } from '../../src/init/propose.ts';
+import { cib, primitive } from '../plan/support/cib.ts';
+import { look } from './support/look.ts';
+import type { Site } from './support/sites.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface Written extends Starter {
+  readonly required: readonly Fields[];
+  readonly optional: readonly Fields[];
+  readonly stopped: readonly string[];
+}
+
+async function written(resources: string, site: Partial<Site> = {}): Promise<Written> {
+  const files = { [cibPath]: cib(resources), ...site.files };
+  const starter = propose(await look({ hostname: 'n1', enabled: [], links: {}, ...site, files }), 'schema.json');
+  expect(readConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
+  const file = parse(starter.text) as { prerequisites: Record<string, Fields> | null; stopAfterPacemaker?: string[] };
+  const all = Object.values(file.prerequisites ?? {});
+  return {
+    ...starter,
+    required: all.filter(fields => fields['required'] !== false),
+    optional: all.filter(fields => fields['required'] === false && 'timeout' in fields),
+    stopped: file.stopAfterPacemaker ?? [],
+  };
+}
+
+const nothing = { required: [], optional: [], stopped: [] };
+const [a, b, c] = ['/dev/disk/by-id/a', '/dev/disk/by-id/b', '/dev/mapper/c'];
+const pool = primitive('pool', 'ocf:heartbeat:ZFS', { pool: 'tank' });
+
+describe('sbd', () => {
+  it.each<[string, Fields]>([
+    [a, { device: a }],
+    ['/dev/own-link', { path: '/dev/own-link' }],
+    [`"${a};${b};"`, { atLeast: { count: 1, of: [{ device: a }, { device: b }] } }],
+    [`"${a} ; ${b};${c}"`, { atLeast: { count: 2, of: [{ device: a }, { device: b }, { device: c }] } }],
+  ])('requires no more of %s than sbd does', async (value, needed) => {
+    const agent = primitive('fence', 'stonith:fence_sbd', { devices: `${a},${b}` });
+    for (const file of ['/etc/default/sbd', '/etc/sysconfig/sbd']) {
+      const site = { enabled: ['sbd.service'], files: { [file]: `SBD_DEVICE=${value}\n` } };
+      expect((await written(agent, site)).required).toEqual([needed]);
+    }
+  });
+
+  it.each<[string, Partial<Site>]>([
+    ['has no disk', { enabled: ['sbd.service'], files: { '/etc/default/sbd': `#SBD_DEVICE=${a}\nSBD_DEVICE=""\n` } }],
+    ['is not enabled', { disabled: ['sbd.service'], files: { '/etc/default/sbd': `SBD_DEVICE=${a}\n` } }],
+  ])('needs nothing if it %s', async (_, site) => {
+    expect(await written('', site)).toMatchObject(nothing);
+  });
+
+  it('takes the disks of external/sbd as optional', async () => {
+    const agent = primitive('fence', 'stonith:external/sbd', { sbd_device: `${a};${b}` });
+    expect(await written(agent)).toMatchObject({ required: [], optional: [{ device: a }, { device: b }] });
+  });
+
+  it('may start while one of its three iSCSI targets is down', async () => {
+    const targets = [1, 2, 3].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, ''] as const);
+    const files = { '/etc/default/sbd': `SBD_DEVICE=${a};${b};${c}`, ...Object.fromEntries(targets) };
+    const { required, text } = await written(pool, { enabled: ['sbd.service', 'iscsi.service'], files });
+    expect(required).toMatchObject([{ atLeast: { count: 2 } }]);
+    expect(text).toContain('unit: iscsi.service, start: true');
+  });
+});
+
+describe('shared disks', () => {
+  it('names a portal of two targets once', async () => {
+    const files = Object.fromEntries([1, 2].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.1,3260,1/default`, '']));
+    const { required, taken } = await written(pool, { enabled: ['iscsi.service'], files });
+    expect(required).toMatchObject([{ tcp: '10.9.0.1:3260' }, { after: ['portal'] }]);
+    expect(taken.join().match(/10\.9\.0\.1/g)).toHaveLength(1);
+  });
+
+  it.each([
+    ['# none\n', []],
+    ['# one\n/3600a0980/\n', [{ unit: 'multipathd.service' }]],
+  ])('never requires multipathd without multipath.conf: %j', async (wwids, optional) => {
+    const site = { enabled: ['multipathd.service'], files: { '/etc/multipath/wwids': wwids } };
+    expect(await written(pool, site)).toMatchObject({ required: [], optional });
+  });
+
+  it('asks for the disks of a ZFS pool, and leaves out its file systems', async () => {
+    const file = await written(pool, { files: { '/etc/fstab': 'tank/db /srv/db zfs nofail 0 0\n' } });
+    expect(file).toMatchObject(nothing);
+    expect(file.text).toContain('pool imports the ZFS pool tank');
+  });
+});
+
+describe('daemons of resource agents', () => {
+  const vm = primitive('vm', 'ocf:heartbeat:VirtualDomain');
+  const container = primitive('web', 'ocf:heartbeat:docker');
+  const bundle = (engine: string): string => `<bundle id="web"><${engine} image="web"/></bundle>`;
+  const docker = { optional: [{ unit: 'docker.service' }] };
+
+  it.each<[string, string, string[], Partial<Written>]>([
+    ['libvirtd', vm, ['libvirtd.service'], { stopped: ['libvirtd.service'] }],
+    ['modular libvirt', vm, ['virtqemud.socket'], { stopped: ['virtqemud.service'] }],
+    ['libvirtd as a resource', vm + primitive('d', 'systemd:libvirtd'), ['libvirtd.socket'], {}],
+    ['docker', container, ['docker.service'], docker],
+    ['a docker bundle', bundle('docker'), ['docker.service'], docker],
+    ['a podman bundle', bundle('podman'), ['docker.service'], {}],
+    ['docker on demand', container, ['docker.socket'], { stopped: ['docker.service'] }],
+    ['docker as a resource', container + primitive('d', 'service:docker'), ['docker.service'], {}],
+    ['daemons that no resource uses', '', ['docker.service', 'libvirtd.service', 'sapinit.service'], {}],
+  ])('%s', async (_, resources, enabled, expected) => {
+    const disabled = ['libvirtd.service', 'virtqemud.service', 'docker.service'].filter(u => !enabled.includes(u));
+    expect(await written(resources, { enabled, disabled })).toMatchObject({ ...nothing, ...expected });
+  });
+
+  it('only mentions one that nothing starts', async () => {
+    const file = await written(container, { disabled: ['docker.service'] });
+    expect(file).toMatchObject(nothing);
+    expect(file.text).toContain('docker.service is left out');
+  });
+
+  it('does not wait for libvirtd, which exits when idle, even if a drop-in names it', async () => {
+    const files = { '/etc/systemd/system/pacemaker.service.d/vm.conf': '[Unit]\nAfter=libvirtd.service\n' };
+    expect((await written(vm, { enabled: ['libvirtd.service'], files })).required).toEqual([]);
+  });
+
+  const hana = { SID: 'HN1', InstanceNumber: '03' };
+  it.each<[string, Record<string, string>, string[]]>([
+    ['SAPInstance', { InstanceName: 'NW1_ASCS00_v01', ERS_InstanceName: 'NW1_ERS10_v02' }, ['NW1_00', 'NW1_10']],
+    ['SAPInstance', { InstanceName: 'OLD_D01_v' }, []],
+    ['SAPStartSrv', { InstanceName: 'NW1_ERS10_v' }, ['NW1_10']],
+    ['SAPHana', hana, ['HN1_03']],
+    ['SAPHanaController', hana, ['HN1_03']],
+    ['SAPHanaTopology', hana, ['HN1_03']],
+    ['SAPDatabase', { SID: 'NW1' }, []],
+  ])('stops the installed units of %s %j after pacemaker', async (agent, parameters, instances) => {
+    const unit = (instance: string): string => `SAP${instance}.service`;
+    const site = { enabled: ['saphostagent.service'], disabled: ['NW1_00', 'NW1_10', 'HN1_03'].map(unit) };
+    const stopped = [...instances.map(unit), 'saphostagent.service'];
+    expect(await written(primitive('sap', `ocf:suse:${agent}`, parameters), site)).toMatchObject({
+      ...nothing,
+      stopped,
+    });
+  });
+});
+
+describe('network mounts', () => {
+  const server = { tcp: 'nas:2049' };
+  const withFstab = (text: string): Promise<Written> => written('', { files: { '/etc/fstab': text } });
+
+  it.each(['/home', '/home/nw1adm', '/opt', '/opt/app', '/usr/sap', '/usr/sap/trans'])('%s is optional', async path => {
+    expect(await withFstab(`nas:/x ${path} nfs`)).toMatchObject({ required: [], optional: [server, { start: true }] });
+  });
+
+  it('requires a server that a required mount uses too', async () => {
+    const { required } = await withFstab('nas:/home /home nfs\nnas:/db /srv/db nfs');
+    expect(required).toEqual([server, { unit: 'srv-db.mount', start: true, after: ['server-nas'] }]);
+  });
+
+  it('waits only for the server of an automount', async () => {
+    const file = await withFstab('nas:/x /sapmnt nfs noauto,x-systemd.automount');
+    expect(file).toMatchObject({ required: [], optional: [server], stopped: ['sapmnt.mount'] });
+  });
+});
