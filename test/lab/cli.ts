@@ -19,7 +19,8 @@ const usage = `usage: scripts/lab VERB ...
   halt NODE | crash NODE     power off in order | as if the plug was pulled
   cut NODE | heal NODE       unplug | plug in the network cable
   down                       remove everything
-A node finds this checkout's program in /opt/muster-src. Needs root and the Debian trees (scripts/setup lab).`;
+To run this checkout's muster: scripts/lab exec n1 /opt/muster-src/bin/node /opt/muster-src/dist/muster.mjs status
+Needs root and the Debian trees (scripts/setup lab).`;
 
 type Verb = (...args: string[]) => Promise<number>;
 
@@ -74,7 +75,8 @@ const verbs: Readonly<Record<string, Verb>> = {
 
 const [verb = '', ...args] = process.argv.slice(2);
 const action = verbs[verb];
-if (action === undefined) {
+if (verb === '--help') console.log(usage);
+else if (action === undefined) {
   console.error(usage);
   process.exitCode = 2;
 } else {
