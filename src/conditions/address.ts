@@ -1,6 +1,7 @@
 /** `address: IP`: an address of this machine can be used. Lives on netlink events. */
 import * as z from 'zod/mini';
-import { addressPattern } from './patterns.ts';
+import { scopedIPv6 } from './host-name.ts';
+import { scopedAddressPattern } from './patterns.ts';
 import { noted } from '../lib/schema-notes.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { linksSubject, type Link } from './ip-address-show.ts';
@@ -8,7 +9,7 @@ import { networkCondition } from './network-watcher.ts';
 import type { Kind, Observation } from './condition.ts';
 
 export interface AddressSettings {
-  /** In its canonical text form. */
+  /** In its canonical text form. An IPv6 address may name its interface: `fe80::1%eth1`. */
   readonly address: string;
 }
 
@@ -16,12 +17,10 @@ const localAddress = z.pipe(
   noted(
     z
       .string({ error: 'must be an IP address, such as `10.77.0.11` or `fd00::11`' })
-      .check(
-        z.refine(text => canonicalAddress(text) !== undefined, { error: issue => badAddress(String(issue.input)) }),
-      ),
-    { pattern: addressPattern, examples: ['10.77.0.11', 'fd00::11'] },
+      .check(z.refine(text => readAddress(text) !== undefined, { error: issue => badAddress(String(issue.input)) })),
+    { pattern: scopedAddressPattern, examples: ['10.77.0.11', 'fd00::11'] },
   ),
-  z.transform(text => canonicalAddress(text) ?? text),
+  z.transform(text => readAddress(text) ?? text),
 );
 
 export const address: Kind<AddressSettings> = {
@@ -34,21 +33,28 @@ export const address: Kind<AddressSettings> = {
     networkCondition(linksSubject, known => judge(address, known.links), ports),
 };
 
+function readAddress(text: string): string | undefined {
+  return canonicalAddress(text) ?? scopedIPv6(text);
+}
+
 function badAddress(text: string): string {
   const shown = text.slice(0, 60);
   const bare = text.split('/')[0] ?? '';
-  if (canonicalAddress(bare) !== undefined)
-    return `\`${shown}\` has a prefix length: write the address alone, \`${bare}\``;
+  if (readAddress(bare) !== undefined) return `\`${shown}\` has a prefix length: write the address alone, \`${bare}\``;
   return `\`${shown}\` is not an IP address: write one such as \`10.77.0.11\` or \`fd00::11\` (for names there is \`tcp\`)`;
 }
 
-function judge(wanted: string, links: readonly Link[]): Observation {
-  const places = links.flatMap(link =>
+function judge(written: string, links: readonly Link[]): Observation {
+  const [wanted = '', zone] = written.split('%');
+  const meant = links.filter(link => zone === undefined || [link.name, ...link.alternativeNames].includes(zone));
+  const places = meant.flatMap(link =>
     link.addresses.filter(({ local }) => local === wanted).map(address => ({ link, address })),
   );
   const usable = places.find(({ link, address }) => link.up && !address.tentative && !address.duplicate);
   if (usable) return { status: 'met', reason: `${wanted} is on ${usable.link.name}` };
   const place = places[0];
+  if (!place && zone !== undefined)
+    return { status: 'unmet', reason: `${wanted} is not on ${zone}`, hint: 'see all addresses: ip -brief address' };
   if (!place)
     return { status: 'unmet', reason: `${wanted} is on no interface`, hint: `existing addresses: ${listed(links)}` };
   const on = `${wanted} is on ${place.link.name}`;

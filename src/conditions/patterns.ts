@@ -21,6 +21,7 @@ const ipv6 = '[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*';
 const port = '0{0,4}([1-9]|[1-9]\\d{1,3}|[1-5]\\d{4}|6[0-4]\\d{3}|65[0-4]\\d\\d|655[0-2]\\d|6553[0-5])';
 
 export const addressPattern = `^(${ipv4}|${ipv6})$`;
+export const scopedAddressPattern = `^(${ipv4}|${ipv6}(%[\\w.-]+)?)$`;
 
 export const prefixPattern = `^(default|(${ipv4}|${ipv6})/(12[0-8]|1[01]\\d|[1-9]?\\d))$`;
 

@@ -81,7 +81,8 @@ function ring(address: string, number: number, isListed: boolean): Proposal {
 }
 
 function literal(text: string, hosts: string): string | undefined {
-  const address = canonicalAddress(text);
+  // The number of an interface may change with the next boot, so the address is taken without its `%…`.
+  const address = canonicalAddress(text.replace(/%.*/, ''));
   if (address !== undefined) return address;
   const lines = hosts.split('\n').map(line => line.replace(/#.*/, '').trim().split(/\s+/));
   const known = lines.flatMap(([found = '', ...names]) =>

@@ -147,7 +147,7 @@ describe('link and address', () => {
     ['address', { address: '10.77.0.256' }, 'is not an IP address'],
     ['address', { address: '10.77.0.011' }, 'is not an IP address'],
     ['address', { address: 'node1' }, 'is not an IP address'],
-    ['address', { address: 'fe80::1%eth0' }, 'is not an IP address'],
+    ['address', { address: '10.77.0.11%eth0' }, 'is not an IP address'],
   ] as const)('refuse %s: %j', (kind, input, message) => {
     const result = kinds[kind].schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
@@ -155,6 +155,7 @@ describe('link and address', () => {
 
   it.each([
     ['10.77.0.11', '10.77.0.11'],
+    ['FE80:0::1%eth0', 'fe80::1%eth0'],
     ['FD00:0:0:0::11', 'fd00::11'],
     ['::ffff:10.0.0.1', '::ffff:a00:1'],
   ])('read the address %s', (input, address) =>

@@ -161,3 +161,8 @@ describe('network mounts', () => {
     expect(file).toMatchObject({ required: [], optional: [server], stopped: ['sapmnt.mount'] });
   });
 });
+
+it('does not take a link-local ring address for a name', async () => {
+  const files = { '/etc/corosync/corosync.conf': 'nodelist {\n node {\n name: n1\n ring0_addr: fe80::1%eth0\n }\n}\n' };
+  expect((await written('', { files })).required).toEqual([{ address: 'fe80::1' }]);
+});

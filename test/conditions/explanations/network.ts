@@ -108,6 +108,21 @@ const up = { up: true, carrier: true } as const;
 
 export const addresses: readonly Explanation[] = [
   {
+    title: 'link-local, on its interface',
+    spec: specOf('address', { address: 'fe80::1%eth1' }),
+    world: with1({ ...up, addresses: ['fe80::1'] }),
+    status: 'met',
+    reason: 'fe80::1 is on eth1',
+  },
+  {
+    title: 'link-local, on another interface',
+    spec: specOf('address', { address: 'fe80::1%eth0' }),
+    world: with1({ ...up, addresses: ['fe80::1'] }),
+    status: 'unmet',
+    reason: 'fe80::1 is not on eth0',
+    hint: 'see all addresses: ip -brief address',
+  },
+  {
     title: 'on an interface',
     spec: four,
     world: with1({ ...up, addresses: ['10.77.0.11'] }),
