@@ -23,8 +23,8 @@ export interface Stage {
   readonly resources: Set<string>;
 }
 
-/** Makes the prerequisite met, or not met. */
-export type Prop = (met: boolean) => void;
+/** Makes the prerequisite met, or not met. `fails`: its units fail and do not just stop. */
+export type Prop = (met: boolean, fails?: boolean) => void;
 
 /** Of this node, n1, and of the others of the virtual corosync.conf. */
 export const ownRingAddress = '10.77.0.1';
@@ -67,7 +67,14 @@ export function unitsOf(spec: ConditionSpec, course: Course): readonly VirtualUn
   }
 }
 
+/** True if it waits for a unit to run. */
+export function canFail(spec: ConditionSpec): boolean {
+  if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
+  return spec.kind !== 'not' && partsOf(spec).some(canFail);
+}
+
 function startOf([first]: Course): StartScript {
+  if (first?.fails) return { takes: first.at, ends: { exitStatus: 1 } };
   return first === undefined ? { ends: 'never' } : { takes: first.at };
 }
 
@@ -93,10 +100,11 @@ export function propOf(spec: ConditionSpec, stage: Stage): Prop {
     case 'link':
       return met => links.set(spec.settings.link, { up: true, carrier: met });
     case 'address': {
-      const { address } = spec.settings;
-      // Which interface has it, the file does not say: each has one of its own.
+      const [address = '', zone] = spec.settings.address.split('%');
+      // Each has an interface of its own, so that it does not disturb other props.
       const name = `addr${stage.addresses.push(address) - 1}`;
-      return met => links.set(name, { up: true, carrier: true, addresses: met ? [address] : [] });
+      const alternativeNames = zone === undefined ? [] : [zone];
+      return met => links.set(name, { up: true, carrier: true, alternativeNames, addresses: met ? [address] : [] });
     }
     case 'route':
       return met => setRoute(spec.settings, met, stage);
@@ -139,7 +147,7 @@ export function propOf(spec: ConditionSpec, stage: Stage): Prop {
     case 'any':
     case 'atLeast': {
       const parts = partsOf(spec).map(part => propOf(part, stage));
-      return met => parts.forEach(part => part(met));
+      return (met, fails) => parts.forEach(part => part(met, fails));
     }
     case 'not': {
       const parts = partsOf(spec).map(part => propOf(part, stage));
@@ -156,13 +164,14 @@ type Settings<Kind extends ConditionSpec['kind']> = Extract<ConditionSpec, { rea
 
 function unitProp({ unit, state, start }: Settings<'unit'>, systemd: VirtualSystemd): Prop {
   let untouched = start === true;
-  return met => {
+  return (met, fails = false) => {
     // Its first start is muster's to ask for.
     if (untouched) {
-      untouched = !met;
+      untouched = !met && !fails;
       return;
     }
     if (met === (state !== 'inactive')) systemd.administrator.start(unit);
+    else if (fails) systemd.fail(unit);
     else systemd.administrator.stop(unit);
   };
 }

@@ -1,6 +1,7 @@
 import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { longestDuration } from '../lib/duration-schema.ts';
+import { canFail } from './props.ts';
 import {
   flapping,
   metAtOnce,
@@ -24,9 +25,9 @@ export function randomScenario(config: Config, random: Random): Scenario {
   const { prerequisites, services, deadline } = config;
   const time = (most: Milliseconds) => Math.round(Math.min(most, longest) * random() ** 3);
   const courses = prerequisites
-    .map(({ name }): [string, Course] => [
+    .map(({ name, spec }): [string, Course] => [
       name,
-      chance(badness) ? randomCourse(random, time(1.2 * deadline)) : metAtOnce,
+      chance(badness) ? randomCourse(random, time(1.2 * deadline), canFail(spec)) : metAtOnce,
     ])
     .filter(([, course]) => course !== metAtOnce);
   const serviceCourses = services
@@ -47,7 +48,7 @@ export function randomScenario(config: Config, random: Random): Scenario {
   };
 }
 
-function randomCourse(random: Random, at: Milliseconds): Course {
+function randomCourse(random: Random, at: Milliseconds, hasUnit: boolean): Course {
   const kind = random();
   if (kind < 0.1) return never;
   if (kind < 0.25) return flapping(100 + Math.round(random() * 10_000));
@@ -56,6 +57,7 @@ function randomCourse(random: Random, at: Milliseconds): Course {
       { at: 0, met: true },
       { at: at + 1, met: false },
     ];
+  if (kind < 0.5 && hasUnit) return [{ at, met: false, fails: true }];
   return [{ at, met: true }];
 }
 

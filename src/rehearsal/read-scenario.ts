@@ -10,6 +10,7 @@ import { parseDuration, type Milliseconds } from '../lib/duration.ts';
 import { nearest } from '../lib/nearest.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
+import { canFail } from './props.ts';
 import { scenarioFields, type ScenarioFields } from './scenario-fields.ts';
 import { usualCluster, usualService, type Course, type Scenario, type ServiceCourse } from './scenario.ts';
 
@@ -49,7 +50,8 @@ function checkNames(map: MapNode, { prerequisites, services }: Config, problems:
   const names = prerequisites.map(({ name }) => name);
   for (const entry of entriesOf(map, 'prerequisites')) {
     if (!names.includes(entry.key)) tellUnknown(entry, 'prerequisite', names, problems);
-    if (entry.value.type === 'list') checkTurns(entry.value.items, problems);
+    const spec = prerequisites.find(({ name }) => name === entry.key)?.spec;
+    if (entry.value.type === 'list') checkTurns(entry.value.items, spec === undefined || canFail(spec), problems);
   }
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
   const told = new Set<string>();
@@ -76,13 +78,15 @@ function tellUnknown({ key, keySpan }: Entry, what: string, known: readonly stri
 }
 
 /** Turns alternate, in the order of time: anything else is not what was meant. */
-function checkTurns(turns: readonly Node[], problems: Problems): void {
+function checkTurns(turns: readonly Node[], hasUnit: boolean, problems: Problems): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
     const [entry] = turn.type === 'map' ? turn.entries : [];
     const at = entry?.value.type === 'scalar' ? parseDuration(entry.value.text) : undefined;
     if (!entry || at === undefined) return;
-    if (before?.what === entry.key)
+    if (entry.key === 'fails' && !hasUnit)
+      problems.add(turn, 'bad-value', 'only a `unit` that must run can fail, so write `lost`');
+    else if (before?.what === entry.key && entry.key !== 'fails')
       problems.add(turn, 'bad-value', `it is ${entry.key} twice in a row, but \`met\` and \`lost\` must alternate`);
     else if (before && at <= before.at) problems.add(turn, 'bad-value', 'each time must be later than the one before');
     before = { what: entry.key, at };
@@ -114,7 +118,10 @@ type GivenService = NonNullable<ScenarioFields['services']>[string];
 function courseFrom(given: GivenCourse): Course {
   if (given === 'never') return [];
   if (typeof given === 'number') return [{ at: given, met: true }];
-  return given.map(turn => ('met' in turn ? { at: turn.met, met: true } : { at: turn.lost, met: false }));
+  return given.map(turn => {
+    if ('fails' in turn) return { at: turn.fails, met: false, fails: true };
+    return 'met' in turn ? { at: turn.met, met: true } : { at: turn.lost, met: false };
+  });
 }
 
 function serviceFrom({ fails = 0, takes, ready, dies }: GivenService): ServiceCourse {

@@ -12,8 +12,8 @@ const time = duration(0);
 /** A time, or that it never comes. */
 const timeOrNever = z.union([z.literal(never), time], { error: 'must be a time such as `30s`, or `never`' });
 
-const turn = z.union([z.strictObject({ met: time }), z.strictObject({ lost: time })], {
-  error: 'must be `{ met: TIME }` or `{ lost: TIME }`',
+const turn = z.union([z.strictObject({ met: time }), z.strictObject({ lost: time }), z.strictObject({ fails: time })], {
+  error: 'must be `{ met: TIME }`, `{ lost: TIME }` or `{ fails: TIME }`',
 });
 
 const course = noted(
@@ -21,7 +21,7 @@ const course = noted(
     error: 'must be a time such as `30s`, `never`, or a list such as `[{ met: 1s }, { lost: 5s }, { met: 8s }]`',
   }),
   {
-    description: 'when it is met, counted from the start of the run; a list if it comes and goes',
+    description: 'when it is met, counted from the start of the run; a list if it comes and goes, or if its unit fails',
     examples: ['30s', never, [{ met: '1s' }, { lost: '5s' }, { met: '8s' }]],
   },
 );

@@ -23,6 +23,8 @@ export type Course = readonly Turn[];
 export interface Turn {
   readonly at: Milliseconds;
   readonly met: boolean;
+  /** It is not met because its units fail. */
+  readonly fails?: true;
 }
 
 export interface ServiceCourse {

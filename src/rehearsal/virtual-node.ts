@@ -116,9 +116,9 @@ function peersIn({ prerequisites }: Config): number {
 /** Not met before the first turn. */
 function play(course: Course, prop: Prop, clock: VirtualClock): void {
   if (course[0]?.at !== 0) prop(false);
-  for (const { at, met } of course) {
-    if (at === 0) prop(met);
-    else clock.schedule(at, () => prop(met));
+  for (const { at, met, fails } of course) {
+    if (at === 0) prop(met, fails);
+    else clock.schedule(at, () => prop(met, fails));
   }
 }
 

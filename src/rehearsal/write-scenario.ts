@@ -35,7 +35,7 @@ function writeCourse(course: Course): string {
   const [first, ...more] = course;
   if (first === undefined) return 'never';
   if (first.met && more.length === 0) return writeTime(first.at);
-  return `[${course.map(({ at, met }) => `{ ${met ? 'met' : 'lost'}: ${writeTime(at)} }`).join(', ')}]`;
+  return `[${course.map(({ at, met, fails }) => `{ ${met ? 'met' : fails ? 'fails' : 'lost'}: ${writeTime(at)} }`).join(', ')}]`;
 }
 
 function writeService({ fails, takes, ready, dies }: ServiceCourse): string {

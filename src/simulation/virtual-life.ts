@@ -17,6 +17,8 @@ export interface Life {
   stop(live: LiveUnit, settle: Settle): void;
   /** The main process of an active unit ends. */
   die(live: LiveUnit, death: Death): void;
+  /** It is failed from now on, whatever it was doing. */
+  fail(live: LiveUnit, death: Death): void;
   /** It becomes active, or inactive, without a job: mounts and devices do. */
   set(live: LiveUnit, activeState: 'active' | 'inactive'): void;
   /** Forgets the past of a unit that is inactive and that nobody refers to, as systemd collects it. */
@@ -112,6 +114,7 @@ export function createLife(world: World, events: LifeEvents): Life {
 
   /** The job ends with the first failure, even of a unit that systemd will start again by itself. */
   function fail(live: LiveUnit, death: Death): void {
+    forgetPlans(live);
     recordDeath(live, death);
     enter(live, 'failed', 'failed');
     settleStart(live, 'failed');
@@ -120,7 +123,6 @@ export function createLife(world: World, events: LifeEvents): Life {
 
   function die(live: LiveUnit, death: Death): void {
     if (live.activeState === 'activating' && starting.has(live)) {
-      forgetPlans(live);
       fail(live, death);
       return;
     }
@@ -217,7 +219,7 @@ export function createLife(world: World, events: LifeEvents): Life {
     live.pending.push(cancel);
   }
 
-  return { start, stop, die, set, collect };
+  return { start, stop, die, fail, set, collect };
 }
 
 function forgetPlans(live: LiveUnit): void {

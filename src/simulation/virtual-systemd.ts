@@ -40,6 +40,7 @@ export interface VirtualSystemd extends Systemd {
   /** It comes up, or goes, without a job, as mounts and devices do. */
   appear(unit: string): void;
   vanish(unit: string): void;
+  fail(unit: string): void;
   kill(unit: string, death: Death): void;
   /** Somebody takes a name on the bus, or lets go of it; or it becomes one that the bus activates. */
   readonly names: Pick<VirtualNames, 'set' | 'makeActivatable'>;
@@ -302,6 +303,7 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
     },
     vanish: name => life.set(known(name), 'inactive'),
     names,
+    fail: name => life.fail(known(name), { exitStatus: 1 }),
     kill: (name, death) => life.die(known(name), death),
     loseBus() {
       bus.lose();

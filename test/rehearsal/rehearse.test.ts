@@ -3,8 +3,10 @@ import { describe, expect, test } from 'vitest';
 import type { kinds } from '../../src/conditions/registry.ts';
 import type { Config } from '../../src/config/config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import { explore } from '../../src/rehearsal/explore.ts';
 import { readScenario } from '../../src/rehearsal/read-scenario.ts';
 import { rehearse, type Rehearsal } from '../../src/rehearsal/rehearse.ts';
+import { writeScenario } from '../../src/rehearsal/write-scenario.ts';
 
 const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;
@@ -206,3 +208,32 @@ test.each(readdirSync(examples).filter(name => name.endsWith('.yaml')))(
     expect([report.outcome, report.reason]).toEqual(['ready', expect.stringContaining('are up and work')]);
   },
 );
+
+describe('a unit that fails', () => {
+  const fileWith = (fields: string): string => `version: 1\nprerequisites: { store: { ${fields} } }\n`;
+
+  test.each([
+    ['unit: store', 'broken'],
+    ['unit: store, state: finished', 'broken'],
+    ['unit: store, start: true', 'broken'],
+    ['all: [{ unit: store }, { path: /a }]', 'broken'],
+    ['unit: store, required: false', 'degraded'],
+  ])('%s ends %s', async (fields, outcome) => {
+    for (const time of ['0s', '15s']) {
+      const { report } = await play(fileWith(fields), `prerequisites: { store: [{ fails: ${time} }] }`);
+      expect(report.outcome).toBe(outcome);
+    }
+  });
+
+  test('is among the explored endings, with a scenario that repeats it', async () => {
+    const file = fileWith('unit: store');
+    const { endings } = await explore(configOf(file), { count: 60, seed: 1 }, { host: 'n1', version: '1', startedAt });
+    const { scenario } = endings.find(({ outcome }) => outcome === 'broken')!;
+    expect((await play(file, writeScenario(scenario).replace('scenario: 1', ''))).exitCode).toBe(4);
+  });
+});
+
+test('a link-local address is met beside its link', async () => {
+  const { report } = await play('version: 1\nprerequisites: { a: { address: "fe80::1%eth1" }, b: { link: eth1 } }');
+  expect(report.outcome).toBe('ready');
+});

@@ -36,6 +36,7 @@ test.each([
   ['prerequisites: { data: 30 }', /`data`: must be a time such as `30s`, `never`, or a list such as/],
   ['prerequisites: { data: [{ met: 5s }, { met: 9s }] }', /it is met twice in a row/],
   ['prerequisites: { data: [{ met: 5s }, { lost: 4s }] }', /each time must be later/],
+  ['prerequisites: { data: [{ fails: 5s }] }', /only a `unit` that must run can fail/],
   ['services: { corosync: { fails: often } }', /`fails`: must be a number of starts, or `always`/],
   ['bus: { lost: 5s, back: 5s }', /`back`: must be later than `lost`/],
   ['shutdwon: 5s', /unknown key `shutdwon`(.|\n)*did you mean `shutdown`\?/],
