@@ -85,7 +85,7 @@ export async function awaitPrerequisites(
         return { is: 'go', missing: notHolding(atTheGate, all) };
       }
       if (clock.now() >= deadlineAt && context.patience.isLater && (await gate.giveUpOptional())) continue;
-      if (clock.now() >= deadlineAt) return { is: 'ended', ending: blockedEnding(blockers, config.deadline) };
+      if (clock.now() >= deadlineAt) return { is: 'ended', ending: await blockedEnding(blockers, context) };
     } else tellWait(stillAwaited(awaited, standpoints));
     await wait(verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt);
   }

@@ -1,5 +1,8 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed } from '../lib/join-names.ts';
+import { timedOut, within } from '../lib/race.ts';
+import { shortList } from '../lib/short-list.ts';
+import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { Judgement } from './judge.ts';
 import type { Watchlist } from './watchlist.ts';
@@ -46,12 +49,26 @@ export function withinDeadline(deadline: Milliseconds): string {
   return `within the deadline of ${formatDuration(deadline)}`;
 }
 
+/** The run must also end while the bus is away. */
+const answerWithin: Milliseconds = 1000;
+
 /** How a wait ends that only systemd held up. */
-export function blockedEnding(blockers: readonly string[], deadline: Milliseconds): Ending {
+export async function blockedEnding(blockers: readonly string[], context: RunContext): Promise<Ending> {
+  const { config, ports, stop } = context;
+  const asked = Promise.all(blockers.map(job => withJobsAhead(job, context)));
+  const answer = await within(asked, answerWithin, ports.clock, stop.signal);
+  const jobs = answer === timedOut ? blockers : answer;
   return {
     outcome: 'late',
-    reason: `all prerequisites were met, but after ${formatDuration(deadline)} systemd still had jobs that come before the cluster: ${blockers.join(', ')}`,
-    advice: 'see what they wait for: systemctl list-jobs --after',
+    reason: `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`,
+    advice: 'see what they wait for: systemctl list-jobs --before',
     again: 'muster up',
   };
+}
+
+/** A target does nothing itself, so the administrator needs the service that it waits for. */
+async function withJobsAhead(job: string, { board, ports }: RunContext): Promise<string> {
+  const id = board.get(job.split('/')[0] ?? '')?.job?.id;
+  const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);
+  return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
 }

@@ -96,6 +96,13 @@ describe('corosync is not requested while systemd would still hold pacemaker bac
       advises: /list-jobs/,
     },
     {
+      title: 'the service under a late target is named',
+      deadline: '20s',
+      units: offlineFor(60_000),
+      comes: ['0s start network-online.target', '20s start pcsd', '50s late 124'],
+      says: /network-online\.target\/\w+ \(waits for wait-online\.service\/start\)/,
+    },
+    {
       title: 'an optional prerequisite is late and it does not open in time',
       deadline: '20s',
       needs: { a: event('lost', { required: false, timeout: '5s' }) },

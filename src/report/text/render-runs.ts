@@ -1,6 +1,6 @@
 /** `muster report --list`: one line a run. */
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { longestWait, readyAfter } from '../key-times.ts';
+import { longestWait, queueWait, readyAfter } from '../key-times.ts';
 import { clean, cut, padEnd, padStart, widthOf, wrap } from './layout.ts';
 import { describeTrigger } from '../words/outcome.ts';
 import { paint, paintOutcome } from './style.ts';
@@ -61,7 +61,7 @@ function inTwoLines(run: KeptRun, cells: readonly string[], style: Style): strin
   const [boot = '', id = '', number = '', started = '', , outcome = '', ready = ''] = cells;
   const when = `${started}, ${describeTrigger(run.report)}`;
   const end = `${outcome}${ready === '-' ? '' : `, ready after ${ready}`}`;
-  const wait = longestWait(run.report) ? `; longest wait ${describeWait(run, style.columns, style)}` : '';
+  const wait = shownWait(run) ? `; longest wait ${describeWait(run, style.columns, style)}` : '';
   const [first = '', ...rest] = wrap('    ', `${end}${wait}`, style.columns);
   const painted = first.replace(outcome, paint(outcome, paintOutcome(run.report.outcome), style));
   return [...wrap(`${boot} ${id} ${number}  `, when, style.columns), painted, ...rest].map(text => `${text}\n`);
@@ -85,8 +85,13 @@ function cells({ boot, number, report }: KeptRun, style: Style): string[] {
   ];
 }
 
-function describeWait({ report }: KeptRun, columns: number, style: Style): string {
-  const longest = longestWait(report);
+function shownWait({ report }: KeptRun): { readonly name: string; readonly waitedMs: Milliseconds } | undefined {
+  const waitedMs = queueWait(report);
+  return longestWait(report) ?? (waitedMs === undefined ? undefined : { name: 'systemd', waitedMs });
+}
+
+function describeWait(run: KeptRun, columns: number, style: Style): string {
+  const longest = shownWait(run);
   if (!longest) return '-';
   const name = clean(longest.name, style);
   const whole = `${name} ${formatDuration(longest.waitedMs)}`;
