@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { quickCib } from '../lab/cluster-files.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
-import { addSlowOneshot } from '../lab-tier/support/site.ts';
+import { addSlowOneshot, addUnit, awaitBootRun, dropIn, readReport } from '../lab-tier/support/site.ts';
 
 const file = '/etc/muster/muster.yaml';
 
@@ -161,5 +161,79 @@ describe('muster init on a node where much has grown over the years', () => {
     const { stdout } = await node.muster(['init', '--stdout']);
     expect(stdout).toMatch(/address: "?10\.77\.0\.11/);
     expect(stdout).toMatch(/address: "?fd77::11/);
+  });
+});
+
+describe('muster init on a node with sbd, virtual machines, containers and SAP', () => {
+  const used = [
+    primitive('vm', 'ocf:heartbeat:VirtualDomain', { config: '/etc/vm.xml' }),
+    primitive('ascs', 'ocf:heartbeat:SAPInstance', { InstanceName: 'NW1_ASCS00_ascs' }),
+    primitive('pool', 'ocf:heartbeat:ZFS', { pool: 'tank' }),
+    '<bundle id="web"><docker image="web"/></bundle>',
+  ];
+  const runs = '[Service]\nExecStart=sleep infinity\n';
+  const atBoot = '[Install]\nWantedBy=multi-user.target\n';
+  const onDemand = ['libvirtd.service', 'SAPNW1_00.service'];
+  let lab: Lab;
+  let node: LabNode;
+
+  beforeAll(async () => {
+    lab = await Lab.create({ daemons: 'dummy' });
+    node = lab.node('n1');
+    const cib = quickCib.replace('<resources/>', `<resources>${used.join('')}</resources>`);
+    await node.write('/var/lib/pacemaker/cib/cib.xml', cib, 0o600);
+    // A container has no disks, so files stand in for them.
+    await node.write('/etc/default/sbd', 'SBD_DEVICE="/srv/sbd1;/srv/sbd2;/srv/sbd3"\n');
+    for (const disk of ['/srv/sbd1', '/srv/sbd2', '/srv/sbd3']) await node.write(disk, '');
+    await node.write('/etc/fstab', '/var/lib /usr/sap/trans none bind,_netdev 0 0\n');
+    await node.write('/etc/multipath/wwids', '/3600a0980/\n');
+    await node.write('/etc/systemd/system/sbd.service', `${runs}[Install]\nRequiredBy=corosync.service\n`);
+    await node.write(
+      '/etc/systemd/system/libvirtd.socket',
+      '[Socket]\nListenStream=/run/libvirt-sock\n[Install]\nWantedBy=sockets.target\n',
+    );
+    for (const unit of onDemand) await node.write(`/etc/systemd/system/${unit}`, runs + atBoot);
+    for (const unit of ['docker.service', 'multipathd.service']) await addUnit(node, unit, runs + atBoot);
+    await node.boot();
+    await node.waitForBoot();
+    await node.systemctl('enable', 'sbd.service', 'libvirtd.socket');
+  });
+  afterAll(() => lab.down());
+
+  async function reboot(): Promise<void> {
+    await node.poweroff();
+    await node.boot();
+    await awaitBootRun(node);
+  }
+
+  it('writes a file that passes muster plan, and with which the node boots', async () => {
+    for (const argv of [['init'], ['install'], ['plan', '--strict']]) {
+      const { exitCode, stdout, stderr } = await node.muster(argv);
+      expect(exitCode, stdout + stderr).toBe(0);
+    }
+    await reboot();
+    const { outcome, prerequisites } = await readReport(node);
+    expect(outcome).toBe('ready');
+    expect(prerequisites.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['sbd-disks', 'multipathd', 'usr-sap-trans', 'docker']),
+    );
+  });
+
+  it('keeps the daemons until pacemaker has stopped', async () => {
+    const probe = `systemctl is-active docker.service ${onDemand.join(' ')} >/var/log/at-stop`;
+    await dropIn(node, 'pacemaker.service', `[Service]\nExecStop=-/bin/sh -c "${probe}"\n`);
+    await node.systemctl('daemon-reload');
+    await node.systemctl('start', ...onDemand);
+    await reboot();
+    expect(await node.read('/var/log/at-stop')).toBe('active\n'.repeat(3));
+  });
+
+  it('starts the cluster without docker and without one disk of sbd', async () => {
+    await node.write(file, (await node.read(file)).replaceAll('timeout: 1min', 'timeout: 1s'));
+    await node.execChecked(['rm', '/srv/sbd1']);
+    await dropIn(node, 'docker.service', '[Service]\nExecStartPre=/bin/false\n');
+    await reboot();
+    expect((await readReport(node)).outcome).toBe('degraded');
+    await node.waitForUnit('pacemaker.service');
   });
 });
