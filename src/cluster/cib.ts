@@ -11,6 +11,8 @@ export interface Resource {
   /** `ocf:heartbeat:IPaddr2`, `systemd:nginx`. */
   readonly agent: string;
   readonly parameters: ReadonlyMap<string, string>;
+  /** It may run on several nodes at once. */
+  readonly isCloned: boolean;
 }
 
 export interface Cib {
@@ -45,10 +47,16 @@ function parseCib(text: string): Cib {
   const all = document.flatMap(within);
   const named = (name: string) => all.filter(each => nameOf(each) === name);
   const templates = new Map(named('template').map(each => [attribute(each, 'id'), each]));
+  const cloned = new Set(
+    ['clone', 'master', 'bundle']
+      .flatMap(named)
+      .flatMap(within)
+      .map(each => attribute(each, 'id')),
+  );
   return {
     options: new Map(named('cluster_property_set').toSorted(byWeight).flatMap(pairs)),
     resources: [
-      ...named('primitive').map(each => readPrimitive(each, templates)),
+      ...named('primitive').map(each => readPrimitive(each, templates, cloned.has(attribute(each, 'id')))),
       ...named('bundle').flatMap(readBundle),
     ],
     nodes: named('node')
@@ -70,7 +78,7 @@ function scoreOf(set: Element): number {
 }
 
 /** A template provides the settings that a resource leaves out. */
-function readPrimitive(primitive: Element, templates: ReadonlyMap<string, Element>): Resource {
+function readPrimitive(primitive: Element, templates: ReadonlyMap<string, Element>, isCloned: boolean): Resource {
   const template = templates.get(attribute(primitive, 'template'));
   const sources = template ? [template, primitive] : [primitive];
   const says = (name: string) => sources.map(each => attribute(each, name)).findLast(value => value !== '') ?? '';
@@ -79,6 +87,7 @@ function readPrimitive(primitive: Element, templates: ReadonlyMap<string, Elemen
     id: says('id'),
     agent: [says('class'), says('provider'), says('type')].filter(part => part !== '').join(':'),
     parameters: new Map(sets.flatMap(pairs)),
+    isCloned,
   };
 }
 
@@ -87,7 +96,12 @@ function readBundle(bundle: Element): Resource[] {
   const engines = children(bundle)
     .map(nameOf)
     .filter(name => name === 'docker' || name === 'podman');
-  return engines.map(name => ({ id: attribute(bundle, 'id'), agent: `ocf:heartbeat:${name}`, parameters: new Map() }));
+  return engines.map(name => ({
+    id: attribute(bundle, 'id'),
+    agent: `ocf:heartbeat:${name}`,
+    parameters: new Map(),
+    isCloned: true,
+  }));
 }
 
 function pairs(set: Element): [string, string][] {

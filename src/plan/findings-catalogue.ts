@@ -19,7 +19,7 @@ export const findings = {
     cause:
       'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
     remedy:
-      'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data.',
+      'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
   },
   conflict: {
     severity: 'warning',
@@ -57,9 +57,9 @@ export const findings = {
   gap: {
     severity: 'warning, or a note for sbd with `wait_for_all`',
     cause:
-      'Something delays pacemaker after corosync has started: a service between them in `services:`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
+      'Something delays pacemaker after corosync has started: a service between them in `services:`, a program in its `ExecStartPre=`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
     remedy:
-      'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
+      'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
   },
   'guard-failed': {
     severity: 'warning, or an error with `afterUncleanShutdown: hold`',
@@ -172,6 +172,12 @@ export const findings = {
       'A service has `requires:`. After pacemaker, that service and all services behind it wait while the cluster already runs. For pacemaker and services before it, corosync waits instead, because a node must not stay between the two.',
     remedy:
       'List services that need not wait first. What the cluster itself needs belongs in `requires:` of corosync, or in none.',
+  },
+  'resource-enabled': {
+    severity: 'warning, or a note for a clone',
+    cause:
+      'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
+    remedy: 'Disable the unit on all nodes with the command in the finding. This does not stop it.',
   },
   'ring-loopback': {
     severity: 'warning',

@@ -18,6 +18,7 @@ import { checkQuorumDevice } from './checks/quorum-device-check.ts';
 import { checkQuorumProvider } from './checks/quorum-provider-check.ts';
 import { checkRequireQuorum } from './checks/quorum-check.ts';
 import { checkRequires } from './checks/requires-check.ts';
+import { checkResourceUnits } from './checks/resource-unit-check.ts';
 import { checkRingLoopback } from './checks/ring-loopback-check.ts';
 import { checkSavedText } from './checks/saved-text-check.ts';
 import { checkSbd } from './checks/sbd-check.ts';
@@ -41,6 +42,7 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkOptional, 'optional prerequisites without a timeout'],
   [checkPrograms, 'missing programs'],
   [checkAutostart, 'what starts the cluster at boot'],
+  [checkResourceUnits, 'resources that are enabled at boot'],
   [checkGap, 'services between corosync and pacemaker'],
   [checkConflicts, 'units that conflict with a service'],
   [checkRequires, 'requires: of services'],

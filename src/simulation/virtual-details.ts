@@ -68,6 +68,7 @@ function serviceOf({ script, record }: LiveUnit): UnitDetails['service'] {
     timeoutStartMs: startTimeout(script),
     timeoutStopMs: script.timeoutStop ?? 90_000,
     notifyAccess: 'none',
+    mustSucceed: script.execStartPre ?? [],
     execStartPre: script.execStartPre ?? [],
   };
 }

@@ -120,6 +120,9 @@ export function decodeSettings(service: Properties): ServiceSettings {
     timeoutStartMs: time(service, 'TimeoutStartUSec'),
     timeoutStopMs: time(service, 'TimeoutStopUSec'),
     notifyAccess: text(service, 'NotifyAccess'),
+    mustSucceed: ((service['ExecStartPre'] ?? []) as readonly (readonly unknown[])[]).flatMap(([, argv, mayFail]) =>
+      mayFail === true ? [] : [argv as readonly string[]],
+    ),
     execStartPre: ((service['ExecStartPre'] ?? []) as readonly (readonly unknown[])[]).map(
       ([, argv]) => argv as readonly string[],
     ),

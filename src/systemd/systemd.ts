@@ -83,6 +83,8 @@ export interface ServiceSettings {
   /** Whose sd_notify(3) systemd listens to: `none`, `main`, `exec` or `all`. */
   readonly notifyAccess: string;
   readonly execStartPre: readonly (readonly string[])[];
+  /** Those of `execStartPre` without the prefix `-`: if one fails, the service does not start. */
+  readonly mustSucceed: readonly (readonly string[])[];
 }
 
 export interface ServiceDetails extends ServiceSettings {

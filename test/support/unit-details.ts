@@ -56,6 +56,7 @@ export function plainService(changes: Partial<ServiceDetails> = {}): ServiceDeta
     timeoutStartMs: 90_000,
     timeoutStopMs: 90_000,
     notifyAccess: 'none',
+    mustSucceed: [],
     execStartPre: [],
     ...changes,
   };

@@ -8,6 +8,7 @@ import { behindTheGate } from '../behind-the-gate.ts';
 import { clusterProvides, isBelow, type Provided } from '../cluster-provides.ts';
 import { readDrbd } from '../drbd.ts';
 import type { Finding } from '../finding.ts';
+import { isOwnPcsd, pcsd } from '../own-pcsd.ts';
 import { prerequisiteUnits } from '../prerequisite-units.ts';
 import { factsOfThoseDown, type Sight } from '../sight.ts';
 
@@ -18,13 +19,13 @@ export async function checkCircular(sight: Sight): Promise<Finding[]> {
   const [together, cib] = await Promise.all([startedTogether(sight), readCib(sight.files)]);
   const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) === true ? await readDrbd(sight.files) : [];
   const provided = cib ? clusterProvides(cib, drbd) : [];
-  if (provided.length === 0) return together;
   const behind = behindTheGate(sight.config);
   const leaves = sight.config.prerequisites
     .filter(({ name }) => !behind.has(name))
     .flatMap(one => wanted(one.spec, one.required).map(leaf => ({ one, ...leaf })));
   const found = await Promise.all(
     leaves.map(async ({ one, spec, needed }) => {
+      if (await waitsForLaterPcsd(spec, sight)) return [pcsdCircle(one, needed)];
       const meant = await provider(spec, provided, sight);
       return meant ? [circle(one, spec, meant, needed)] : [];
     }),
@@ -121,6 +122,25 @@ function circle(
       ? `prerequisite ${name} waits for ${describeSpec(spec)}, which ${resource} provides. If all nodes start at once, they wait for each other`
       : `prerequisite ${name} waits for ${describeSpec(spec)}, which only ${resource} provides. ${neverMet}`,
     remedy: `remove ${name} from the file, or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`,
+  };
+}
+
+async function waitsForLaterPcsd(spec: ConditionSpec, sight: Sight): Promise<boolean> {
+  if (!sight.config.services.some(({ unit }) => unit === pcsd) || !(await isOwnPcsd(spec, sight.files))) return false;
+  // pcsd and pcsd-ruby pull each other in, which starts neither at boot.
+  const helper = 'pcsd-ruby.service';
+  const direct = await startersOf(pcsd, sight);
+  const starters = direct.includes(helper) ? [...direct, ...(await startersOf(helper, sight))] : direct;
+  return starters.every(unit => unit === helper || sight.config.services.some(service => service.unit === unit));
+}
+
+function pcsdCircle({ name }: Prerequisite, needed: boolean): Finding {
+  return {
+    code: 'circular',
+    prerequisite: name,
+    severity: needed ? 'error' : 'warning',
+    message: `prerequisite ${name} waits for the pcsd of this node, but muster starts pcsd only after this wait has ended`,
+    remedy: `remove ${name} from the file, or let systemd start pcsd at boot: systemctl enable ${pcsd}`,
   };
 }
 

@@ -1,5 +1,7 @@
+import { readCib } from '../../cluster/cib.ts';
 import type { UnitFacts } from '../../systemd/systemd.ts';
 import { behindTheGate } from '../behind-the-gate.ts';
+import { clusterProvides } from '../cluster-provides.ts';
 import type { Finding } from '../finding.ts';
 import { prerequisiteUnits, type PrerequisiteUnit } from '../prerequisite-units.ts';
 import { factsOfThoseDown, type Sight } from '../sight.ts';
@@ -12,14 +14,21 @@ export async function checkUnits(sight: Sight): Promise<Finding[]> {
   const prerequisites = prerequisiteUnits(sight.config);
   const names = prerequisites.map(({ unit }) => unit);
   const [services, down] = await Promise.all([checkServiceUnits(sight), factsOfThoseDown(names, sight)]);
+  const later = down.size > 0 ? await startedLater(sight) : [];
   const found = prerequisites.flatMap(one => {
     const details = down.get(one.unit);
     if (details === undefined) return [];
     return one.kind === 'mount'
       ? mountFindings(details, one)
-      : unitFindings(details, one, behind.has(one.prerequisite.name));
+      : unitFindings(details, one, behind.has(one.prerequisite.name) || later.includes(one.unit));
   });
   return [...services, ...found];
+}
+
+/** A wait for one of these is `circular`. That check also reports a CIB that cannot be read. */
+async function startedLater({ files }: Sight): Promise<string[]> {
+  const cib = await readCib(files).catch(() => undefined);
+  return cib ? clusterProvides(cib).flatMap(({ units }) => units) : [];
 }
 
 export async function checkServiceUnits(sight: Sight): Promise<Finding[]> {
@@ -34,13 +43,13 @@ interface Role {
   readonly severity: Finding['severity'];
 }
 
-function unitFindings(details: UnitFacts, one: PrerequisiteUnit, behind: boolean): Finding[] {
+function unitFindings(details: UnitFacts, one: PrerequisiteUnit, comesLater: boolean): Finding[] {
   // A unit that must not run may be masked or missing.
   if (one.state === 'inactive') return [];
   const role = roleOf(one);
   const load = describeLoad(details, role);
-  // The cluster may start a unit that only services after pacemaker require.
-  return load.length > 0 || one.started || behind ? load : nothingStarts(details, role);
+  // The cluster starts its resources, and may start a unit that only services after pacemaker require.
+  return load.length > 0 || one.started || comesLater ? load : nothingStarts(details, role);
 }
 
 /** A mount needs no unit file. systemd creates the unit when something is mounted. */

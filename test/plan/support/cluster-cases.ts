@@ -102,7 +102,7 @@ export const clusterCases: Case[] = [
     file: 'prerequisites: { web: { unit: nginx, required: false, timeout: 1min } }',
     units: { 'nginx.service': { ...started, before: ['pacemaker.service'] } },
     files: resources(web),
-    found: [],
+    found: ['resource-enabled warning: nginx.service'],
   },
   {
     when: 'an alternative to what the cluster brings up, and the contrary of it',

@@ -11,6 +11,7 @@ import { kernelCases } from './kernel-cases.ts';
 import { optionalCases } from './optional-cases.ts';
 import { peerCases } from './peer-cases.ts';
 import { roleCases } from './role-cases.ts';
+import { starterCases } from './starter-cases.ts';
 import { versionCases } from './version-cases.ts';
 import { plainService } from '../../support/unit-details.ts';
 
@@ -268,4 +269,5 @@ export const cases: Case[] = [
   ...versionCases,
   ...peerCases,
   ...roleCases,
+  ...starterCases,
 ];
