@@ -1,7 +1,7 @@
 /** States of a real node with what is to be found in them. */
-import { cib, primitive } from '../../plan/support/cib.ts';
 import { autostartSites } from './autostart-sites.ts';
 import { after, enabled, inOrder, runs, type Site } from './finding-site.ts';
+import { starterSites } from './starter-sites.ts';
 
 const units: Site[] = [
   {
@@ -145,23 +145,6 @@ const order: Site[] = [
     units: { 'arbitrator.service': `[Unit]\nConflicts=pacemaker.service\n${runs}` },
     links: enabled('arbitrator.service'),
     found: ['conflict warning: arbitrator.service … conflicts with pacemaker.service'],
-  },
-  {
-    when: 'programs run before pacemaker, and one of them may fail',
-    units: { 'pacemaker.service.d/site.conf': '[Service]\nExecStartPre=/bin/ls /srv\nExecStartPre=-/bin/false\n' },
-    found: ['gap warning: pacemaker.service first runs /bin/ls'],
-  },
-  {
-    when: 'one of two units that are resources is enabled',
-    files: { '/var/lib/pacemaker/cib/cib.xml': cib(primitive('a', 'systemd:web') + primitive('b', 'systemd:db')) },
-    units: { 'web.service': `${runs}[Install]\nWantedBy=multi-user.target\n`, 'db.service': runs },
-    links: enabled('web.service'),
-    found: ['resource-enabled warning: web.service'],
-  },
-  {
-    when: 'the pcsd that muster starts is waited for',
-    config: 'prerequisites: { own: { tcp: "n1:2224" } }',
-    found: ['circular error: own … pcsd of this node'],
   },
   {
     when: 'sbd sleeps between corosync and pacemaker',
@@ -311,6 +294,7 @@ const cluster: Site[] = [
 export const sites: readonly Site[] = [
   { when: 'a node in order', found: [] },
   ...autostartSites,
+  ...starterSites,
   ...units,
   ...order,
   ...times,
