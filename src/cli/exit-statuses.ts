@@ -2,7 +2,7 @@
 export const exitStatuses: readonly (readonly [status: string, meaning: string])[] = [
   [
     '0',
-    'the cluster works; a missing prerequisite was optional, skipped, or found missing while the cluster was already running',
+    'the services work; a missing prerequisite was optional, skipped, or found missing while the cluster was already running',
   ],
   ['1', 'a service does not work; check: a required prerequisite is unmet; plan: an error was found'],
   ['2', 'wrong usage'],

@@ -1,6 +1,7 @@
 /** The daemons and the boot unit as they are at this moment. */
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
+import { findObstacles } from '../diagnose/obstacles.ts';
 import { isUp } from '../systemd/unit-state.ts';
 import { unitName } from '../install/places.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -21,17 +22,16 @@ async function usualServices({ files }: Pick<Ports, 'files'>): Promise<string[]>
   return ['corosync.service', 'pacemaker.service', ...(pcsd ? ['pcsd.service'] : [])];
 }
 
-/** How long to wait for a service before it counts as hanging. */
-const patience: Milliseconds = 2000;
-
 export interface Looking {
   readonly options: CommonOptions;
   readonly context: CliContext;
   readonly ports: Ports;
   readonly signal: AbortSignal;
+  /** How long to wait for a service before it counts as hanging. */
+  readonly patience: Milliseconds;
 }
 
-type Live = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit'>;
+type Live = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles'>;
 
 /** At all of them at the same time. */
 export async function lookAtUnits(config: Config | undefined, looking: Looking): Promise<Live> {
@@ -43,7 +43,16 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
   const facts = looks.flatMap(({ cluster }) => cluster ?? []);
   const cluster = facts.length > 0 ? clusterOf(facts) : undefined;
   const finished = looks.flatMap(({ daemon, isFinished }) => (isFinished === true ? [daemon.unit] : []));
-  return { bootUnit, daemons: looks.map(({ daemon }) => daemon), finished, cluster };
+  // A daemon that has just given no answer is not asked again.
+  const answering = looks.filter(
+    ({ daemon, cluster }) => cluster !== undefined || (daemon.active === 'active' && daemon.detail === ''),
+  );
+  const obstacles = await findObstacles(
+    answering.map(({ daemon }) => daemon.unit),
+    looking.ports,
+    looking.signal,
+  );
+  return { bootUnit, daemons: looks.map(({ daemon }) => daemon), finished, cluster, obstacles };
 }
 
 async function lookAtBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<BootUnit> {
@@ -68,11 +77,8 @@ interface DaemonLook {
   readonly cluster?: ClusterFacts | undefined;
 }
 
-async function lookAtDaemon(
-  unit: string,
-  config: Config | undefined,
-  { options, context, ports, signal }: Looking,
-): Promise<DaemonLook> {
+async function lookAtDaemon(unit: string, config: Config | undefined, looking: Looking): Promise<DaemonLook> {
+  const { options, context, ports } = looking;
   const details = await ports.systemd.unit(unit);
   const daemon = { unit, active: details.activeState, enabled: details.unitFileState || details.loadState };
   if (details.activeState === 'inactive') {
@@ -84,7 +90,7 @@ async function lookAtDaemon(
   const requireQuorum = config?.stack.requireQuorum ?? false;
   const readiness = isUp(details) && !hasOwn ? readinessOf(unit, ports, { requireQuorum }) : undefined;
   if (readiness === undefined) return { daemon: { ...daemon, ready: undefined, detail: '' } };
-  const look = await lookWithin(readiness, ports, signal);
+  const look = await lookWithin(readiness, looking);
   if (look.status === 'met') return { daemon: { ...daemon, ready: true, detail: look.reason }, cluster: look.cluster };
   // The daemons answer root: to others they seem not to be there.
   const isSeen = look.status !== 'unknown' && (context.system.userId === 0 || options.user === true);
@@ -98,7 +104,10 @@ function endsWithItsWork({ service }: UnitDetails): boolean {
 }
 
 /** Limits the time of a check, because a missing answer is also a result. */
-async function lookWithin(readiness: Readiness, { clock }: Ports, signal: AbortSignal): Promise<ReadinessLook> {
+async function lookWithin(
+  readiness: Readiness,
+  { ports: { clock }, signal, patience }: Looking,
+): Promise<ReadinessLook> {
   const enough = new AbortController();
   try {
     const look = await within(readiness.look(AbortSignal.any([signal, enough.signal])), patience, clock, signal);

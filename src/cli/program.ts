@@ -1,4 +1,5 @@
 import { Argument, Command, CommanderError, Option } from 'commander';
+import { messageOf } from '../lib/message-of.ts';
 import { usage } from '../messages/entry.ts';
 import { ToldError } from '../messages/told-error.ts';
 import type { CompletionOptions, Shell } from './completion.ts';
@@ -19,7 +20,34 @@ import { commonOptions, type ArgumentDefinition, type OptionDefinition, type Ver
 import { forTools, verbs, type VerbName } from './verbs.ts';
 
 /** Runs `argv` (without node and script) and returns the exit status. A user's mistake never makes it throw. */
-export async function runCli(argv: readonly string[], given: CliContext, version: string): Promise<number> {
+export function runCli(argv: readonly string[], context: CliContext, version: string): Promise<number> {
+  return argv[0] === 'status' && argv.includes('--check')
+    ? runAsPlugin(argv, context, version)
+    : runVerb(argv, context, version);
+}
+
+/** Monitoring reads only stdout, and would take the exit status of wrong usage for a critical node. */
+async function runAsPlugin(argv: readonly string[], given: CliContext, version: string): Promise<number> {
+  let problem = '';
+  const context: CliContext = {
+    console: { ...given.console, errIsJournal: false, errIsTerminal: false, err: text => void (problem += text) },
+    get system() {
+      return given.system;
+    },
+  };
+  const unknown = 3;
+  const exitCode = await runVerb(argv, context, version, Infinity).catch((error: unknown) => {
+    problem = messageOf(error);
+    return Infinity;
+  });
+  if (exitCode <= unknown) return exitCode;
+  const { checkLine } = await import('../report/health.ts');
+  given.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
+  return unknown;
+}
+
+/** `refused`: the exit status for a command that muster refuses, in place of that of its message. */
+async function runVerb(argv: readonly string[], given: CliContext, version: string, refused?: number): Promise<number> {
   const { context, tellMore } = noteCodes(given);
   let exitCode = 0;
   const words = withoutHelpOfNone(argv);
@@ -37,10 +65,10 @@ export async function runCli(argv: readonly string[], given: CliContext, version
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     // Help, or a typing error whose message says it all.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : usage;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? usage);
     if (!(error instanceof ToldError)) throw error;
     complain(context, `muster: ${error.code}: ${error.message}`);
-    exitCode = error.exitCode;
+    exitCode = refused ?? error.exitCode;
   }
   if (!program.commands.some(verb => verb.opts<CommonOptions>().quiet === true)) tellMore();
   return exitCode;

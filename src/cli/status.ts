@@ -2,6 +2,8 @@ import { defaultFile, type LoadResult } from '../config/load-config.ts';
 import { summarise } from '../config/summarise.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { ToldError } from '../messages/told-error.ts';
+import { checkLine, healthOf, levels } from '../report/health.ts';
+import { renderStatusMetrics } from '../report/render-prometheus.ts';
 import { readLastRun } from '../report/kept/history.ts';
 import { stateFileName } from '../report/kept/state-file.ts';
 import { renderStatus } from '../report/text/render-status.ts';
@@ -20,53 +22,84 @@ import {
 } from './context.ts';
 import { load } from './load.ts';
 import { readLiveRun } from './live-run.ts';
-import { lookAtUnits } from './look-at-units.ts';
-import { watchStatus, type Look } from './watch-status.ts';
+import { lookAgain } from './look-again.ts';
+import { lookAtUnits, type Looking } from './look-at-units.ts';
+import { watchStatus } from './watch-status.ts';
 
-export interface StatusOptions extends CommonOptions {
+export interface StatusOptions extends Omit<CommonOptions, 'format'> {
+  readonly format: CommonOptions['format'] | 'prometheus';
   readonly cluster?: boolean;
   readonly watch?: boolean;
+  readonly check?: boolean;
 }
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
-export async function status(options: StatusOptions, context: CliContext): Promise<number> {
+export async function status(given: StatusOptions, context: CliContext): Promise<number> {
+  expectSense(given);
+  const options = { ...given, format: given.format === 'json' ? 'json' : 'text' } as const;
   const watches = options.watch === true;
-  if (watches && options.cluster === true) {
-    const what = 'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster';
-    throw new ToldError('option-misplaced', { what, options: '--cluster' });
-  }
-  if (watches && options.quiet === true)
-    throw new ToldError('option-misplaced', { what: 'muster status --watch only shows something', options: '--quiet' });
-  const exitCode = await interruptible(context, signal => {
+  // A busy node must not wake anybody, but Nagios waits only for ten seconds.
+  const patience = isForMonitoring(given) ? 5000 : 2000;
+  const exitCode = await interruptible(context, async signal => {
     if (options.cluster === true) return showCluster(options, context, signal);
-    const look = (from: CliContext) => lookAt(options, from, signal);
-    return watches ? watchStatus(look, { options, context, signal }) : show(options, context, look);
+    const look = (from: CliContext) => lookAt({ options, context: from, signal, patience });
+    return watches ? watchStatus(look, { options, context, signal }) : show(await look(context), given, context);
   });
   // Ctrl-C is the normal way to stop watching.
   return watches && exitCode === exitCodeOf('interrupted', 'SIGINT') ? 0 : exitCode;
 }
 
-async function show(options: CommonOptions, context: CliContext, look: Look): Promise<number> {
-  const { console } = context;
-  const view = await look(context);
-  if (options.format === 'json') console.out(`${JSON.stringify(statusDocument(view), null, 2)}\n`);
-  else if (options.quiet !== true) console.out(renderStatus(view, textOptions(context, options)));
-  return view.sawSystemd ? 0 : 1;
+function isForMonitoring({ check, format }: StatusOptions): boolean {
+  return check === true || format === 'prometheus';
 }
 
-async function lookAt(options: CommonOptions, context: CliContext, signal: AbortSignal): Promise<StatusView> {
+function expectSense(given: StatusOptions): void {
+  const { watch = false, cluster = false, quiet = false } = given;
+  const refuse = (what: string, options: string) => new ToldError('option-misplaced', { what, options });
+  if (isForMonitoring(given) && (watch || cluster))
+    throw refuse('a check and metrics are one look at this node', watch ? '--watch' : '--cluster');
+  if (watch && cluster)
+    throw refuse(
+      'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster',
+      '--cluster',
+    );
+  if (watch && quiet) throw refuse('muster status --watch only shows something', '--quiet');
+}
+
+function show(view: StatusView, options: StatusOptions, context: CliContext): number {
+  const { console } = context;
+  const { format, check = false, quiet = false } = options;
+  if (format === 'json') console.out(`${JSON.stringify(statusDocument(view), null, 2)}\n`);
+  else if (format === 'prometheus') console.out(renderStatusMetrics(view));
+  else if (!quiet) console.out(check ? checkLine(healthOf(view)) : renderStatus(view, textOptions(context, options)));
+  if (check) return levels.indexOf(healthOf(view).level);
+  // The metrics say that the state is unknown, and must replace the old ones.
+  return view.sawSystemd || format === 'prometheus' ? 0 : 1;
+}
+
+async function lookAt(asked: Omit<Looking, 'ports'>): Promise<StatusView> {
+  const { options, context } = asked;
   const { host, bootId } = context.system.identity();
   const [run, loaded] = await Promise.all([readRun(options, context), load(context, options)]);
-  const live = await withPortsToLook(context, options, ports =>
-    lookAtUnits(loaded.config, { options, context, ports, signal }),
-  ).catch((error: unknown) => {
+  const { config } = loaded;
+  const ended = run.report?.bootId === bootId && run.report.outcome !== null ? run.report : undefined;
+  // Without root, a prerequisite may only seem to be missing.
+  const mayLook = context.system.userId === 0 || options.user === true;
+  const live = await withPortsToLook(context, options, async ports => {
+    const [units, again] = await Promise.all([
+      lookAtUnits(config, { ...asked, ports }),
+      ended && config && mayLook ? lookAgain(ended, config, { ...asked, ports }) : [],
+    ]);
+    return { ...units, again };
+  }).catch((error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     noticeTo(context)('daemons-unseen', { reason: error.message });
     return undefined;
   });
-  const unknown = { daemons: [], finished: [], cluster: undefined, bootUnit: undefined };
+  const unknown = { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles: [], again: [] };
   const file = await fileViewOf(loaded, options, context);
-  return { host, bootId, file, ...run, ...(live ?? unknown), sawSystemd: live !== undefined };
+  const optional = config?.services.flatMap(({ unit, required }) => (required ? [] : unit)) ?? [];
+  return { host, bootId, file, optional, ...run, ...(live ?? unknown), sawSystemd: live !== undefined };
 }
 
 async function readRun(

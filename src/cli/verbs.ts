@@ -118,11 +118,14 @@ export const verbs = [
         flags: '--cluster',
         description: 'show all nodes and the results they published (publish: true)',
       },
+      { flags: '--check', description: 'print one line and exit with 0 to 3, like Nagios plugins' },
     ],
+    formats: ['text', 'json', 'prometheus'],
     examples: [
       ['muster status', ''],
       ['muster status --watch', 'follow a start'],
       ['muster status --cluster', 'show all nodes'],
+      ['muster status --check', 'for monitoring'],
     ],
   },
   {

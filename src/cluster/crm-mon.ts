@@ -25,6 +25,8 @@ export interface CrmView {
   readonly failures: readonly CrmFailure[];
   /** Nodes that are to be fenced, or whose fencing is under way. */
   readonly toBeFenced: readonly string[];
+  /** Fencing with the action `off` that succeeded, or that an administrator confirmed. */
+  readonly switchedOff: readonly { readonly node: string; readonly at: string }[];
   /** `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
   readonly noQuorumPolicy: string | undefined;
 }
@@ -48,8 +50,9 @@ export interface CrmProblem {
 export async function askCrmMon(
   { commands }: Pick<Ports, 'commands'>,
   signal: AbortSignal,
+  patience = timeout,
 ): Promise<CrmView | CrmProblem> {
-  return readCrmMon(await commands.run(crmMonCommand, { timeout, signal, maxOutput }));
+  return readCrmMon(await commands.run(crmMonCommand, { timeout: patience, signal, maxOutput }));
 }
 
 /** The name of this node in the cluster, which is not always the host's; undefined while the controller does not answer. */
@@ -103,7 +106,9 @@ const nodeAttributes = z.object({
   node: z.optional(z.array(z.object({ name: z.string(), attribute: z.optional(z.array(attribute)) }))),
 });
 const fenceHistory = z.object({
-  fence_event: z.optional(z.array(z.object({ target: z.optional(z.string()), status: z.optional(z.string()) }))),
+  fence_event: z.optional(
+    z.array(z.partial(z.object({ target: z.string(), status: z.string(), action: z.string(), completed: z.string() }))),
+  ),
 });
 const crmFailure = z.object({
   op_key: z.optional(z.string()),
@@ -172,6 +177,9 @@ export function readCrmMon(result: CommandResult): CrmView | CrmProblem {
     ),
     failures: (parsed.data.failures?.failure ?? []).map(readFailure),
     toBeFenced: [...new Set([...wanted, ...pending])],
+    switchedOff: (fence_history?.fence_event ?? []).flatMap(({ target = '', status, action, completed = '' }) =>
+      status === 'success' && action === 'off' ? { node: target, at: completed } : [],
+    ),
     noQuorumPolicy: settings?.['no-quorum-policy'],
   };
 }

@@ -15,8 +15,7 @@ const inCrmsh: Readonly<Record<string, string>> = {
   'pcs property set maintenance-mode=false': 'crm configure property maintenance-mode=false',
   'pcs quorum device add model net host=HOST algorithm=ffsplit': 'crm cluster init qdevice --qnetd-hostname HOST',
   'pcs quorum device remove': 'crm cluster remove --qdevice',
-  // pcs confirms the fencing too.
-  'pcs quorum unblock': 'stonith_admin --confirm NODE && corosync-cmapctl -s quorum.cancel_wait_for_all u8 1',
+  'pcs quorum unblock': 'corosync-cmapctl -s quorum.cancel_wait_for_all u8 1',
   'pcs resource enable': 'crm resource start',
   'pcs resource manage': 'crm resource manage',
 };

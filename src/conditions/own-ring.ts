@@ -5,7 +5,7 @@ import type { Ports } from '../ports.ts';
 import type { Observation } from './condition.ts';
 import { bindNetworks, confSections } from '../cluster/corosync-conf.ts';
 import { isInNetwork, type LinkAddress, type LinkReading } from './ip-address-show.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { clusterNodes, nodeNamed } from './ring-addresses.ts';
 
 /** A name takes long with dead name servers, and corosync waits for it too. */
@@ -102,10 +102,6 @@ function hintFor(wanted: readonly string[], other: string | undefined, isOld: bo
   if (other !== undefined)
     return `the name also resolves to ${other}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
   return isOld ? endsWithout : 'without it, corosync would start alone; the address is late, or the file is wrong';
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
 }
 
 /** Asked only if an address is missing. */

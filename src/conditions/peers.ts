@@ -5,13 +5,14 @@
  */
 import * as z from 'zod/mini';
 import { getCorosyncConf } from '../cluster/remedies.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import { installHints } from '../lib/install-hints.ts';
 import { noted } from '../lib/schema-notes.ts';
 import { shortList } from '../lib/short-list.ts';
 import { readCorosyncConf } from '../cluster/corosync-file.ts';
 import { readCib } from '../cluster/cib.ts';
 import { echo } from './echo.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { readLinks } from './ip-address-show.ts';
 import { unseen } from './network-watcher.ts';
 import { onChange } from './on-change.ts';
@@ -75,12 +76,12 @@ async function look({ peers, port }: PeersSettings, ports: Ports, signal: AbortS
   const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
   const named = nodeNamed(hostname?.trim() ?? '', nodes);
   const unnamed = nodes.filter(node => node !== named);
-  const probes = await Promise.all(unnamed.map(node => probe(node, port, ports, signal)));
+  const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
   // Read after the probes, because an address of this node that appeared meanwhile has answered too.
   const reading = await readLinks(ports, signal);
   if (!('links' in reading)) return unseen(reading);
   const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
-  const isOwn = (address: string) => local.includes(address) || address.startsWith('127.') || address === '::1';
+  const isOwn = (address: string) => local.includes(address) || isLoopback(address);
   return judge(
     peers,
     probes.filter(({ addresses }) => !addresses.some(isOwn)),
@@ -117,24 +118,37 @@ interface Probe {
   readonly withoutPing: boolean;
 }
 
-async function probe(node: ClusterNode, port: number, ports: Ports, signal: AbortSignal): Promise<Probe> {
-  const resolved = await Promise.all(node.addresses.map(address => resolve(address, ports, signal)));
+/** `limit` is for each step: the name, the connection and the echo. */
+export async function probe(
+  node: ClusterNode,
+  { port, limit }: { readonly port: number; readonly limit?: Milliseconds },
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Probe> {
+  const resolved = await Promise.all(
+    node.addresses.map(address => resolve(address, limit ?? nameTimeout, ports, signal)),
+  );
   const addresses = [...new Set(resolved.flat())];
   const connections = await Promise.all(
-    addresses.map(host => ports.network.connect({ host, port }, connectTimeout, signal)),
+    addresses.map(host => ports.network.connect({ host, port }, limit ?? connectTimeout, signal)),
   );
   if (connections.some(connection => connection.open || connection.why === 'refused'))
     return { node, addresses, answers: true, withoutPing: false };
   // Each ping is a process, so only hosts that do not answer TCP get one.
-  const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal)));
+  const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal, limit)));
   const withoutPing = echoes.some(one => !one.answered && one.why === 'missing');
   return { node, addresses, answers: echoes.some(({ answered }) => answered), withoutPing };
 }
 
-async function resolve(address: string, { network }: Ports, signal: AbortSignal): Promise<readonly string[]> {
+async function resolve(
+  address: string,
+  limit: Milliseconds,
+  { network }: Ports,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   const literal = canonicalAddress(address);
   if (literal !== undefined) return [literal];
-  const answer = await network.resolve({ name: address, type: undefined, server: undefined }, nameTimeout, signal);
+  const answer = await network.resolve({ name: address, type: undefined, server: undefined }, limit, signal);
   return 'answers' in answer ? answer.answers.map(text => canonicalAddress(text) ?? text) : [];
 }
 

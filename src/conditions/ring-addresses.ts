@@ -4,6 +4,8 @@ import { confSections, type ConfSection } from '../cluster/corosync-conf.ts';
 export interface ClusterNode {
   /** Its `name`, else its first address. */
   readonly name: string;
+  /** Its `nodeid`, which corosync 2 does not need. */
+  readonly id?: string | undefined;
   /** The names by which corosync may know it, including its `ring0_addr`. */
   readonly names: readonly string[];
   /** One for each ring, as in the file: an address or a name. */
@@ -18,7 +20,12 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
     const rings = [...values.keys()].filter(key => /^ring\d+_addr$/.test(key));
     const inOrder = rings.toSorted((one, other) => Number(/\d+/.exec(one)) - Number(/\d+/.exec(other)));
     const names = [values.get('name'), values.get('ring0_addr')].filter(name => name !== undefined);
-    return { name: names[0] ?? '', names, addresses: inOrder.map(key => values.get(key) ?? '') };
+    return {
+      name: names[0] ?? '',
+      id: values.get('nodeid'),
+      names,
+      addresses: inOrder.map(key => values.get(key) ?? ''),
+    };
   });
 }
 

@@ -17,6 +17,8 @@ export interface Finding<Code extends string = FindingCode> {
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
+  /** Only of an obstacle. */
+  readonly effect?: string | undefined;
 }
 
 /** What the cluster says of itself, once pacemaker or corosync answers. Undefined: not known. */
@@ -168,6 +170,8 @@ export type RunEventBody =
   | { readonly type: 'stop-requested'; readonly cause: StopCause; readonly deferred: boolean }
   | {
       readonly type: 'run-ended';
+      /** The unit whose state held the node. */
+      readonly heldBy?: string;
       readonly outcome: Outcome;
       readonly exitCode: number;
       readonly reason: string;

@@ -1,6 +1,6 @@
 /** Orders of other tools while a boot waits: `pcs cluster disable` and `pcs cluster stop`. */
 import { corosync } from '../cluster/units.ts';
-import { isClusterDisabled } from '../plan/by-muster.ts';
+import { isClusterDisabled, startsTarget } from '../plan/by-muster.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -17,6 +17,7 @@ export async function heldAsDisabled({ config, ports, trigger }: RunContext): Pr
     reason: 'the cluster was disabled on this node while muster waited, so muster does not start it',
     advice: `to start it: systemctl enable pacemaker corosync; ${startAgain}`,
     step: startAgain,
+    culprit: startsTarget,
   };
 }
 

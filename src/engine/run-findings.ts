@@ -1,7 +1,9 @@
 /** The findings of a run: those about the node's set-up, and those that only a run can make. */
+import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
+import type { Ending } from './ending.ts';
 import type { Finding } from './event.ts';
 import { timedOut, within } from '../lib/race.ts';
 import type { Watchlist } from './watchlist.ts';
@@ -33,7 +35,7 @@ export const corosyncAlone: Finding = {
   message:
     'corosync.service was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting',
   remedy:
-    'nothing to do if an earlier run of muster was killed; otherwise let only muster start corosync: systemctl disable corosync; to see what else starts it: muster plan',
+    'nothing to do if an earlier run of muster was killed; otherwise see what starts corosync at boot: muster plan',
 };
 
 export function unmetWhileUp(name: string, reason: string): Finding {
@@ -53,4 +55,17 @@ export function tellUnproved({ config, emit }: RunContext, watchlist: Pick<Watch
     const message = `prerequisite ${name}: ${reason}`;
     emit({ type: 'finding', finding: { code: 'unproved', severity: 'warning', message, remedy: hint } });
   }
+}
+
+/** Adds what keeps the running cluster from its work. The outcome stays, because this node has done its part. */
+export async function withObstacles(context: RunContext, ending: Ending): Promise<Ending> {
+  const { dryRun, done, ports, stop, over, emit } = context;
+  if (dryRun || (ending.outcome !== 'ready' && ending.outcome !== 'degraded')) return ending;
+  const found = await findObstacles([...done.ready], ports, AbortSignal.any([stop.signal, over]));
+  for (const finding of found) emit({ type: 'finding', finding });
+  return {
+    ...ending,
+    reason: [...found.map(({ effect }) => effect), ending.reason].join('; '),
+    advice: [...found.map(({ remedy }) => remedy), ending.advice].filter(part => part !== '').join('; '),
+  };
 }

@@ -15,7 +15,7 @@ import { proceed, type OnWatching } from './proceed.ts';
 import { createPublisher, publishesNothing } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
 import { endingOf, interruptedEnding } from './run-ending.ts';
-import { tellFindings, type LookForFindings } from './run-findings.ts';
+import { tellFindings, withObstacles, type LookForFindings } from './run-findings.ts';
 import { stopAtShutdown } from './shutdown.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
 import { Stop, Stopped } from './stop.ts';
@@ -110,14 +110,15 @@ export async function run(request: RunRequest): Promise<RunResult> {
   stopAtShutdown(context);
   const told = tellFindings(request.findings, context);
   try {
-    const ending = await runToEnding(context, told.begin);
+    const ending = await withObstacles(context, await runToEnding(context, told.begin));
     await watchOver(context).catch(expected);
     await leaveGuard(context);
     await Promise.all([told.begin(), publisher.end(context, ending)]);
     const exitCode = goesOn(context, ending) ? goesOnStatus : exitCodeOf(ending.outcome, stop.cause);
     const advice = wholeAdvice(ending, context);
-    const { outcome, reason, step } = ending;
-    emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...(step === undefined ? {} : { step }) });
+    const { outcome, reason, step, culprit } = ending;
+    const held = outcome === 'held' && culprit !== undefined && { heldBy: culprit };
+    emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step === undefined ? {} : { step }) });
     return { ...ending, advice, exitCode };
   } finally {
     over.abort(new Error('the run is over'));

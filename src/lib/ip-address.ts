@@ -39,3 +39,7 @@ function groupsOf(address: string): number[] {
   const zeros = Array.from({ length: 8 - left.length - right.length }, () => '0');
   return [...left, ...zeros, ...right].map(group => parseInt(group, 16));
 }
+
+export function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}

@@ -15,3 +15,11 @@ export interface Finding {
 }
 
 export type FindingCode = keyof typeof findings;
+
+/** A finding that keeps a running cluster from doing its work. It is part of the first line. */
+export interface Obstacle extends Finding {
+  /** Follows `READY, but`. */
+  readonly effect: string;
+  /** True if resources cannot start. */
+  readonly blocks: boolean;
+}

@@ -24,6 +24,7 @@ import { checkSavedText } from './checks/saved-text-check.ts';
 import { checkSbd } from './checks/sbd-check.ts';
 import { checkSbdQuorum } from './checks/sbd-quorum-check.ts';
 import { checkSleeps } from './checks/sleep-check.ts';
+import { fullDisk } from './checks/space-check.ts';
 import { checkStars } from './checks/star-check.ts';
 import { checkStopAfterPacemaker, checkStopOrder } from './checks/stop-order-check.ts';
 import { checkTimeouts } from './checks/timeout-check.ts';
@@ -77,6 +78,14 @@ export function findingsByHand(sight: Sight, commands: Ports['commands'], signal
   const askVersions: Check = () => checkVersions(sight, commands, signal);
   const byHand: typeof checks = [
     starsAsErrors,
+    [
+      ({ config, files }) =>
+        fullDisk(
+          config.services.map(({ unit }) => unit),
+          files,
+        ),
+      'free space',
+    ],
     [checkGuardWatches, 'whether the rejoin guard runs'],
     [askVersions, 'the versions of systemd, corosync and pacemaker'],
     [askPeers, 'whether the peers have the same corosync.conf'],

@@ -36,7 +36,7 @@ export function createVirtualNode(file: Config, scenario: Scenario, startedAt: D
     clock,
     random: seededRandom(scenario.seed),
     // Logs and the tools of diagnosis: nothing went on here that they could tell of.
-    otherCommands: () => ({}),
+    otherCommands: ([program]) => ({ exitCode: program === 'ping' ? 1 : 0 }),
   });
   const courseOf = (name: string) => scenario.prerequisites.get(name) ?? metAtOnce;
   const systemd = createVirtualSystemd(
@@ -57,6 +57,8 @@ export function createVirtualNode(file: Config, scenario: Scenario, startedAt: D
   host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(peersIn(config)) });
   host.files.remove('/run/systemd/container');
   host.files.remove('/run/udev/control');
+  // Peers that are missing from the cluster are off, unless a prerequisite sees them.
+  for (const address of peerAddresses) host.network.set(`${address}:2224`, 'silent');
   answerForCluster(host, systemd, stage.cluster);
 
   for (const { name, spec } of config.prerequisites) play(courseOf(name), propOf(spec, stage), clock);

@@ -10,7 +10,8 @@ export const endings: Readonly<Record<Outcome, Ending>> = {
   ready: {
     exit: '0',
     cause: 'All services run, and muster has checked that each one works.',
-    remedy: 'Nothing.',
+    remedy:
+      'Nothing, unless the first line continues with `but`. Then the cluster cannot do its work yet, and `to do:` has the steps.',
   },
   degraded: {
     exit: '0',

@@ -5,12 +5,14 @@
  */
 import { millisecondsOf } from '../lib/iso-time.ts';
 import { gateWaitOf } from './gate-wait.ts';
+import { healthOf, levels } from './health.ts';
 import { readyAfter } from './key-times.ts';
 import { isUnseen } from './words/prerequisite.ts';
 import { safeLine } from './text/layout.ts';
 import { outcomeMeaning } from './words/outcome.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
+import type { StatusView } from './status-view.ts';
 
 interface Sample {
   readonly labels?: Readonly<Record<string, string>>;
@@ -24,6 +26,24 @@ export function renderPrometheus(report: Report): string {
     ...prerequisiteMetrics(report),
     ...serviceMetrics(report),
     ...otherMetrics(report),
+  ].join('');
+}
+
+/** No name is one of the report, because the collector refuses a metric that two files have. */
+export function renderStatusMetrics(view: StatusView): string {
+  const { level, state } = healthOf(view);
+  return [
+    gauge('node_health', 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.', [
+      { value: levels.indexOf(level) },
+    ]),
+    gauge('node_state', 'The first word of muster status.', [
+      { labels: { state: state.toLowerCase().replaceAll(' ', '-') }, value: 1 },
+    ]),
+    gauge(
+      'node_obstacle',
+      'What keeps the running cluster from its work.',
+      view.obstacles.map(({ code }) => ({ labels: { code }, value: 1 })),
+    ),
   ].join('');
 }
 

@@ -1,3 +1,4 @@
+import { healthOf, type Health } from './health.ts';
 import { attentionOf, type Attention } from './words/cluster.ts';
 import { headlineOf, type Headline } from './words/node.ts';
 import type { LiveDaemon } from './live-daemon.ts';
@@ -12,6 +13,9 @@ export interface StatusDocument {
   readonly headline: Pick<Headline, 'word' | 'message' | 'why' | 'remedy'> | null;
   /** Null: nothing that is wrong by the daemons alone. */
   readonly attention: Attention | null;
+  /** As `--check` has it. */
+  readonly health: Health['level'];
+  readonly obstacles: StatusView['obstacles'];
   /** The current boot: the run may be of an earlier one. */
   readonly bootId: string;
   readonly run: Report | null;
@@ -29,6 +33,8 @@ export function statusDocument(view: StatusView): StatusDocument {
     inProgress,
     headline: inProgress ? null : { word, message, why, remedy },
     attention: attentionOf({ daemons, inProgress }) ?? null,
+    health: healthOf(view).level,
+    obstacles: view.obstacles,
     bootId,
     run: report ?? null,
     daemons,

@@ -1,5 +1,6 @@
 /** What is known of a node when somebody asks how it is. */
 import type { Milliseconds } from '../lib/duration.ts';
+import type { Obstacle } from '../plan/finding.ts';
 import type { LiveDaemon } from './live-daemon.ts';
 import type { Report, ReportedCluster } from './report.ts';
 
@@ -24,6 +25,20 @@ export interface StatusView {
   readonly finished: readonly string[];
   /** What the daemons say of the cluster now; undefined when none of them says anything. */
   readonly cluster: ReportedCluster | undefined;
+  /** The services that the file does not require. */
+  readonly optional: readonly string[];
+  readonly obstacles: readonly Obstacle[];
+  /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */
+  readonly again: readonly SecondLook[];
+}
+
+export interface SecondLook {
+  /** The prerequisite, if it is one. */
+  readonly name?: string;
+  readonly isOver: boolean;
+  /** One sentence with its subject. Empty if the words of the run are still true. */
+  readonly fact: string;
+  readonly hint?: string | undefined;
 }
 
 /** muster.service as systemd has it now. */

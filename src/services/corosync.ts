@@ -43,7 +43,7 @@ const noLink: ReadinessLook = {
 };
 
 /** The option alone is not enough, because a cluster that has lost quorum has it too. */
-async function waitsForAll({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<boolean> {
+export async function waitsForAll({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<boolean> {
   const argv = ['corosync-cmapctl', '-g', 'runtime.votequorum.wait_for_all_status'];
   const { stdout } = await commands.run(argv, { timeout: 5000, signal });
   return /= 1\s*$/.test(stdout);

@@ -5,6 +5,9 @@ export interface QuorumAfter {
   /** The ids of the nodes that stay. If there are none, no quorum can be lost. */
   readonly staying: readonly number[];
   readonly own: number;
+  /** The first ring address that corosync uses for this node. */
+  readonly address: string;
+  readonly totalVotes: number;
   readonly remainingVotes: number;
   readonly expectedVotes: number;
   /** The votes needed for quorum. 1 with `two_node`. */
@@ -44,6 +47,8 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
   return {
     staying: staying.map(({ id }) => id),
     own: own.id,
+    address: /([^\s,]+)(?:, ?[^\s,]+)* \(local\)/.exec(stdout)?.[1] ?? '',
+    totalVotes: number('Total votes') ?? 0,
     remainingVotes: [...staying, ...device].reduce((sum, { votes }) => sum + votes, 0),
     expectedVotes,
     quorum,

@@ -146,7 +146,7 @@ describe('the schema as such', () => {
   });
 
   it('has examples that muster takes, and defaults as the file has them', () => {
-    const beside: Record<string, object> = { maxOffset: { daemon: 'chrony' } };
+    const beside: Record<string, object> = { maxOffset: { daemon: 'chrony' }, space: { free: '1G' } };
     for (const [kind, { properties = {} }] of Object.entries(definitions('kinds'))) {
       for (const [field, { examples = [] }] of Object.entries(properties)) {
         const main = properties[kind]?.['examples'] as unknown[] | undefined;

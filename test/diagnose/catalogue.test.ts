@@ -23,7 +23,5 @@ test.each(catalogue)('$code does not claim that other services were not started'
 // Either of them on a node whose peer is alive makes two nodes run the same resources.
 test.each(catalogue)('$code advises nothing that parts a cluster from a peer that is alive', ({ todo }) => {
   const dangerous = /quorum unblock|stonith confirm|stonith_admin\s+(?:-C|--confirm)/;
-  const first = todo.indexOf('first make sure that the peer is powered off');
-  const at = todo.search(dangerous);
-  if (at >= 0) expect(first >= 0 && first < at, todo).toBe(true);
+  expect(todo).not.toMatch(dangerous);
 });

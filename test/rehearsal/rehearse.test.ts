@@ -105,7 +105,7 @@ describe('a scenario decides what becomes of the run', () => {
     [
       'there is no quorum yet',
       'cluster: { quorate: false, waitForAll: true }',
-      'corosync 0s, pacemaker 0.3s, pcsd 0.3s: ready after 2.3s',
+      'corosync 0s, pacemaker 0.3s, pcsd 0.3s: ready after 3.3s',
     ],
   ])('%s', async (_, scenario, expected) => {
     expect(story(await play(file, scenario))).toBe(expected);

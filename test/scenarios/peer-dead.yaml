@@ -5,9 +5,9 @@ scenario: { prerequisites: { peer: never }, cluster: { quorate: false, waitForAl
 expected:
   outcome: degraded
   exitCode: 0
-  after: 182.3s
+  after: 183.3s
   heldUpBy: peer
-  why: 'corosync.service, pacemaker.service, pcsd.service are up and work; missing but optional: peer'
+  why: 'this node waits for n2, so no resource starts; corosync.service, pacemaker.service, pcsd.service are up and work; missing but optional: peer'
   prerequisites:
     ring0: met at 10s
     peer: late, waited 180s
@@ -16,3 +16,4 @@ expected:
     pacemaker: requested at 180.3s, ready at 182.3s
     pcsd: requested at 180.3s, ready at 182s
   cluster: not quorate, waits for all, DC n1
+  findings: [peer-silent]

@@ -5,11 +5,12 @@ scenario: { cluster: { quorate: false, waitForAll: true } }
 expected:
   outcome: ready
   exitCode: 0
-  after: 2.3s
+  after: 3.3s
   heldUpBy: pacemaker
-  why: corosync.service, pacemaker.service, pcsd.service are up and work
+  why: this node waits for n2, so no resource starts; corosync.service, pacemaker.service, pcsd.service are up and work
   services:
     corosync: requested at 0s, ready at 0.3s
     pacemaker: requested at 0.3s, ready at 2.3s
     pcsd: requested at 0.3s, ready at 2s
   cluster: not quorate, waits for all, DC n1
+  findings: [peer-silent]

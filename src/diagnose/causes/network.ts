@@ -62,7 +62,7 @@ export const quorumCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'this node waits until it has seen all other nodes once (wait_for_all)',
     why: 'it runs no resources until then, which is correct, because it cannot know what its peers are running',
-    todo: 'start the other nodes, and this one becomes quorate by itself; if they are up, check the firewall (UDP 5405) and the ring: corosync-cfgtool -s; if one is gone for good, first make sure that the peer is powered off, then: pcs quorum unblock',
+    todo: 'start the other nodes, and this one becomes quorate by itself; if they are up, check the firewall (UDP 5405) and the ring: corosync-cfgtool -s; if one is gone for good: muster explain peer-silent',
     rerun: 'none',
     find: endsFor('waits-for-all'),
   },

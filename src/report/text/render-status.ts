@@ -29,9 +29,9 @@ export function renderStatus(view: StatusView, style: Style): string {
 }
 
 /** `READY on n1: ...`, `STRANDED: ...`. */
-function headLines({ word, verdict, where, message, why, remedy }: Headline, style: Style): string[] {
+function headLines({ word, verdict, where, message, why, remedy, isImpeded }: Headline, style: Style): string[] {
   const place = clean(where, style);
-  const text = [place, clean(message, style)].filter(part => part !== '').join(': ');
+  const text = [place, clean(message, style)].filter(part => part !== '').join(isImpeded ? ', but ' : ': ');
   const lines = wrap(place ? `${word} ` : `${word}: `, text, style.columns);
   return [
     ...lines.map((line, index) => (index === 0 ? line.replace(word, paint(word, verdictPaint[verdict], style)) : line)),

@@ -27,7 +27,11 @@ export function renderText(report: Report, options: TextOptions): string {
     prerequisiteLines(report, options),
     serviceLines(report, options),
     clusterLines(report, options),
-    findingLines(report.findings, options),
+    // Obstacles are in the head.
+    findingLines(
+      report.findings.filter(({ effect }) => effect === undefined),
+      options,
+    ),
     defectLines(report.defects, options),
     diagnosisLines(report, options),
   ];

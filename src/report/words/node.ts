@@ -1,11 +1,12 @@
 /** How a node is at this moment, in one line, and what to do: by its daemons, its boot unit and, where that still holds, its last run. */
 import { attentionOf } from './cluster.ts';
-import { meaningOf, verdictOf } from './outcome.ts';
+import { meaningOf, obstacleWords, outcomeMeaning, verdictOf } from './outcome.ts';
 import { joinNames } from '../../lib/join-names.ts';
+import { shortList } from '../../lib/short-list.ts';
 import type { Report } from '../report.ts';
 import type { Outcome } from '../../engine/event.ts';
 import type { LiveDaemon } from '../live-daemon.ts';
-import type { BootFailure, BootUnit, FileView, StatusView } from '../status-view.ts';
+import type { BootFailure, BootUnit, FileView, SecondLook, StatusView } from '../status-view.ts';
 import type { Verdict } from '../timeline/lane.ts';
 import { typed } from '../../systemd/unit-name.ts';
 
@@ -24,11 +25,108 @@ export interface Headline {
   readonly isOfRun: boolean;
   /** It reports a problem in the file. */
   readonly isOfFile?: boolean;
+  /** The message limits the word: `READY, but`. */
+  readonly isImpeded?: boolean;
 }
 
 /** Of a node on which no run is in progress. */
 export function headlineOf(view: StatusView): Headline {
-  return needsAttention(view) ?? withoutRun(view) ?? changedSince(view) ?? ofRun(view);
+  const attention = needsAttention(view);
+  if (attention) return attention;
+  const head = withoutRun(view) ?? changedSince(view) ?? lookedAgain(view, ofRun(view));
+  return view.obstacles.length === 0 || view.running ? head : withObstacles(head, view);
+}
+
+function withObstacles(head: Headline, { obstacles, daemons, optional }: StatusView): Headline {
+  const { effect, why, remedy } = obstacleWords(obstacles);
+  const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
+  const joined = (...parts: string[]) => parts.filter(part => part !== '').join('; ');
+  return {
+    ...head,
+    isImpeded: isImpeded && head.word !== 'NO RUN',
+    verdict: head.verdict === 'good' ? 'doubtful' : head.verdict,
+    message: isImpeded ? effect : joined(head.message, effect),
+    why: joined(why, head.verdict === 'good' ? '' : head.why),
+    remedy: joined(remedy, head.remedy),
+  };
+}
+
+/** Corrects the words of the last run by what muster has just checked. */
+function lookedAgain(view: StatusView, head: Headline): Headline {
+  const { report, daemons, again, bootUnit } = view;
+  if (!report?.outcome || report.outcome === 'interrupted') return head;
+  if (wasGood(report.outcome)) return daemons.length === 0 ? head : afterGoodRun(view, report, head);
+  const then = bootUnit?.isStarting === true ? 'muster.service keeps trying by itself until it works' : 'muster up';
+  const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
+  const facts = again.map(({ fact }) => fact).filter(fact => fact !== '');
+  const bad = daemons.filter(daemon => !works(daemon) && !view.finished.includes(daemon.unit));
+  if (again.length === 0) {
+    if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
+    if (culprit?.ready === false) return { ...head, why: `${culprit.unit} is still not ready: ${culprit.detail}` };
+    return { ...head, why: `in the last run, ${head.why}` };
+  }
+  const left = again.filter(({ isOver }) => !isOver);
+  if (left.length === 0) {
+    const why = `the reason of the last run is gone: ${joinNames(facts, 5)}`;
+    return bad.length > 0 ? { ...byDaemons(view, bad), why, remedy: then } : working(view);
+  }
+  if (facts.length === 0) return head;
+  const hint = left[0]?.hint ?? toCheck(left);
+  return {
+    ...head,
+    why: shortList(
+      left.map(look => factOf(look, report)),
+      5,
+      '; ',
+    ),
+    remedy: `${hint}; then: ${then}`,
+  };
+}
+
+/** The obstacles of that time may be gone, and something optional may have come. */
+function afterGoodRun({ daemons, again }: StatusView, report: Report, head: Headline): Headline {
+  const past = obstacleWords(report.findings);
+  if (daemons.some(isUnchecked)) {
+    const message = `${past.effect}; that was at the end of the last run, and the current state is unknown`;
+    return past.effect === ''
+      ? head
+      : { ...head, isImpeded: true, message, why: past.why, remedy: 'as root: muster status' };
+  }
+  const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
+  const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
+  if (past.effect === '' && lacking.length === lacked.length && !again.some(({ isOver }) => isOver)) return head;
+  const left = again.filter(({ isOver }) => !isOver);
+  const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
+  if (missing.length === 0) {
+    const isOfRun = report.outcome === 'ready';
+    return { ...head, word: 'READY', verdict: 'good', message: outcomeMeaning.ready, why: '', remedy: '', isOfRun };
+  }
+  return {
+    ...head,
+    message: `every required service works; missing: ${joinNames(missing, 5)}`,
+    why: shortList(
+      [...left.map(look => factOf(look, report)), ...lacking.map(unit => `${unit} does not work`)],
+      5,
+      '; ',
+    ),
+    remedy: left.length > 0 ? toCheck(left) : 'muster up',
+  };
+}
+
+function factOf({ name, fact }: SecondLook, { prerequisites }: Report): string {
+  return fact || `${name ?? ''} is not met: ${prerequisites.find(one => one.name === name)?.detail ?? ''}`;
+}
+
+function toCheck(looks: readonly SecondLook[]): string {
+  return `see what is missing: muster check ${looks
+    .slice(0, 5)
+    .map(({ name }) => name)
+    .join(' ')}`;
+}
+
+/** True if it runs, but muster could not ask it, for example without root. */
+export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
+  return ready === undefined && detail !== '';
 }
 
 /** The last run is one of this boot. */
@@ -131,18 +229,26 @@ function fileWords(file: FileView): WhyAndRemedy | undefined {
 }
 
 /** What is so now is not what the run found: the daemons tell. */
-function changedSince({ host, report, daemons, finished }: StatusView): Headline | undefined {
+function changedSince(view: StatusView): Headline | undefined {
+  const { report, daemons, finished } = view;
   if (!report?.outcome) return undefined;
   if (!wasGood(report.outcome)) {
     const isProved = daemons.length > 0 && daemons.every(daemon => isProvedNow(daemon, report));
-    const now = { word: 'WORKING', verdict: 'good', where: `on ${host}`, message: 'every service works now' } as const;
-    return isProved ? { ...now, why: '', remedy: '', isOfRun: false } : undefined;
+    return isProved ? working(view) : undefined;
   }
   // A degraded run has already reported what is missing, and a oneshot may have finished.
   const isKnown = ({ unit }: LiveDaemon) =>
     report.services.some(service => service.unit === unit && (service.state !== 'ready' || finished.includes(unit)));
   const bad = daemons.filter(daemon => !works(daemon) && !isKnown(daemon));
-  if (bad.length === 0) return undefined;
+  return bad.length === 0 ? undefined : byDaemons(view, bad);
+}
+
+function working({ host }: StatusView): Headline {
+  const message = 'every service works now';
+  return { word: 'WORKING', verdict: 'good', where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
+}
+
+function byDaemons({ host, daemons }: StatusView, bad: readonly LiveDaemon[]): Headline {
   const isDown = stackOf(daemons).length > 0 && stackOf(daemons).every(({ active }) => active === 'inactive');
   return {
     word: isDown ? 'DOWN' : 'NOT WORKING',
@@ -219,7 +325,7 @@ function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: 
 }
 
 /** If muster could not check it, for example without root, systemd's state counts. */
-function works({ active, ready }: LiveDaemon): boolean {
+export function works({ active, ready }: LiveDaemon): boolean {
   return active === 'active' && ready !== false;
 }
 

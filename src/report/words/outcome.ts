@@ -25,8 +25,10 @@ const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
 };
 
 /** What the outcome of this run means; for a degraded one also what is missing. */
-export function meaningOf(outcome: Outcome, report: Missing & Pick<Report, 'dryRun'>): string {
+export function meaningOf(outcome: Outcome, report: Missing & Pick<Report, 'dryRun' | 'findings'>): string {
   const { dryRun, services } = report;
+  const { effect } = obstacleWords(report.findings);
+  if (effect !== '') return effect;
   const missing = outcome === 'degraded' ? joinNames(missingIn(report), 5) : '';
   if (missing === '') return (dryRun ? dryRunMeaning[outcome] : undefined) ?? outcomeMeaning[outcome];
   const works = services.every(({ state }) => state === 'ready')
@@ -35,11 +37,20 @@ export function meaningOf(outcome: Outcome, report: Missing & Pick<Report, 'dryR
   return `${dryRun ? 'nothing was started' : works}; missing: ${missing}`;
 }
 
+/** Of the findings that are obstacles; empty if none is. */
+export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'why' | 'remedy', string>> {
+  const obstacles = findings.filter(({ effect }) => effect !== undefined);
+  return {
+    effect: obstacles.map(({ effect }) => effect).join('; '),
+    why: obstacles.map(({ message, code }) => `${message} [${code}]`).join('; '),
+    remedy: obstacles.map(({ remedy }) => remedy).join('; '),
+  };
+}
+
 type Missing = Pick<Report, 'prerequisites' | 'services' | 'events'>;
 
 function missingIn({ prerequisites, services, events }: Missing): string[] {
-  const skips = events.filter(event => event.type === 'prerequisite-skipped');
-  const onRequest = new Set(skips.flatMap(({ name, by }) => (by === undefined ? [] : [name])));
+  const onRequest = skippedOnRequest(events);
   return [
     ...prerequisites.flatMap(({ name, state, required }) => {
       if (onRequest.has(name)) return [`${name} (skipped)`];
@@ -47,6 +58,21 @@ function missingIn({ prerequisites, services, events }: Missing): string[] {
     }),
     ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : [unit])),
   ];
+}
+
+/** The prerequisites because of which a run did not end as ready. */
+export function missedPrerequisites({ outcome, prerequisites, events }: Report): Report['prerequisites'] {
+  if (outcome === 'degraded') {
+    const onRequest = skippedOnRequest(events);
+    return prerequisites.filter(({ name, state, seen }) => state !== 'met' && (seen !== null || onRequest.has(name)));
+  }
+  const unmet = prerequisites.filter(({ required, state }) => required && state !== 'met' && state !== 'skipped');
+  return unmet.some(({ state }) => state === outcome) ? unmet.filter(({ seen }) => seen !== null) : [];
+}
+
+function skippedOnRequest(events: Report['events']): ReadonlySet<string> {
+  const skips = events.filter(event => event.type === 'prerequisite-skipped');
+  return new Set(skips.flatMap(({ name, by }) => (by === undefined ? [] : [name])));
 }
 
 export function verdictOf(outcome: Outcome | null): Verdict {
@@ -96,8 +122,10 @@ export interface Heading {
 
 export function headingOf(report: Report): Heading {
   const { outcome, host, exitCode, diagnosis, reason, advice, durationMs } = report;
+  const obstacles = obstacleWords(report.findings).why;
   const lines: readonly (readonly [string, string])[] = [
-    ['Why', reason],
+    ['Why', obstacles || reason],
+    ['Without', obstacles && outcome === 'degraded' ? joinNames(missingIn(report), 5) : ''],
     ['Cause', diagnosis?.cause ? `${diagnosis.cause.message} [${diagnosis.cause.code}]` : ''],
     ['Beware', describeStranded(report)],
     ['To do', advice],
@@ -105,7 +133,7 @@ export function headingOf(report: Report): Heading {
   return {
     word: outcome === null ? 'IN PROGRESS' : outcome.toUpperCase(),
     verdict: verdictOf(outcome),
-    sentence: `${outcome === null ? 'for' : 'after'} ${formatDuration(durationMs)} on ${host}${outcome === null ? '' : `: ${meaningOf(outcome, report)}`}`,
+    sentence: `${outcome === null ? 'for' : 'after'} ${formatDuration(durationMs)} on ${host}${outcome === null ? '' : `${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}`}`,
     begun: `${describeStart(report)}${exitCode === null ? '' : `, exit code ${exitCode}`}`,
     lines: lines.filter(([, text]) => text !== ''),
   };

@@ -217,6 +217,11 @@ export const clusterCases: Case[] = [
     found: ['timeouts warning: pacemaker has 3min'],
   },
   {
+    when: 'the disk of both daemons is full',
+    files: { '/var/lib/pacemaker': 'full', '/var/lib/corosync': 'full' },
+    found: ['disk-full warning: /var/lib/pacemaker is full'],
+  },
+  {
     when: 'sbd sleeps longer than systemd lets it',
     units: sbd(90_000),
     files: { '/etc/default/sbd': '# delay\nSBD_DELAY_START="120"\n' },

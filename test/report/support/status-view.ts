@@ -18,5 +18,8 @@ export const unknownNode: StatusView = {
   file: { is: 'valid' },
   daemons: [],
   finished: [],
+  optional: [],
+  obstacles: [],
+  again: [],
   cluster: undefined,
 };

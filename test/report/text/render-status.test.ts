@@ -129,8 +129,8 @@ Waiting 2s of at most 10min: 0 of 2 met
     expect(status({ report: reportOf(runs.lateBoot()) })).toMatchInlineSnapshot(`
       "
       LATE on alpha: a deadline passed
-        why:     san was not met within its timeout of 2min; last seen: 10.9.0.1:3260:
-                 no answer within 2s
+        why:     in the last run, san was not met within its timeout of 2min; last
+                 seen: 10.9.0.1:3260: no answer within 2s
         to do:   look at the storage server and the way to it: nc -vz 10.9.0.1 3260;
                  muster tries again by itself
         last run: 2026-03-01 03:12:09 +01:00, at boot, took 2min 2s

@@ -1,0 +1,60 @@
+/** The state of a node for monitoring, with the four levels of Nagios plugins. */
+import type { StatusView } from './status-view.ts';
+import { cut, safeLine } from './text/layout.ts';
+import { describeCluster } from './words/cluster.ts';
+import { headlineOf, isUnchecked, works, type Headline } from './words/node.ts';
+
+/** The place of each is its exit status. */
+export const levels = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const;
+
+export interface Health {
+  readonly level: (typeof levels)[number];
+  /** The first word of `muster status`. */
+  readonly state: string;
+  /** With the state. */
+  readonly text: string;
+}
+
+export function healthOf(view: StatusView): Health {
+  const { daemons, finished, optional, running, report, obstacles, file, cluster } = view;
+  if (!view.sawSystemd) return { level: 'UNKNOWN', state: 'UNKNOWN', text: 'systemd does not answer' };
+  const down = daemons.filter(daemon => !works(daemon) && !finished.includes(daemon.unit));
+  const isDown = down.some(({ unit }) => !optional.includes(unit));
+  const unchecked = daemons.find(isUnchecked);
+  if (unchecked && !isDown && !running)
+    return { level: 'UNKNOWN', state: 'UNKNOWN', text: `the state of ${unchecked.unit} ${unchecked.detail}` };
+  const isBlocked = obstacles.some(({ blocks }) => blocks);
+  // A node may start for one deadline before anybody has to get up.
+  if (running && report)
+    return {
+      level: report.attempt && isDown ? 'CRITICAL' : 'WARNING',
+      state: 'IN PROGRESS',
+      text: `IN PROGRESS: ${report.reason}`,
+    };
+  const head = headlineOf(view);
+  const lacks = down.length > 0 || obstacles.length > 0 || head.word === 'DEGRADED';
+  const level =
+    isDown || isBlocked || head.word === 'FAILED'
+      ? 'CRITICAL'
+      : lacks || head.verdict === 'bad' || file.is === 'invalid'
+        ? 'WARNING'
+        : 'OK';
+  const notes = [
+    head.word === 'NO RUN' && down.length > 0 && `not working: ${down.map(({ unit }) => unit).join(', ')}`,
+    file.is === 'invalid' && `the file has ${file.problem}`,
+    level === 'OK' && cluster !== undefined && describeCluster(cluster),
+  ];
+  return { level, state: head.word, text: [summaryOf(head, level), ...notes].filter(Boolean).join('; ') };
+}
+
+/** After a run that failed, the message only explains the outcome. */
+function summaryOf({ word, message, why, isOfRun, isImpeded }: Headline, level: Health['level']): string {
+  if (isImpeded === true) return `${word}, but ${message}`;
+  return `${word}: ${level === 'CRITICAL' && isOfRun && why !== '' ? why : message}`;
+}
+
+/** NRPE cuts its answer at 1024 bytes, and Nagios takes what follows a `|` for performance data. */
+export function checkLine({ level, text }: Omit<Health, 'state'>): string {
+  const line = `MUSTER ${level} - ${text}`;
+  return `${cut(safeLine(line).replaceAll('|', '/'), 240, { utf8: false })}\n`;
+}

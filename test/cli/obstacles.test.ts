@@ -1,0 +1,135 @@
+/** READY says so if the cluster cannot do its work. */
+import { describe, expect, test } from 'vitest';
+import { crmMonCommand } from '../../src/cluster/crm-mon.ts';
+import type { Report } from '../../src/report/report.ts';
+import type { StatusDocument } from '../../src/report/status-document.ts';
+import { corosyncConf } from '../lab/cluster-files.ts';
+import { node, type CliNode, type NodeOptions } from './support/node.ts';
+
+const active = { initially: 'active' } as const;
+const waiting = { quorate: false, waitForAll: true };
+const dangerous = /unblock|--confirm|cancel_wait_for_all|quorumtool -e/;
+
+type Peer = 'refused' | 'silent';
+
+function among(peers: readonly Peer[], cluster: NodeOptions['cluster'] = waiting): CliNode {
+  const one = node({
+    cluster: { ...cluster, joins: 0 },
+    daemons: { corosync: active, pacemaker: active, pcsd: active },
+  });
+  const { files, network } = one.world.host;
+  files.put('/etc/corosync/corosync.conf', { text: corosyncConf(peers.length + 1) });
+  peers.forEach((peer, index) => network.set(`10.77.0.${12 + index}:2224`, peer));
+  return one;
+}
+
+function pacemakerSays(one: CliNode, { options = '', nodes = '', more = '' }): void {
+  const summary = `<summary><current_dc present="true" name="n1"/><cluster_options stonith-enabled="true" ${options}/></summary>`;
+  const stdout = `<pacemaker-result>${summary}<nodes><node name="n1" id="1" online="true"/>${nodes}</nodes>${more}</pacemaker-result>`;
+  one.world.host.commands.answer(crmMonCommand, { stdout });
+}
+
+function fencing(one: CliNode, { targets = ['n2'], action = 'off', status = 'success', age = 0, nodes = '' }): void {
+  const at = new Date(one.world.host.clock.wallTime().getTime() - age).toISOString();
+  const events = targets.map(
+    target => `<fence_event action="${action}" target="${target}" status="${status}" completed="${at}"/>`,
+  );
+  pacemakerSays(one, { nodes, more: `<fence_history>${events.join('')}</fence_history>` });
+}
+
+async function status(one: CliNode): Promise<StatusDocument> {
+  return JSON.parse((await one.run('status', '--format', 'json')).out) as StatusDocument;
+}
+
+test.each([
+  ['refused', 'corosync does not see n2', 'UDP 5405'],
+  ['silent', 'this node waits for n2', 'start n2'],
+] as const)(
+  'a peer that is %s: the first line and the advice say it, and the outcome stays',
+  async (peer, effect, step) => {
+    const one = among([peer]);
+    const { code, out } = await one.run('up');
+    expect(code).toBe(0);
+    for (const text of [out, (await one.run('report')).out, (await one.run('status')).out]) {
+      expect(text.split('\n')[0]).toMatch(new RegExp(`^READY .*on n1, but ${effect}`));
+      expect(text).not.toMatch(dangerous);
+    }
+    const { outcome, advice } = JSON.parse((await one.run('report', '--format', 'json')).out) as Report;
+    expect([outcome, advice]).toEqual(['ready', expect.stringContaining(step)]);
+    Object.assign(one.world.cluster, { quorate: true, members: 2 });
+    expect((await status(one)).headline).toEqual({
+      word: 'READY',
+      message: 'every service works',
+      why: '',
+      remedy: '',
+    });
+  },
+);
+
+test('a peer that joins while muster looks for it is no obstacle', async () => {
+  const one = among(['silent']);
+  one.world.host.clock.schedule(500, () => Object.assign(one.world.cluster, { quorate: true, members: 2 }));
+  expect((await one.run('up')).out).toMatch(/^READY .*: every service works/);
+});
+
+describe('muster advises to continue without a peer', () => {
+  test.each<[string, Peer[], Parameters<typeof fencing>[1]]>([
+    ['answers, as after the fencing of its storage', ['refused'], {}],
+    ['was only rebooted', ['silent'], { action: 'reboot' }],
+    ['could not be fenced', ['silent'], { status: 'failed' }],
+    ['was fenced long ago', ['silent'], { age: 3_600_000 }],
+    ['was lost again since', ['silent'], { nodes: '<node name="n2" id="2" unclean="true"/>' }],
+    ['is not the only one', ['silent', 'silent'], {}],
+  ])('not if that %s', async (_, peers, event) => {
+    const one = among(peers);
+    fencing(one, event);
+    const { obstacles } = await status(one);
+    expect(obstacles).toHaveLength(1);
+    expect(obstacles[0]?.remedy).not.toMatch(dangerous);
+  });
+
+  test.each<[Peer[], number, string]>([
+    [['silent'], 1, ': pcs quorum unblock'],
+    [['silent', 'silent'], 2, ': pcs quorum unblock && corosync-quorumtool -e 1'],
+  ])('if all of %j were switched off', async (peers, quorum, steps) => {
+    const one = among(peers, { ...waiting, quorum });
+    fencing(one, { targets: ['n2', 'n3'] });
+    expect((await status(one)).obstacles[0]?.remedy.slice(-steps.length)).toBe(steps);
+  });
+});
+
+test.each<[string, Peer[], NodeOptions['cluster'], Parameters<typeof pacemakerSays>[1], string, string[]]>([
+  ['a majority without one node', ['refused', 'refused'], { members: 2, quorum: 2 }, {}, 'OK', []],
+  ['a survivor with quorum', ['silent'], { quorum: 2 }, {}, 'OK', []],
+  ['a node with quorum beside a living peer', ['refused'], { quorum: 2 }, {}, 'WARNING', ['peer-unseen']],
+  [
+    'a cluster that ignores quorum',
+    ['silent'],
+    waiting,
+    { options: 'no-quorum-policy="ignore"' },
+    'WARNING',
+    ['peer-silent'],
+  ],
+  [
+    'a survivor that cannot fence',
+    ['silent'],
+    { quorum: 2 },
+    { nodes: '<node name="n2" id="2" unclean="true"/>' },
+    'CRITICAL',
+    ['peer-unclean'],
+  ],
+])('%s', async (...[, peers, cluster, says, level, codes]) => {
+  const one = among(peers, cluster);
+  pacemakerSays(one, says);
+  const { health, obstacles } = await status(one);
+  expect([health, obstacles.map(({ code }) => code)]).toEqual([level, codes]);
+});
+
+test('the name of a peer leads to this node itself', async () => {
+  const one = among(['silent']);
+  const { files, network } = one.world.host;
+  files.put('/etc/corosync/corosync.conf', { text: corosyncConf(2).replace('10.77.0.12', 'n2') });
+  network.setName('n2', ['127.0.1.1']);
+  network.set('127.0.1.1:2224', 'refused');
+  expect((await status(one)).obstacles[0]?.message).toContain('the ring address of n2 is 127.0.1.1 here');
+});
