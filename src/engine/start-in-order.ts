@@ -239,7 +239,7 @@ function notTriedAgain(unit: string, { ending, detail }: { readonly ending: Endi
 
 function failedStart(unit: string, { outcome, detail, why, hopeless }: Extract<StartResult, { is: 'failed' }>): Ending {
   if (outcome === 'late') {
-    const advice = 'see what it waits for: systemctl list-jobs --after';
+    const advice = 'see what it waits for: systemctl list-jobs --before';
     return {
       outcome,
       reason: `${unit} has not started yet, because ${detail}`,

@@ -1,4 +1,5 @@
 import type { Explanation } from '../messages/entry.ts';
+import { obstacles } from './obstacle-catalogue.ts';
 
 interface Entry extends Explanation {
   /** How serious it is, with any exception. */
@@ -13,13 +14,6 @@ export const findings = {
       'systemd starts corosync or pacemaker at boot before the prerequisites are met. The message shows which unit, timer or target does it. sbd has to stay enabled.',
     remedy:
       'Run `muster install`, which disables what it can. Remove links and `Wants=` of a target yourself. If a package has linked the daemons again: `systemctl reenable pacemaker corosync`.',
-  },
-  'cib-unsaved': {
-    severity: 'warning',
-    cause:
-      'One write of the cluster configuration failed, for example on a full disk. pacemaker then keeps all changes in memory only, even after the disk is repaired.',
-    remedy:
-      'Repair the disk. Then run `pkill -PIPE -x pacemaker-based`, which allows writes again and stops nothing. The next change of the configuration is saved with all earlier ones.',
   },
   circular: {
     severity: 'error, or a warning if the prerequisite is optional or may be met without this node',
@@ -60,12 +54,6 @@ export const findings = {
       'A prerequisite waits for a unit that systemd starts only after muster.service or multi-user.target. At boot each would wait for the other until the deadline.',
     remedy:
       'Remove the ordering (`After=`, or `Before=` of the other unit), or the prerequisite. `muster install` refuses a file with which the node would never start.',
-  },
-  'disk-full': {
-    severity: 'warning',
-    cause:
-      'The file system of /var/lib/pacemaker or /var/lib/corosync has less than 256 KiB or no inodes left. pacemaker runs, but it loses changes of the configuration when it stops.',
-    remedy: 'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
   },
   gap: {
     severity: 'warning, or a note for sbd with `wait_for_all`',
@@ -148,33 +136,6 @@ export const findings = {
       'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
     remedy: 'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
   },
-  'peer-fenced': {
-    severity: 'warning',
-    cause:
-      'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',
-    remedy: 'Run the command in the finding. Keep those nodes off until their network works.',
-  },
-  'peer-silent': {
-    severity: 'warning',
-    cause:
-      'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
-    remedy:
-      'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step.',
-  },
-  'peer-unclean': {
-    severity: 'warning',
-    cause:
-      'The cluster has lost a node, and its fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
-    remedy:
-      'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`.',
-  },
-  'peer-unseen': {
-    severity: 'warning',
-    cause:
-      "Another node answers on the network, but is not in the membership. Its cluster has not started yet, or a firewall drops corosync's packets.",
-    remedy:
-      'Run `muster status` on that node. If its cluster runs, open UDP 5405-5412 between all nodes. Do not force quorum, because that node is alive.',
-  },
   'program-missing': {
     severity: 'error, or a warning for the program of a `command:` prerequisite',
     cause: 'muster needs a program that is not installed. The message says what for.',
@@ -218,13 +179,6 @@ export const findings = {
     cause:
       'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
     remedy: 'Disable the unit on all nodes with the command in the finding. This does not stop it.',
-  },
-  'ring-loopback': {
-    severity: 'warning',
-    cause:
-      "A ring address in corosync.conf is local to this machine (127.0.0.1, ::1 or localhost), so no other node can be reached. The file in Debian's corosync package is like that. Debian's installer also maps the name of the node to 127.0.1.1 in /etc/hosts.",
-    remedy:
-      'Correct /etc/hosts. For the sample file, run `pcs cluster setup`. Or write the ring addresses of all nodes into corosync.conf on all of them. A cluster that will always have one node can stay as it is.',
   },
   'saved-text': {
     severity: 'error for corosync.conf, else a warning',
@@ -303,4 +257,5 @@ export const findings = {
       'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
     remedy: 'Fix what the message names. Until then, each start of this node takes longer.',
   },
+  ...obstacles,
 } as const satisfies Readonly<Record<string, Entry>>;

@@ -38,7 +38,7 @@ const needShell = /(?:^|\/)(?:test|\[|ls|stat|cat|mountpoint|blockdev|lsblk)$/;
 function namesIn(spec: ConditionSpec): readonly string[] {
   if (spec.kind === 'http') return [new URL(spec.settings.http).hostname, spec.settings.ca ?? ''];
   if (spec.kind === 'command') {
-    const [program = '', ...words] = spec.settings.command;
+    const [program, ...words] = spec.settings.command;
     return [program, ...(needShell.test(program) ? words.filter(word => word.startsWith('/')) : [])];
   }
   if ('count' in spec.settings) return [];

@@ -6,6 +6,7 @@ import { stopsAfter, waysFrom } from '../ordered-after.ts';
 import { unitsUnderTheCluster } from '../prerequisite-units.ts';
 import type { Sight } from '../sight.ts';
 import { removeOrder, waitForMuster } from './deadlock-check.ts';
+import { startedLater } from './unit-check.ts';
 
 /** The service that runs the resources, on a cluster member and on a remote node. */
 const managers = ['pacemaker.service', 'pacemaker_remote.service'];
@@ -19,7 +20,9 @@ export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
   const exposed = units.filter(unit => !safe.has(unit));
   if (exposed.length === 0) return [];
   const ordered = await unitsToStopLater(sight);
-  const states = await sight.states(exposed.filter(unit => ordered.includes(unit)));
+  // pacemaker orders the units of its own resources when it starts them.
+  const resources = await startedLater(sight);
+  const states = await sight.states(exposed.filter(unit => ordered.includes(unit) && !resources.includes(unit)));
   return [...states.values()].filter(canRun).map(({ name: unit }) => ({
     code: 'stop-order',
     severity: 'warning',

@@ -26,7 +26,7 @@ export async function checkUnits(sight: Sight): Promise<Finding[]> {
 }
 
 /** A wait for one of these is `circular`. That check also reports a CIB that cannot be read. */
-async function startedLater({ files }: Sight): Promise<string[]> {
+export async function startedLater({ files }: Sight): Promise<string[]> {
   const cib = await readCib(files).catch(() => undefined);
   return cib ? clusterProvides(cib).flatMap(({ units }) => units) : [];
 }

@@ -89,7 +89,7 @@ export const clusterCases: Case[] = [
   {
     when: 'a unit that the cluster starts, by a template of a clone',
     file: 'prerequisites: { web: { unit: nginx, required: false, timeout: 1min }, down: { unit: nginx, state: inactive } }',
-    units: { 'nginx.service': { unitFileState: 'disabled', activeState: 'active', before: ['pacemaker.service'] } },
+    units: { 'nginx.service': { unitFileState: 'disabled', activeState: 'active' } },
     files: {
       [cibPath]: cib(
         '<template id="t" class="systemd" type="nginx"/><clone id="c"><primitive id="web" template="t"/></clone>',
