@@ -4,7 +4,10 @@ export const exitStatuses: readonly (readonly [status: string, meaning: string])
     '0',
     'the services work; a missing prerequisite was optional, skipped, or found missing while the cluster was already running',
   ],
-  ['1', 'a service does not work; check: a required prerequisite is unmet; plan: an error was found'],
+  [
+    '1',
+    'a service does not work; check: a required prerequisite is unmet, or a * is no pattern; plan: an error was found',
+  ],
   ['2', 'wrong usage'],
   ['3', 'held: the node may not join (rejoin guard, or nocluster on the kernel command line)'],
   ['4', 'a required prerequisite or a service is broken, so waiting cannot help'],

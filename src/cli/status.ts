@@ -1,3 +1,4 @@
+import { readLastValid } from '../config/last-valid.ts';
 import { defaultFile, type LoadResult } from '../config/load-config.ts';
 import { summarise } from '../config/summarise.ts';
 import { exitCodeOf } from '../engine/ending.ts';
@@ -38,7 +39,7 @@ export async function status(given: StatusOptions, context: CliContext): Promise
   expectSense(given);
   const options = { ...given, format: given.format === 'json' ? 'json' : 'text' } as const;
   const watches = options.watch === true;
-  // A busy node must not wake anybody, but Nagios waits only for ten seconds.
+  // A node that is only busy must not wake anybody.
   const patience = isForMonitoring(given) ? 5000 : 2000;
   const exitCode = await interruptible(context, async signal => {
     if (options.cluster === true) return showCluster(options, context, signal);
@@ -57,7 +58,7 @@ function expectSense(given: StatusOptions): void {
   const { watch = false, cluster = false, quiet = false } = given;
   const refuse = (what: string, options: string) => new ToldError('option-misplaced', { what, options });
   if (isForMonitoring(given) && (watch || cluster))
-    throw refuse('a check and metrics are one look at this node', watch ? '--watch' : '--cluster');
+    throw refuse('--check and --format prometheus show only this node, and only once', watch ? '--watch' : '--cluster');
   if (watch && cluster)
     throw refuse(
       'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster',
@@ -81,7 +82,12 @@ async function lookAt(asked: Omit<Looking, 'ports'>): Promise<StatusView> {
   const { options, context } = asked;
   const { host, bootId } = context.system.identity();
   const [run, loaded] = await Promise.all([readRun(options, context), load(context, options)]);
-  const { config } = loaded;
+  const {
+    host: { files },
+    tree,
+  } = context.system;
+  const isOfBoot = options.config === undefined && options.user !== true;
+  const config = loaded.config ?? (isOfBoot ? await readLastValid(files, tree) : undefined);
   const ended = run.report?.bootId === bootId && run.report.outcome !== null ? run.report : undefined;
   // Without root, a prerequisite may only seem to be missing.
   const mayLook = context.system.userId === 0 || options.user === true;

@@ -1,6 +1,7 @@
 /** What pacemaker says of the whole cluster: crm_mon's XML, asked for and read. */
 import * as z from 'zod/mini';
 import { installHints } from '../lib/install-hints.ts';
+import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { container, instancesOf, type ClusterResource } from './crm-resources.ts';
 import { parseXml } from './parse-xml.ts';
@@ -25,10 +26,19 @@ export interface CrmView {
   readonly failures: readonly CrmFailure[];
   /** Nodes that are to be fenced, or whose fencing is under way. */
   readonly toBeFenced: readonly string[];
-  /** Fencing with the action `off` that succeeded, or that an administrator confirmed. */
-  readonly switchedOff: readonly { readonly node: string; readonly at: string }[];
+  /** Fencing that succeeded, or that an administrator confirmed. */
+  readonly fenced: readonly Fencing[];
   /** `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
   readonly noQuorumPolicy: string | undefined;
+}
+
+export interface Fencing {
+  readonly node: string;
+  /** `off`, `on` or `reboot`. */
+  readonly action: string;
+  /** On the wall clock. */
+  readonly at: number;
+  readonly isByHand: boolean;
 }
 
 export interface CrmFailure {
@@ -77,6 +87,8 @@ const crmNode = z.object({
   online: flag,
   pending: flag,
   unclean: flag,
+  /** `true` for a node that has not left in order and was not fenced. */
+  expected_up: z.optional(z.string()),
   standby: flag,
   maintenance: flag,
   /** `red` and `yellow` only where node-health-strategy goes by it; since pacemaker 2.1.3. */
@@ -107,7 +119,17 @@ const nodeAttributes = z.object({
 });
 const fenceHistory = z.object({
   fence_event: z.optional(
-    z.array(z.partial(z.object({ target: z.string(), status: z.string(), action: z.string(), completed: z.string() }))),
+    z.array(
+      z.partial(
+        z.object({
+          target: z.string(),
+          status: z.string(),
+          action: z.string(),
+          completed: z.string(),
+          delegate: z.string(),
+        }),
+      ),
+    ),
   ),
 });
 const crmFailure = z.object({
@@ -177,8 +199,11 @@ export function readCrmMon(result: CommandResult): CrmView | CrmProblem {
     ),
     failures: (parsed.data.failures?.failure ?? []).map(readFailure),
     toBeFenced: [...new Set([...wanted, ...pending])],
-    switchedOff: (fence_history?.fence_event ?? []).flatMap(({ target = '', status, action, completed = '' }) =>
-      status === 'success' && action === 'off' ? { node: target, at: completed } : [],
+    fenced: (fence_history?.fence_event ?? []).flatMap(
+      ({ target = '', status, action = '', completed = '', delegate }) =>
+        status === 'success'
+          ? { node: target, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' }
+          : [],
     ),
     noQuorumPolicy: settings?.['no-quorum-policy'],
   };

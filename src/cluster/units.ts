@@ -28,3 +28,5 @@ export function behindTheCluster<Service extends { readonly unit: string }>(
 
 /** pacemaker is ordered after it, so systemd stops pacemaker before every unit that this target is ordered after. */
 export const stopOrderTarget = 'resource-agents-deps.target';
+export const stopOrderFolder = `/etc/systemd/system/${stopOrderTarget}.d`;
+export const stopOrderPath = `${stopOrderFolder}/50-muster.conf`;

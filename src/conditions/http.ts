@@ -48,26 +48,32 @@ const status = z
 
 const methods = ['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS'] as const;
 
-/** YAML makes a boolean of `Metadata: true`. No message repeats a value, because it may be a secret. */
-const badValue = 'must be one line of ASCII text';
-const headerValue = z.pipe(
+/** A token of RFC 9110. With a length of its own, the server would wait for a body. */
+const headerName = /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i;
+
+/** YAML makes a boolean of `Metadata: true`. It would turn `1.10` into 1.1, so that needs quotes. */
+function isHeaderValue(value: unknown): boolean {
+  return typeof value === 'string'
+    ? /^[\t -~]*$/.test(value)
+    : typeof value === 'boolean' || Number.isSafeInteger(value);
+}
+
+/** No message repeats a name or a value: in `{ key:SECRET }`, YAML takes the secret for a part of the name. */
+const headers = z.pipe(
   z
-    .union([z.string(), z.int(), z.boolean()], { error: `${badValue}; put quotes around it` })
-    .check(z.refine(value => /^[\t -~]*$/.test(String(value)), badValue)),
-  z.transform(String),
+    .record(z.string(), z.unknown(), { error: 'must be a mapping of names to values, such as `{ Metadata: "true" }`' })
+    .check(
+      z.refine(
+        given => Object.keys(given).every(name => headerName.test(name)),
+        'a name cannot be sent: write `Name: value` with a space, and leave the length of the request to muster',
+      ),
+      z.refine(
+        given => Object.values(given).every(isHeaderValue),
+        'each value must be one line of ASCII text, in quotes',
+      ),
+    ),
+  z.transform(given => Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]))),
 );
-
-/** A name is a token of RFC 9110. With a length of its own, the server would wait for a body. */
-const headerName = z
-  .string()
-  .check(z.refine(name => /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i.test(name)));
-
-const headers = z.record(headerName, headerValue, {
-  error: ({ code }) =>
-    code === 'invalid_key'
-      ? 'cannot be sent: a name has letters, digits and hyphens, and muster sets the length of the request'
-      : 'must be a mapping of names to values, such as `{ Metadata: "true" }`',
-});
 
 const pemPath = z.pipe(
   noted(

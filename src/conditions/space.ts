@@ -60,7 +60,7 @@ async function observe({ space: path, free }: SpaceSettings, files: Files): Prom
 }
 
 /** Rounds down, so that too little never looks like enough. */
-export function formatSize(bytes: number): string {
+function formatSize(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   const power = Math.max(
     0,

@@ -96,5 +96,17 @@ function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]):
 }
 
 function linesOf(text: string): readonly string[] {
-  return text.replace(/^\ufeff/, '').split(/\r?\n/);
+  return withoutHeaders(text.replace(/^\ufeff/, '').split(/\r?\n/));
+}
+
+/** Any header may be a secret, whatever its name. They stand in braces, or are indented under `headers:`. */
+function withoutHeaders(lines: readonly string[]): readonly string[] {
+  const hide = (text: string) => text.replace(/(?<=:)[^}]+/, sameLength);
+  let depth = Infinity;
+  return lines.map(line => {
+    const indent = line.search(/\S/);
+    if (indent < 0 || indent > depth) return hide(line);
+    depth = /\bheaders?: {0,9}(?:\{[^}]{0,500}|#.{0,500})?$/.test(line) ? indent : Infinity;
+    return line.replaceAll(/(?<=\bheaders?"?:)[^}]+/g, hide);
+  });
 }

@@ -5,9 +5,9 @@ import { corosync } from '../cluster/units.ts';
 import { probe } from '../conditions/peers.ts';
 import { clusterNodes } from '../conditions/ring-addresses.ts';
 import { confSections } from '../cluster/corosync-conf.ts';
+import { quorumOptions } from '../config/quorum-options.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isLoopback } from '../lib/ip-address.ts';
-import { millisecondsOf } from '../lib/iso-time.ts';
 import { joinNames } from '../lib/join-names.ts';
 import type { Obstacle } from '../plan/finding.ts';
 import type { Ports } from '../ports.ts';
@@ -39,28 +39,48 @@ const proofLasts: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
-/** A complete cluster costs one question to corosync. */
-export async function missingPeers(ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
-  const before = quorumAfterLeaving(await quorumLook(ports, signal));
-  const found = await explain(before, ports, signal);
-  if (found.length === 0) return [];
+/** A healthy cluster costs one question to each daemon. */
+export async function missingPeers(
+  hasPacemaker: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+  mayRepeat = true,
+): Promise<Obstacle[]> {
+  const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
+  const [votes, told] = await Promise.all([askVotes(), hasPacemaker ? askCrmMon(ports, signal, 3000) : undefined]);
+  const view = told && 'reason' in told ? undefined : told;
+  if (votes === undefined) return [];
+  if (votes.isQuorateNow && unclean(view).length > 0) return [unfenced(unclean(view))];
+  if (votes.isQuorateNow && !(await mayBeSplit(votes, view, ports, signal))) return [];
+  const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
+  const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
+  const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
+  if (obstacle === undefined) return [];
+  const found = await withCause(obstacle, ports, signal);
   // The search takes seconds, in which a node that boots at the same time often joins.
-  const after = quorumAfterLeaving(await quorumLook(ports, signal));
-  return after === undefined || after.totalVotes === before?.totalVotes ? found : explain(after, ports, signal);
+  return mayRepeat && (await askVotes())?.totalVotes !== votes.totalVotes
+    ? missingPeers(hasPacemaker, ports, signal, false)
+    : [found];
 }
 
-async function explain(votes: QuorumAfter | undefined, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
-  if (votes === undefined || (votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes)) return [];
-  const [told, waits, conf = ''] = await Promise.all([
-    askCrmMon(ports, signal, 3000),
-    !votes.isQuorateNow && waitsForAll(ports, signal),
-    readCorosyncConf(ports.files).catch(() => undefined),
-  ]);
-  const view = 'reason' in told ? undefined : told;
-  const known = { votes, waits, view, conf };
-  if (votes.isQuorateNow && votes.staying.length > 0 && unclean(view).length === 0) return [];
-  const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
-  return obstacle ? [await withCause(obstacle, ports, signal)] : [];
+/** With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced. */
+async function mayBeSplit(
+  votes: QuorumAfter,
+  view: CrmView | undefined,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
+  if (view?.nodes.some(node => !node.online && node.expected_up === 'true') === true) return true;
+  const { stdout } = await ports.commands.run(['corosync-cmapctl', 'runtime.'], { timeout: 3000, signal });
+  return !/\.members\.\d+\.status \(str\) = left/.test(stdout);
+}
+
+/** Others cut a node off from its storage or network, or count on it to reset itself. It may still run afterwards. */
+function cutsPower(view: CrmView | undefined): boolean {
+  const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
+  const others = /scsi|mpath|nvme|watchdog|kdump|brocade|ifmib|cisco_mds|sanbox|vpc_net|dummy|null/;
+  return devices.length > 0 && !devices.some(({ agent }) => others.test(agent));
 }
 
 function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, signal: AbortSignal): Promise<Peer[]> {
@@ -85,30 +105,30 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
       const own = known.find(({ id }) => id === node.id);
       const { name } = own ?? node;
       const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
-      const wasFenced = view?.switchedOff.some(
-        off => off.node === name && Math.abs(now - millisecondsOf(off.at)) < proofLasts,
-      );
-      return { name, addresses, answers, isProvenOff: wasFenced === true && own?.unclean !== true && !answers };
+      const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
+      const isOff =
+        last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
+      return { name, addresses, answers, isProvenOff: isOff && own?.unclean !== true && !answers };
     });
   return Promise.all(asked);
 }
 
 function judge(scene: Scene): Obstacle | undefined {
-  const { votes, waits, view, peers } = scene;
-  const blocks = votes.isQuorateNow ? unclean(view).length > 0 : view?.noQuorumPolicy !== 'ignore';
+  const { votes, waits, view, conf } = scene;
+  const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
   const found =
-    onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? unfenced(scene) : (fenced(scene) ?? silent(scene)));
-  if (found === undefined || (votes.isQuorateNow && peers.length === 0)) return undefined;
+    onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : (fenced(scene) ?? silent(scene)));
+  if (found === undefined) return undefined;
+  const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
+  const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
   const lacking = waits
     ? 'This node has no quorum until it has seen all nodes once (wait_for_all)'
     : `This node has no quorum (${votes.totalVotes} of the ${votes.quorum} votes needed)`;
   const harm = votes.isQuorateNow
-    ? blocks
-      ? 'pacemaker starts no resources until the fencing has succeeded'
-      : 'If the cluster runs there too, both sides may run the same resources or fence each other'
+    ? 'If the cluster runs there too, both sides may run the same resources or fence each other'
     : `${lacking}${blocks ? ', so it starts no resources' : ''}`;
   const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
-  return { ...found, severity: 'warning', effect, blocks, message: `${found.message}. ${harm}` };
+  return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
 }
 
 type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
@@ -137,14 +157,15 @@ function unseen({ peers, conf }: Scene): Found | undefined {
   };
 }
 
-function unfenced({ view }: Scene): Found | undefined {
-  if (unclean(view).length === 0) return undefined;
-  const names = namesOf(unclean(view));
+function unfenced(nodes: CrmView['nodes']): Obstacle {
+  const names = namesOf(nodes);
   return {
     code: 'peer-unclean',
-    effect: `the cluster has not fenced ${names}`,
-    message: `the cluster has lost ${names}, and no fencing has succeeded yet`,
-    remedy: `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(unclean(view))}; if it cannot be repaired: muster explain peer-silent`,
+    severity: 'warning',
+    effect: `resources wait for the fencing of ${names}`,
+    blocks: true,
+    message: `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`,
+    remedy: `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`,
   };
 }
 
@@ -166,9 +187,7 @@ function fenced({ votes, waits, peers }: Scene): Found | undefined {
 function silent({ peers, view, conf }: Scene): Found {
   const open = peers.filter(({ isProvenOff }) => !isProvenOff);
   const names = namesOf(open) || 'the other nodes';
-  // A watchdog only counts on a node to reset itself, and a node with quorum does not.
-  const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
-  const canFence = open.length > 0 && devices.length > 0 && !devices.some(({ agent }) => agent.endsWith('watchdog'));
+  const canFence = open.length > 0 && cutsPower(view);
   const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
   return {
     code: 'peer-silent',
@@ -194,7 +213,7 @@ async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal):
 }
 
 function unclean(view: CrmView | undefined): CrmView['nodes'] {
-  return view?.nodes.filter(node => node.unclean && !node.online && view.toBeFenced.includes(node.name)) ?? [];
+  return view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
 }
 
 function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
@@ -205,10 +224,7 @@ function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
 }
 
 function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
-  return nodes
-    .slice(0, 3)
-    .map(({ name }) => `stonith_admin --fence ${typed(name)}`)
-    .join(' && ');
+  return nodes.map(({ name }) => `stonith_admin --fence ${typed(name)}`).join(' && ');
 }
 
 /** Without `mcastport`, knet takes one port for each of its eight links. */

@@ -18,7 +18,7 @@ export async function findObstacles(units: readonly string[], ports: Ports, sign
     return full.length === 0 && units.includes(pacemaker) ? unsavedCib(ports, signal) : full;
   };
   const looks = [
-    ...(units.includes(corosync) ? [missingPeers(ports, signal)] : []),
+    ...(units.includes(corosync) ? [missingPeers(units.includes(pacemaker), ports, signal)] : []),
     within(ofDisk(), 2 * timeout, ports.clock, signal).then(found => (found === timedOut ? [] : found)),
   ];
   const found = (await Promise.all(looks.map(look => look.catch(() => [])))).flat();

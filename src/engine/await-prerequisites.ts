@@ -84,8 +84,9 @@ export async function awaitPrerequisites(
         const all = isFirstWait ? standpoints : watchlist.judge(deadlineAt, config.onUnmet, atTheGate).standpoints;
         return { is: 'go', missing: notHolding(atTheGate, all) };
       }
-      if (clock.now() >= deadlineAt && context.patience.isLater && (await gate.giveUpOptional())) continue;
-      if (clock.now() >= deadlineAt) return { is: 'ended', ending: await blockedEnding(blockers, context) };
+      const isDeadline = clock.now() >= deadlineAt;
+      if (await gate.giveUp(isDeadline)) continue;
+      if (isDeadline) return { is: 'ended', ending: await blockedEnding(blockers, context) };
     } else tellWait(stillAwaited(awaited, standpoints));
     await wait(verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt);
   }

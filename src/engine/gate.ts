@@ -1,7 +1,7 @@
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
-import { corosync, managerOf, stopOrderTarget } from '../cluster/units.ts';
-import { prerequisiteUnits, unitsUnderTheCluster } from '../plan/prerequisite-units.ts';
+import { corosync, managerOf, stopOrderPath, stopOrderTarget } from '../cluster/units.ts';
+import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../plan/prerequisite-units.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { isUp } from '../systemd/unit-state.ts';
 import { requestStart } from './request-start.ts';
@@ -16,8 +16,11 @@ const pulledIn = ['network-online.target', stopOrderTarget];
 export interface Gate {
   /** The queued jobs ahead, as `time-sync.target/start`; empty: the gate is open. */
   blockers(): string[];
-  /** Stops waiting for the jobs of units that the cluster does not require. True if there were any, and no others. */
-  giveUpOptional(): Promise<boolean>;
+  /**
+   * Stops waiting for the jobs of skipped units, and at the deadline for those of all units that are not required. True if
+   * there were any, and no others.
+   */
+  giveUp(isDeadline: boolean): Promise<boolean>;
 }
 
 /**
@@ -53,9 +56,12 @@ export async function openGate(context: RunContext, details: ReadonlyMap<string,
       }),
       ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
     ],
-    async giveUpOptional() {
+    async giveUp(isDeadline) {
+      const spare = await notNeeded(context, isDeadline);
+      // If a service is ordered after the unit by itself, systemd would still hold that service back.
+      for (const unit of upToLast.flatMap(service => details.get(service)?.after ?? [])) spare.delete(unit);
       const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined);
-      if (!(await startPast(busy, context))) return false;
+      if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
@@ -69,26 +75,35 @@ async function onlyInStopOrder({ config, ports }: RunContext): Promise<readonly 
   return config.stopAfterPacemaker.filter(unit => ordered.includes(unit));
 }
 
+async function notNeeded({ config, ports, leftOut }: RunContext, isDeadline: boolean): Promise<Set<string>> {
+  const named = prerequisiteUnits(config);
+  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => leftOut.has(prerequisite.name);
+  // The drop-in may still order units that have been removed from the file.
+  const written = isDeadline ? await ports.files.read(stopOrderPath).catch(() => undefined) : undefined;
+  const units = new Set([
+    ...(isDeadline ? unitsUnderTheCluster(config) : named.filter(isSkipped).map(({ unit }) => unit)),
+    ...(written?.match(/(?<=^After=)\S+/gm) ?? []),
+  ]);
+  for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
+  return units;
+}
+
 /**
  * For systemd, a stop order is also a start order. So an optional unit whose start never ends would keep a node down
  * that starts without muster. Once the target is active, pacemaker does not wait, and the stop order still holds.
  */
-async function startPast(busy: readonly string[], context: RunContext): Promise<boolean> {
-  const { config, board, ports, stop, emit, leftOut } = context;
+async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
+  const { board, ports, stop, emit, dryRun } = context;
   const job = board.get(stopOrderTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
   units.delete(stopOrderTarget);
-  const optional = new Set(unitsUnderTheCluster(config));
-  for (const { unit, prerequisite, alternative } of prerequisiteUnits(config))
-    if (prerequisite.required && !alternative && !leftOut.has(prerequisite.name)) optional.delete(unit);
-  // If a service is ordered after the unit by itself, systemd would still hold that service back.
-  for (const { after } of context.facts.values()) for (const unit of after) optional.delete(unit);
-  if (units.size === 0 || [...units].some(unit => !optional.has(unit))) return false;
+  if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
   const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', stopOrderTarget];
-  if ((await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0) return false;
+  if (!dryRun && (await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0)
+    return false;
   for (const unit of units) {
-    const message = `the start of ${unit} did not end, so muster started the cluster without it`;
+    const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
     const remedy = `see what it waits for: systemctl status ${typed(unit)}`;
     emit({ type: 'finding', finding: { code: 'job-given-up', severity: 'warning', message, remedy } });
   }

@@ -2,8 +2,6 @@
 export { defaultFile as configPath } from '../config/load-config.ts';
 
 export const unitName = 'muster.service';
-export const stopOrderFolder = '/etc/systemd/system/resource-agents-deps.target.d';
-export const stopOrderPath = `${stopOrderFolder}/50-muster.conf`;
 /** Man pages of an installation by hand. */
 export const manFolder = '/usr/local/share/man';
 export const recordPath = '/var/lib/muster/install.json';

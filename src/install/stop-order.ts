@@ -1,9 +1,9 @@
+import { stopOrderPath } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { unitsToStopLater } from '../plan/checks/stop-order-check.ts';
 import { look, type Sight } from '../plan/sight.ts';
 import { textFile, type DesiredFile } from './desired-file.ts';
 import { planFile, planRemoval } from './file-steps.ts';
-import { stopOrderPath } from './places.ts';
 import { emptyRecord, readRecord, writeRecord, type FileRecord } from './record.ts';
 import { runSteps, type InstallContext } from './step.ts';
 

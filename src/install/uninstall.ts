@@ -2,11 +2,12 @@
  * Restores what `muster install` found, in reverse order. The condition goes first, so that muster starts the cluster until pacemaker is enabled
  * for the boot. Only then is muster disabled. The record goes last, so that an interrupted run can be repeated.
  */
+import { stopOrderFolder } from '../cluster/units.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFiles, guardFolder, guardUnit } from '../guard/places.ts';
 import { byHand } from './layout.ts';
-import { replacedFolder, recordPath, stopOrderFolder, unitName } from './places.ts';
+import { replacedFolder, recordPath, unitName } from './places.ts';
 import { planRemoval } from './file-steps.ts';
 import { emptyRecord, readRecord, type FileRecord, type InstallRecord } from './record.ts';
 import { unrecorded } from './redirect.ts';

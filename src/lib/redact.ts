@@ -21,7 +21,7 @@ const rules: readonly RegExp[] = [
   // Authorization: Bearer …
   /(\b(?:proxy-)?authorization["']?\s{0,20}[:=]\s{0,20}["']?)((?:[a-z]{1,20}\s{1,9})?[^\s"'`]+)/gi,
   /(\b(?:set-)?cookie["']?\s{0,20}:\s{0,20}["']?)([^\n"'`]+)/gi,
-  /(\b(?:x-[\w-]{0,40}(?:key|token|auth|secret)|(?:api|subscription|private|auth|access)-(?:key|token))["']?\s{0,20}:\s{0,20}["']?)([^\s"'`]+)/gi,
+  /(\bx-[\w-]{0,40}(?:key|token|auth|secret)["']?\s{0,20}:\s{0,20}["']?)([^\s"'`]+)/gi,
   /(\bbearer\s{1,9})((?=[^\s"'`]{0,300}\d)[^\s"'`]{8,})/gi,
   // --password=…, PGPASSWORD=…, "password": "…"
   new RegExp(String.raw`(${secretName}\s{0,20}=\s{0,20})(${value})`, 'gi'),
@@ -36,7 +36,7 @@ const rules: readonly RegExp[] = [
 ];
 
 /** Something of this is in all that a rule finds. Most texts have none of it, and the rules are many, and long to compile. */
-const suspicious = /[="']|:\/\/|(?<![\w-])-|authorization|cookie|bearer|\bx-|-(?:key|token)/i;
+const suspicious = /[="']|:\/\/|(?<![\w-])-|authorization|cookie|bearer|\bx-/i;
 
 /**
  * The text with `***` for the password in a URL, the values of its query, `Authorization` and cookies, and what follows

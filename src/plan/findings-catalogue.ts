@@ -78,7 +78,7 @@ export const findings = {
   'job-given-up': {
     severity: 'warning',
     cause:
-      'A unit that is optional or only in the stop order was still starting after the second deadline of the boot. muster started the cluster without it.',
+      'A unit in the stop order that is not required was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
     remedy: 'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
   },
   'last-valid-file': {

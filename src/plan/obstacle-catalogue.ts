@@ -29,9 +29,9 @@ export const obstacles = {
   'peer-unclean': {
     severity: 'warning',
     cause:
-      'The cluster has lost a node, and its fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
+      'The cluster must fence a node that it has lost or that has failed. The fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
     remedy:
-      'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`.',
+      'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`. If that node still runs its cluster, first open UDP 5405-5412 between the nodes.',
   },
   'peer-unseen': {
     severity: 'warning',

@@ -6,10 +6,10 @@ import type { Milliseconds } from '../lib/duration.ts';
 
 export interface Plan {
   readonly deadline: Milliseconds;
-  /** Each prerequisite comes after all that its `after` names. Otherwise the order of the file counts. */
   /** After a crash, from the boot to the start of the deadline. */
   readonly pause: Milliseconds;
   readonly stopAfterPacemaker: readonly string[];
+  /** Each prerequisite comes after all that its `after` names. Otherwise the order of the file counts. */
   readonly prerequisites: readonly PlannedPrerequisite[];
   readonly services: readonly PlannedService[];
   readonly longest: LongestWait;

@@ -32,14 +32,12 @@ export function healthOf(view: StatusView): Health {
       text: `IN PROGRESS: ${report.reason}`,
     };
   const head = headlineOf(view);
-  const lacks = down.length > 0 || obstacles.length > 0 || head.word === 'DEGRADED';
-  const level =
-    isDown || isBlocked || head.word === 'FAILED'
-      ? 'CRITICAL'
-      : lacks || head.verdict === 'bad' || file.is === 'invalid'
-        ? 'WARNING'
-        : 'OK';
+  const missing = view.again.flatMap(({ name, isOver }) => (isOver ? [] : (name ?? [])));
+  const isFine = ['READY', 'WORKING', 'NO RUN'].includes(head.word) && head.verdict !== 'bad' && file.is !== 'invalid';
+  const lacks = !isFine || down.length + obstacles.length + missing.length > 0;
+  const level = isDown || isBlocked || head.word === 'FAILED' ? 'CRITICAL' : lacks ? 'WARNING' : 'OK';
   const notes = [
+    head.word === 'WORKING' && missing.length > 0 && `missing: ${missing.join(', ')}`,
     head.word === 'NO RUN' && down.length > 0 && `not working: ${down.map(({ unit }) => unit).join(', ')}`,
     file.is === 'invalid' && `the file has ${file.problem}`,
     level === 'OK' && cluster !== undefined && describeCluster(cluster),

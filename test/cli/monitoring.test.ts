@@ -18,6 +18,10 @@ const put =
   (path: string, text = ''): Step =>
   ({ world }) =>
     world.host.files.put(path, { text });
+const startByHand: Step = async ({ world }) => {
+  world.systemd.administrator.start('pacemaker.service');
+  await world.host.clock.advance(5000);
+};
 const crash: Step = ({ stores }) => stores.put('/var/lib/muster/guard/running', 'run-1\n');
 const fill: Step = ({ world }) =>
   world.host.files.setSpace('/var/lib/pacemaker', { free: 2 ** 30, size: 2 ** 31, hasInodes: false });
@@ -41,6 +45,13 @@ describe('the check and the metric', () => {
       { file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, required: false }]' },
       [up, stop('pcsd')],
     ],
+    ['WARNING - WORKING: every service works now; missing: data', 1, { file: needs('') }, [up, startByHand]],
+    [
+      'OK - WORKING',
+      0,
+      { file: `${hold}services: [corosync, pacemaker, once]`, units: [{ name: 'once.service', type: 'oneshot' }] },
+      [crash, up, startByHand],
+    ],
     ['CRITICAL - STRANDED', 2, {}, [up, stop('pacemaker')]],
     ['CRITICAL - DOWN', 2, {}, [up, stop('corosync')]],
     ['CRITICAL - FAILED', 2, { daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } }, [up]],
@@ -62,7 +73,7 @@ describe('the check and the metric', () => {
   const active = { initially: 'active' } as const;
   test.each<[string, NodeOptions, string[]]>([
     ['no such option', {}, ['--wrong']],
-    ['one look at this node', {}, ['--watch']],
+    ['only this node', {}, ['--watch']],
     ['systemd does not answer', { system: { connect: () => Promise.reject(new SystemdError('systemd-late')) } }, []],
     ['a bug', { system: { connect: () => Promise.reject(new Error('a bug')) } }, []],
     [

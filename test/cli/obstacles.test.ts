@@ -29,12 +29,19 @@ function pacemakerSays(one: CliNode, { options = '', nodes = '', more = '' }): v
   one.world.host.commands.answer(crmMonCommand, { stdout });
 }
 
-function fencing(one: CliNode, { targets = ['n2'], action = 'off', status = 'success', age = 0, nodes = '' }): void {
-  const at = new Date(one.world.host.clock.wallTime().getTime() - age).toISOString();
-  const events = targets.map(
-    target => `<fence_event action="${action}" target="${target}" status="${status}" completed="${at}"/>`,
+function fencing(
+  one: CliNode,
+  { targets = ['n2'], actions = ['off'], status = 'success', age = 0, nodes = '', agent = 'fence_ipmilan' },
+): void {
+  const at = (index: number) => new Date(one.world.host.clock.wallTime().getTime() - age + index).toISOString();
+  const events = targets.flatMap(target =>
+    actions.map(
+      (action, index) =>
+        `<fence_event action="${action}" target="${target}" status="${status}" completed="${at(index)}"/>`,
+    ),
   );
-  pacemakerSays(one, { nodes, more: `<fence_history>${events.join('')}</fence_history>` });
+  const device = `<resources><resource id="fence" resource_agent="stonith:${agent}" role="Stopped"/></resources>`;
+  pacemakerSays(one, { nodes, more: `${device}<fence_history>${events.join('')}</fence_history>` });
 }
 
 async function status(one: CliNode): Promise<StatusDocument> {
@@ -74,8 +81,10 @@ test('a peer that joins while muster looks for it is no obstacle', async () => {
 
 describe('muster advises to continue without a peer', () => {
   test.each<[string, Peer[], Parameters<typeof fencing>[1]]>([
-    ['answers, as after the fencing of its storage', ['refused'], {}],
-    ['was only rebooted', ['silent'], { action: 'reboot' }],
+    ['still answers', ['refused'], {}],
+    ['was only rebooted', ['silent'], { actions: ['reboot'] }],
+    ['was switched on again', ['silent'], { actions: ['off', 'on'] }],
+    ['has only lost its storage', ['silent'], { agent: 'fence_scsi' }],
     ['could not be fenced', ['silent'], { status: 'failed' }],
     ['was fenced long ago', ['silent'], { age: 3_600_000 }],
     ['was lost again since', ['silent'], { nodes: '<node name="n2" id="2" unclean="true"/>' }],
@@ -100,6 +109,14 @@ describe('muster advises to continue without a peer', () => {
 
 test.each<[string, Peer[], NodeOptions['cluster'], Parameters<typeof pacemakerSays>[1], string, string[]]>([
   ['a majority without one node', ['refused', 'refused'], { members: 2, quorum: 2 }, {}, 'OK', []],
+  [
+    'a member that is to be fenced',
+    ['refused'],
+    { members: 2 },
+    { nodes: '<node name="n2" id="2" online="true" unclean="true"/>' },
+    'CRITICAL',
+    ['peer-unclean'],
+  ],
   ['a survivor with quorum', ['silent'], { quorum: 2 }, {}, 'OK', []],
   ['a node with quorum beside a living peer', ['refused'], { quorum: 2 }, {}, 'WARNING', ['peer-unseen']],
   [

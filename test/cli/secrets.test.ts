@@ -32,3 +32,14 @@ test.each([
   expect(texts.join('\n')).toContain('***');
   expect(texts.join('\n')).not.toContain('hunter2');
 });
+
+test.each([
+  'a: { http: "http://nas/", headers: { apikey: S3CR3T, Token: "S3CR3T" }, timeot: 5s }',
+  'a: { http: "http://nas/", headers: { apikey:S3CR3T } }',
+  'a:\n    http: http://nas/\n    headers:\n      Token: a\n      B: b\n      C: c\n      Token: S3CR3T',
+])('an error of the file shows no header: %j', async entry => {
+  const one = node({ file: `version: 1\nprerequisites:\n  ${entry}\n` });
+  const { code, err } = await one.run('check');
+  expect(code).toBe(78);
+  expect(err + (await one.run('status', '--check')).out).not.toContain('S3CR3T');
+});

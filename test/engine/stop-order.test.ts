@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { stopOrderPath } from '../../src/cluster/units.ts';
 import type { VirtualUnit } from '../../src/simulation/virtual-unit.ts';
-import { play, schedules } from './support/schedule.ts';
+import { unit } from './support/needs.ts';
+import { play, schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp } from './support/stories.ts';
+import type { World } from './support/world.ts';
 
 const stopAfterPacemaker = ['sap.service'];
 const target: VirtualUnit = { name: 'resource-agents-deps.target', initially: 'active', after: stopAfterPacemaker };
@@ -20,18 +23,36 @@ describe('a unit that is only in the stop order', () => {
     },
   ]);
 
-  test.each([
-    { attempt: 1, after: [], outcome: 'late', found: [] },
-    { attempt: 2, after: [], outcome: 'ready', found: ['job-given-up'] },
-    { attempt: 2, after: stopAfterPacemaker, outcome: 'late', found: [] },
-  ])('hangs in attempt $attempt, with pacemaker after $after: $outcome', async ({ attempt, after, outcome, found }) => {
+  const optional = { sap: unit('lost 1000s', { required: false, timeout: '1s' }) };
+  const isWritten = {
+    '1s': ({ host }: World) => host.files.put(stopOrderPath, { text: '[Unit]\nAfter=sap.service\n' }),
+  };
+  const after = ['corosync.service', target.name, sap.name];
+
+  test.each<[string, Partial<Schedule>, number | undefined]>([
+    ['is given up at the deadline', { stopAfterPacemaker }, 600_000],
+    ['also if it is optional', { needs: optional }, 600_000],
+    ['also if only the drop-in still has it', { happens: isWritten }, 600_000],
+    ['also if a later service waits for it', { stopAfterPacemaker, daemons: { pcsd: { after } } }, 600_000],
+    ['is given up at once if it is skipped', { needs: optional, without: ['sap'] }, 0],
+    ['stays if pacemaker itself waits for it', { stopAfterPacemaker, daemons: { pacemaker: { after } } }, undefined],
+    ['stays if the site has ordered it', {}, undefined],
+  ])('a job that hangs %s', async (_, schedule, passedAt) => {
     const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', target.name];
-    const { result, state } = await play({
-      ...{ title: '', comes: [], attempt, stopAfterPacemaker },
-      units: [target, { ...sap, initially: 'starting', starts: [{ ends: 'never' }] }],
-      daemons: { pacemaker: { after: ['corosync.service', target.name, ...after] } },
-      happens: { '1s': ({ host }) => host.commands.answer(argv, {}) },
+    const { state } = await play({
+      ...{ title: '', comes: [], ...schedule },
+      units: [
+        { ...target, initially: 'starting' },
+        { ...sap, initially: 'starting', starts: [{ ends: 'never' }] },
+      ],
+      // The virtual systemd has no job modes, so the target gets its way like this.
+      onEvent: (_event, { host, systemd }) =>
+        host.commands.answer(argv, () => {
+          systemd.administrator.stop(sap.name);
+          return {};
+        }),
     });
-    expect([result.outcome, state.findings.map(({ code }) => code)]).toEqual([outcome, found]);
+    expect(state.gatePassedAt).toBe(passedAt);
+    expect(state.findings.map(({ code }) => code)).toEqual(passedAt === undefined ? [] : ['job-given-up']);
   });
 });

@@ -97,6 +97,8 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
 
   it('after /etc/hosts has sent one of them to 127.0.1.1', async () => {
     await n2.systemctl('stop', 'corosync');
+    // A peer that has left in order is no obstacle.
+    await works(n1);
     await n2.write('/etc/corosync/corosync.conf', corosyncConf(2).replace(n2.address, 'n2'));
     await n2.write('/etc/hosts', `127.0.1.1 n2\n${hosts(2)}`);
     await n2.systemctl('start', 'pacemaker');
@@ -124,6 +126,9 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     const { outcome, advice, findings } = await readReport(n1);
     expect([outcome, findings.at(-1)?.code]).toEqual(['ready', 'peer-silent']);
     expect(advice).toMatch(/^(?!.*(unblock|confirm)).*stonith_admin --fence n2/);
+    // From here on, only the word of an administrator counts.
+    if (proof.includes('confirm'))
+      await sh(n1, `cibadmin --delete -X '<primitive id="fencing"/>'; crm_attribute -n stonith-enabled -v false`);
     await sh(n1, proof);
     await follow(n1, 'peer-fenced', 'pcs quorum unblock');
     await works(n1);

@@ -51,7 +51,7 @@ src/engine/await-prerequisites.ts:
   blocked-beyond-deadline:
     test: test/engine/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
-    code: "if (clock.now() >= deadlineAt) return { is: 'ended', ending: await blockedEnding(blockers, context) };"
+    code: "if (isDeadline) return { is: 'ended', ending: await blockedEnding(blockers, context) };"
     becomes: ''
   gate-ignored:
     test: test/engine/gate.test.ts

@@ -58,3 +58,9 @@ it('a * without a meaning is a warning at boot, and an error in plan and check',
   expect((await node.muster(['check'])).exitCode).toBe(1);
   expect((await node.muster(['check', 'maps'])).exitCode).toBe(0);
 });
+
+it('after a typing error in the file, the check still knows which services count', async () => {
+  await node.write('/etc/muster/muster.yaml', 'version: 1\nservices: [corosync, pacemaker]\n');
+  await sh('muster up; systemctl stop pcsd; echo "deadlin: 1s" >>/etc/muster/muster.yaml');
+  expect((await node.muster(['status', '--check'])).stdout).toMatch(/^MUSTER WARNING - READY.*the file has 1 problem/);
+});

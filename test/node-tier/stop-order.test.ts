@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isFull } from '../lab/debian-tree.ts';
 import { poll } from '../lab/poll.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
@@ -110,18 +109,12 @@ prerequisites:
       expect(await stopped(node, unit)).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
   });
 
-  // The second attempt of a boot lasts ten minutes.
-  it.runIf(isFull)('do not keep the node down if their start never ends', { timeout: 900_000 }, async () => {
-    await node.write('/etc/muster/muster.d/short.yaml', 'deadline: 5s\n');
+  it('do not keep the node down if their start never ends', async () => {
+    await node.write('/etc/muster/muster.d/short.yaml', 'deadline: 2s\nimplicit: false\n');
     await node.boot();
-    await poll(
-      'the cluster starts',
-      800_000,
-      async () => (await node.unit('muster.service')).activeState === 'active',
-      5000,
-    );
+    await node.waitForUnit('muster.service');
     const { outcome, findings } = await readReport(node);
-    expect(outcome).toBe('ready');
+    expect(outcome).toMatch(/^(?:ready|degraded)$/);
     expect(findings.map(({ code }) => code)).toContain('job-given-up');
   });
 });

@@ -1,7 +1,7 @@
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { goesOnStatus } from '../../engine/ending.ts';
 import { describeNow } from '../words/now.ts';
-import { describeAttempt, outcomeMeaning, stopMeaning } from '../words/outcome.ts';
+import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../words/outcome.ts';
 import { cut, safeLine, widthOf } from '../text/layout.ts';
 import type { RunState } from '../../engine/state.ts';
 
@@ -20,7 +20,9 @@ export function statusLine(state: RunState, now: Milliseconds): string {
 function describe(state: RunState, now: Milliseconds): string {
   const { run, end, held, stop } = state;
   if (!run) return '';
-  if (end) return describeEnd(end, run);
+  // This line stays for the whole boot, and an obstacle may be gone in seconds.
+  const { effect } = obstacleWords(state.findings);
+  if (end) return describeEnd(effect ? { ...end, reason: `see muster status; at that time: ${effect}` } : end, run);
   const text = held ? describeHeld(held) : describeNow(state, now);
   const parts = [stop && stopMeaning[stop.cause], run.attempt && describeAttempt(run.attempt, now - run.at), text];
   return parts.filter(part => part !== undefined).join('; ');

@@ -67,7 +67,7 @@ function lookedAgain(view: StatusView, head: Headline): Headline {
   }
   const left = again.filter(({ isOver }) => !isOver);
   if (left.length === 0) {
-    const why = `the reason of the last run is gone: ${joinNames(facts, 5)}`;
+    const why = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
     return bad.length > 0 ? { ...byDaemons(view, bad), why, remedy: then } : working(view);
   }
   if (facts.length === 0) return head;
@@ -233,7 +233,9 @@ function changedSince(view: StatusView): Headline | undefined {
   const { report, daemons, finished } = view;
   if (!report?.outcome) return undefined;
   if (!wasGood(report.outcome)) {
-    const isProved = daemons.length > 0 && daemons.every(daemon => isProvedNow(daemon, report));
+    const isProved =
+      daemons.length > finished.length &&
+      daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
     return isProved ? working(view) : undefined;
   }
   // A degraded run has already reported what is missing, and a oneshot may have finished.
