@@ -187,6 +187,7 @@ function describe({ loadState, activeState, subState, service }: UnitDetails): O
     result: service?.result ?? '',
     exitStatus: ended && service.mainExitCode === 1 ? service.mainExitStatus : null,
     signal: ended && service.mainExitCode > 1 ? service.mainExitStatus : null,
+    ...(service?.failedCommand && { failedCommand: service.failedCommand }),
   };
 }
 

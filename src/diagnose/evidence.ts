@@ -1,5 +1,6 @@
 /** The evidence about a node whose cluster did not come up. Plain data, as in the report. */
 import type { Why } from '../lib/why.ts';
+import type { FailedCommand } from '../systemd/systemd.ts';
 
 export interface Evidence {
   /** Why the run ends, and the unit or prerequisite that decided this. Empty if none did. */
@@ -30,6 +31,8 @@ export interface UnitEvidence {
   readonly exitStatus: number | null;
   /** The number of the signal that killed its last main process. */
   readonly signal: number | null;
+  /** Only if an ExecStartPre= or ExecStartPost= line exited with an error. */
+  readonly failedCommand?: FailedCommand | undefined;
   readonly log: readonly string[];
 }
 

@@ -76,6 +76,7 @@ const diagnosis = z.looseObject({
       result: text,
       exitStatus: numberOrNull,
       signal: numberOrNull,
+      failedCommand: z.optional(z.looseObject({ line: text, exitStatus: number })),
       log: lines,
     }),
   ),

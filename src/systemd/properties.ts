@@ -1,7 +1,9 @@
 /** Decodes what systemd sends: the one place that knows the D-Bus types of its properties. */
 import type { Milliseconds } from '../lib/duration.ts';
+import { redactWords } from '../lib/redact.ts';
 import type {
   ActiveState,
+  FailedCommand,
   LoadState,
   QueuedJob,
   ServiceDetails,
@@ -140,7 +142,15 @@ function decodeService(service: Properties): ServiceDetails {
     lastPid: Number(service['ExecMainPID'] ?? 0),
     mainExitCode: Number(service['ExecMainCode'] ?? 0),
     mainExitStatus: Number(service['ExecMainStatus'] ?? 0),
+    failedCommand: failedCommand(service, 'ExecStartPre') ?? failedCommand(service, 'ExecStartPost'),
   };
+}
+
+/** `a(sasbttttuii)`: path, argv, whether it may fail, four times, process, CLD_* code (1 is an exit) and status. */
+function failedCommand(service: Properties, key: string): FailedCommand | undefined {
+  const rows = (service[key] ?? []) as readonly (readonly [string, readonly string[], boolean, ...unknown[]])[];
+  const failed = rows.find(row => !row[2] && row[8] === 1 && row[9] !== 0);
+  return failed && { line: `${key}=${redactWords(failed[1]).join(' ')}`, exitStatus: Number(failed[9]) };
 }
 
 export function decodeJob(unit: Properties): QueuedJob | undefined {

@@ -100,6 +100,14 @@ export interface ServiceDetails extends ServiceSettings {
   readonly mainExitCode: number;
   /** Exit status, or signal number when killed. */
   readonly mainExitStatus: number;
+  /** The ExecStartPre= or ExecStartPost= line that exited with an error in the last start. */
+  readonly failedCommand?: FailedCommand | undefined;
+}
+
+export interface FailedCommand {
+  /** As in the unit file, but without secrets. */
+  readonly line: string;
+  readonly exitStatus: number;
 }
 
 /** How a job ended, judged by systemd's result and by the unit's state right after it. */

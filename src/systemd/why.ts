@@ -2,7 +2,7 @@
  * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere else. Pure.
  * A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
  */
-import type { JobEnd, Refusal, UnitCondition, UnitDetails, UnitFacts } from './systemd.ts';
+import type { FailedCommand, JobEnd, Refusal, UnitCondition, UnitDetails, UnitFacts } from './systemd.ts';
 import { typed } from './unit-name.ts';
 import { isUp } from './unit-state.ts';
 
@@ -54,6 +54,11 @@ export const downs = {
     fact: 'failed before its program ran',
     remedy: 'see which setting failed: journalctl -b -u {unit} | grep "at step"; correct it: systemctl edit {unit}',
   },
+  'start-command-failed': {
+    fact: 'failed in an extra command of its unit file',
+    remedy:
+      'see where the command is set: systemctl cat {unit}; run it by hand and fix its error; if it needs something that appears late at boot, add a prerequisite for that',
+  },
   'start-limit': {
     fact: 'was started too often in too short a time',
     remedy:
@@ -100,6 +105,7 @@ export interface UnitEnd {
   readonly result: string;
   readonly exitStatus: number | null;
   readonly signal: number | null;
+  readonly failedCommand?: FailedCommand | undefined;
 }
 
 /** What to do about a failed unit whose cause is not known. */
@@ -153,6 +159,7 @@ export function endOf({ activeState, subState, service }: UnitDetails): UnitEnd 
     result,
     exitStatus: mainExitCode === 1 ? mainExitStatus : null,
     signal: mainExitCode > 1 ? mainExitStatus : null,
+    failedCommand: service?.failedCommand,
   };
 }
 
@@ -182,7 +189,7 @@ const exitStatuses: Readonly<Record<number, string>> = {
 
 /** The order counts: the first that fits explains most. */
 function judgeEnd(end: UnitEnd): { readonly code: DownCode; readonly detail?: string } {
-  const { activeState, result, exitStatus, signal } = end;
+  const { activeState, result, exitStatus, signal, failedCommand } = end;
   const bySignal = signal === null ? '' : `signal ${signal}`;
   const status = exitStatus === null ? bySignal : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
   if (result === '' || result === 'success') {
@@ -202,7 +209,8 @@ function judgeEnd(end: UnitEnd): { readonly code: DownCode; readonly detail?: st
   if (result === 'exec-condition') return { code: 'exec-condition' };
   if (result !== 'exit-code') return { code: 'unit-failed', detail: result };
   if (exitStatus !== null && exitStatus !== 0) return { code: 'unit-exited', detail: `status ${exitStatus}` };
-  return { code: 'unit-failed', detail: 'in another process than its main one, such as ExecStartPre=' };
+  if (!failedCommand) return { code: 'unit-failed', detail: 'in another process than its main one' };
+  return { code: 'start-command-failed', detail: `${failedCommand.line}, exit status ${failedCommand.exitStatus}` };
 }
 
 /** Why a start did not bring the unit up, by the result of its job and by the unit right after it. */

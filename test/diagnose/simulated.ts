@@ -91,6 +91,10 @@ export const simulated: Readonly<Record<string, Case>> = {
   },
   'environment-file-missing': corosyncFailed({ result: 'resources' }),
   'unit-set-up-failed': corosyncFailed({ result: 'exit-code', exitStatus: 226 }),
+  'start-command-failed': corosyncFailed({
+    result: 'exit-code',
+    failedCommand: { line: 'ExecStartPre=/usr/bin/virsh list', exitStatus: 1 },
+  }),
   'start-limit': corosyncFailed({ result: 'start-limit-hit' }),
   'controller-fails': evidence({
     units: [unit('pacemaker', { log: [' error: Subdaemon pacemaker-controld exceeded maximum respawn count'] })],

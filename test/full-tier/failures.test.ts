@@ -67,7 +67,7 @@ describe('a daemon that fails', () => {
     const run = await up();
     expect(run.exitCode, await explain(run)).toBe(1);
     expect(run.report.reason).toBe(
-      'pacemaker.service did not start, because it failed (in another process than its main one, such as ExecStartPre=)',
+      'pacemaker.service did not start, because it failed in an extra command of its unit file (ExecStartPre=/bin/false, exit status 1)',
     );
     expect(serviceOf(run.report, 'corosync.service')).toMatchObject({
       state: 'failed',

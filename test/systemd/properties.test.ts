@@ -3,6 +3,7 @@ import { applyChange, decodeDetails, decodeRow, impossibleUnit, time } from '../
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { errorWord } from '../../src/systemd/manager-client.ts';
 import { unitPath } from '../../src/systemd/unit-path.ts';
+import { whyServiceDown } from '../../src/systemd/why.ts';
 
 const inactive: UnitState = { ...impossibleUnit('a.service'), loadState: 'loaded' };
 
@@ -104,4 +105,36 @@ it.each([
   ['389-ds@a.service', '_3389_2dds_40a_2eservice'],
 ])('the path of %s', (unit, path) => {
   expect(unitPath(unit)).toBe(`/org/freedesktop/systemd1/unit/${path}`);
+});
+
+describe('a command beside the main one', () => {
+  const ran = (line: string, status: number, mayFail = false) => [
+    '',
+    line.split(' '),
+    mayFail,
+    1n,
+    1n,
+    2n,
+    2n,
+    7,
+    1,
+    status,
+  ];
+  const factOf = (service: Record<string, unknown>) =>
+    whyServiceDown(decodeDetails('a.service', { ActiveState: 'failed' }, { Result: 'exit-code', ...service })).fact;
+
+  it.each(['ExecStartPre', 'ExecStartPost'])('is named with its status if it made the start fail: %s=', key => {
+    expect(factOf({ [key]: [ran('true', 0), ran('false', 1, true), ran('virsh list', 3)] })).toBe(
+      `failed in an extra command of its unit file (${key}=virsh list, exit status 3)`,
+    );
+  });
+
+  it('is named without its secrets', () => {
+    expect(factOf({ ExecStartPre: [ran('login --password=hunter2', 1)] })).toMatch(/login(?!.*hunter2)/);
+  });
+
+  it('is not blamed if the main process failed too', () => {
+    const service = { ExecMainCode: 1, ExecMainStatus: 8, ExecStartPost: [ran('false', 1)] };
+    expect(factOf(service)).toBe('exited with an error (status 8)');
+  });
 });

@@ -75,6 +75,7 @@ export const systemdCauses: readonly Cause[] = [
   },
   ofSystemd('environment-file-missing', notUp),
   ofSystemd('unit-set-up-failed', notUp),
+  ofSystemd('start-command-failed', notUp),
   ofSystemd(
     'start-limit',
     'systemd refuses to start it again until the limit is reset, even if it would work now',
