@@ -257,8 +257,9 @@ it('sbd of a remote node is a unit of its own, and the remedy names it', () => {
   expect(found).toMatchObject({ code: 'sbd-start-timeout', todo: expect.stringMatching(/sbd_remote\.service$/) });
 });
 
-it('what corosync -t said is enough, when corosync has not been started', () => {
-  const reason = "prerequisite corosync-config was not met within its timeout: failed to parse node address 'n9'";
+// corosync says `bindnet` of this node's own name.
+it.each(['node', 'bindnet'])('what corosync -t said of a %s address is enough', word => {
+  const reason = `prerequisite corosync-config was not met within its timeout: failed to parse ${word} address 'n9'`;
   expect(recognise({ reason, culprit: 'corosync-config', units: [], outputs: [] })).toMatchObject({
     code: 'node-name-unresolvable',
     message: 'the node address n9 in corosync.conf does not resolve',
