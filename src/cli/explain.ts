@@ -6,13 +6,20 @@ import { paragraphsOf, renderCode, renderCodes } from '../report/text/render-cod
 import type { CliContext, CommonOptions } from './context.ts';
 import { textOptions } from './context.ts';
 
+/** Results that `systemctl status` shows, and muster's codes for them. */
+const ofSystemd: ReadonlyMap<string, string> = new Map([
+  ['start-limit-hit', 'start-limit'],
+  ['oom-kill', 'out-of-memory'],
+  ['core-dump', 'crashed'],
+]);
+
 /** Prints the cause and the remedy of codes, or a list of all codes. */
 export function explain(asked: readonly string[], options: CommonOptions, context: CliContext): Promise<number> {
   const { console } = context;
   const groups = codeGroups();
   const entries = groups.flatMap(group => group.entries);
   // Reports print outcomes in capitals.
-  const codes = asked.map(code => code.toLowerCase());
+  const codes = asked.map(code => code.toLowerCase()).map(code => ofSystemd.get(code) ?? code);
   expectCodes(codes, entries);
   const chosen = [...new Set(codes)].flatMap(code => entries.filter(entry => entry.code === code));
   if (options.format === 'json')

@@ -1,6 +1,7 @@
 /** All codes that muster prints, with what `muster explain` and docs/messages.md say about each. */
 import { inBothTools } from '../cluster/crmsh.ts';
 import { problems } from '../config/problem-catalogue.ts';
+import type { Rerun } from '../diagnose/cause.ts';
 import { catalogue } from '../diagnose/causes/catalogue.ts';
 import { messages } from '../messages/catalogue.ts';
 import { interrupted, invalid } from '../messages/entry.ts';
@@ -27,6 +28,25 @@ export interface CodeGroup {
   readonly entries: readonly CodeEntry[];
 }
 
+/** A report names only the command that its node needs. An explanation does not know what runs there. */
+const lastSteps: Readonly<Record<Rerun, string>> = {
+  up: 'then: muster up',
+  restart: 'stop what still runs: systemctl stop pacemaker corosync; then: muster up',
+  none: 'if the cluster is stopped on this node: muster up',
+};
+
+/** What `muster status` calls a node on which only one of the two daemons runs. */
+const states = {
+  stranded: {
+    cause: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced.',
+    remedy: 'Start pacemaker with `muster up`, or stop corosync with `muster down`.',
+  },
+  'no-corosync': {
+    cause: 'pacemaker runs without corosync, so it is in no cluster.',
+    remedy: 'Find out why corosync stopped: `journalctl -b -u corosync.service`. Then run `muster up --recover`.',
+  },
+} as const;
+
 /** By kind, and within a kind by code. */
 export function codeGroups(): readonly CodeGroup[] {
   return [
@@ -45,6 +65,11 @@ export function codeGroups(): readonly CodeGroup[] {
       })),
     },
     {
+      title: 'States of a node',
+      intro: 'The first word of `muster status` if only corosync or only pacemaker runs.',
+      entries: entriesOf(states, entry => ({ ...entry, kind: 'state of a node' })),
+    },
+    {
       title: 'Findings',
       intro:
         'What `muster plan` and a run report about this node, with a severity. An `error` means that muster cannot do its job, a `warning` that it cannot always or not soon. A finding never stops a run.',
@@ -55,13 +80,13 @@ export function codeGroups(): readonly CodeGroup[] {
       intro:
         'If the cluster does not start, muster looks for the cause. The report names it, with the line of a log or the state that showed it.',
       entries: catalogue
-        .map(({ code, message, why, todo }) => ({
+        .map(({ code, message, why, todo, rerun }) => ({
           code,
           kind: 'cause of a failure',
           words: inCapitals(message),
           says: 'Effect' as const,
           cause: inCapitals(why),
-          remedy: inBothTools(inCapitals(todo)),
+          remedy: `${inBothTools(inCapitals(todo))}; ${lastSteps[rerun]}`,
         }))
         .toSorted(byCode),
     },

@@ -65,6 +65,22 @@ describe('muster explain', () => {
     expect(await node().run('explain', 'LATE')).toEqual(await node().run('explain', 'late'));
   });
 
+  test('ends the remedy of every cause with the step that starts the cluster', async () => {
+    const causes = (await asDocument()).entries.filter(({ text }) => text.includes('\nEffect: '));
+    expect(causes).toHaveLength(catalogue.length);
+    expect(causes.filter(({ text }) => !text.endsWith(': muster up'))).toEqual([]);
+  });
+
+  test.each([
+    ['start-limit-hit', 'start-limit'],
+    ['oom-kill', 'out-of-memory'],
+    ['core-dump', 'crashed'],
+    ['STRANDED', 'stranded'],
+    ['no-corosync', 'no-corosync'],
+  ])('knows %s, which systemctl status or muster status shows', async (word, code) => {
+    expect((await asDocument(word)).entries).toMatchObject([{ code }]);
+  });
+
   test('fits a narrow terminal', async () => {
     const codes = new Set((await asDocument()).entries.map(({ code }) => code));
     const console = { outIsTerminal: true, columns: () => 40 };
