@@ -4,7 +4,7 @@ export const noCause = 'muster does not recognise the cause';
 
 /**
  * What to do after the remedy. `up`: run muster again. `restart`: the same, but first stop a running pacemaker, because muster
- * does not restart it. `none`: the node recovers by itself.
+ * does not restart it. `none`: the node recovers by itself, if its services run.
  */
 export type Rerun = 'up' | 'restart' | 'none';
 

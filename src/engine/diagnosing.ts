@@ -47,7 +47,15 @@ function stackCulprit({ config, dryRun }: RunContext, { outcome, culprit = '' }:
   return outcome === 'failed' || culprit === 'systemd' ? '' : undefined;
 }
 
-function commandAfter({ rerun }: Remedy, { again = 'muster up' }: Ending, { board }: RunContext): string | undefined {
-  if (rerun === 'none') return undefined;
+function commandAfter(
+  { rerun }: Remedy,
+  { again = 'muster up' }: Ending,
+  { board, config }: RunContext,
+): string | undefined {
+  // Quorum returns by itself, but nothing starts a service that the run gave up.
+  const isLeftDown = config.services.some(
+    ({ unit, required, evenIfHeld }) => required && !evenIfHeld && !isUp(board.get(unit)),
+  );
+  if (rerun === 'none') return isLeftDown ? 'muster up' : undefined;
   return rerun === 'restart' && isUp(board.get(pacemaker)) ? stopFirst : again;
 }

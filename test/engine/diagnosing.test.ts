@@ -84,6 +84,18 @@ describe('a diagnosis is made', () => {
     expect(report?.diagnosis?.cause?.code).toBe(cause);
   });
 
+  it('and ends with muster up if quorum alone would leave a service down', async () => {
+    const alone: Failing = { stack: { requireQuorum: true }, cluster: { quorate: false, waitForAll: true } };
+    expect((await diagnose(alone)).report?.advice).not.toMatch(/then: muster up$/);
+    const { report } = await diagnose({
+      ...alone,
+      units: [{ name: 'site.service', type: 'notify', starts: [{ takes: 100, ends: { exitStatus: 1 } }] }],
+      services: ['corosync.service', 'pacemaker.service', 'site.service'],
+    });
+    expect(report?.diagnosis?.cause?.code).toBe('waiting-for-peers');
+    expect(report?.advice).toMatch(/; then: muster up$/);
+  });
+
   it('when pcsd fails, and says that the cluster works', async () => {
     const { report } = await diagnose(
       { daemons: { pcsd: { starts: [{ takes: 100, ends: { exitStatus: 1 } }] } }, service: { attempts: 1 } },
