@@ -1,15 +1,23 @@
+import { typed } from '../systemd/unit-name.ts';
 import type { Cause, FoundCause, Remedy, Sign } from './cause.ts';
 import { catalogue } from './causes/catalogue.ts';
 import type { Case, Evidence } from './evidence.ts';
+import { hitStartLimit } from './signs.ts';
 
 /** The first cause that fits. The catalogue lists the ones that explain most first. */
 export function recognise(evidence: Case): (FoundCause & Remedy) | undefined {
   for (const cause of catalogue) {
     if (!concerns(cause, evidence)) continue;
     const sign = cause.find(evidence);
-    if (sign) return tell(cause, sign);
+    if (sign) return tell({ ...cause, todo: withReset(cause, evidence) }, sign);
   }
   return undefined;
+}
+
+/** Any cause may drive a unit with Restart= into its start limit. systemd then refuses the start after the repair. */
+function withReset({ code, todo }: Cause, evidence: Case): string {
+  if (code === 'start-limit' || !hitStartLimit(evidence)) return todo;
+  return `${todo}; reset the start limit: systemctl reset-failed ${typed(evidence.culprit)}`;
 }
 
 const clusterUnits: ReadonlySet<string> = new Set([

@@ -66,6 +66,8 @@ export function culpritSays(pattern: RegExp): Find {
   };
 }
 
+export const hitStartLimit = culpritSays(/Start request repeated too quickly/);
+
 export function anyOf(...finds: readonly Find[]): Find {
   return evidence => {
     for (const find of finds) {

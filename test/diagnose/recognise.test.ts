@@ -266,3 +266,10 @@ it.each(['node', 'bindnet'])('what corosync -t said of a %s address is enough', 
     seen: reason,
   });
 });
+
+it('a cause that drove its unit into the start limit also resets that limit', () => {
+  const todoOf = (name: string) => recognise(read({ suite: 'bookworm', name }))?.todo;
+  expect(todoOf('start-limit')).toBe(
+    `${todoOf('conf-missing')}; reset the start limit: systemctl reset-failed corosync.service`,
+  );
+});

@@ -2,7 +2,7 @@
 import type { Cause } from '../cause.ts';
 import { isUp } from '../../systemd/unit-state.ts';
 import { downs, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
-import { anyOf, culpritIs, culpritSays, kernelSays } from '../signs.ts';
+import { anyOf, culpritIs, hitStartLimit, kernelSays } from '../signs.ts';
 
 const notUp = 'the service is down, and anything that needs it cannot work';
 
@@ -47,7 +47,11 @@ function ofSystemd(code: DownCode, why: string, otherwise: Cause['find'] = () =>
 }
 
 export const systemdCauses: readonly Cause[] = [
-  ofSystemd('unit-masked', 'systemd refuses to start a masked unit'),
+  {
+    ...ofSystemd('unit-masked', 'systemd refuses to start a masked unit'),
+    // Without the option, systemctl leaves such a mask in place and reports no error.
+    todo: 'find out who masked it and why; to unmask it (add --runtime if it is masked in /run): systemctl unmask {unit}',
+  },
   ofSystemd('unit-missing', notUp),
   ofSystemd('out-of-memory', notUp),
   {
@@ -79,7 +83,7 @@ export const systemdCauses: readonly Cause[] = [
   ofSystemd(
     'start-limit',
     'systemd refuses to start it again until the limit is reset, even if it would work now',
-    culpritSays(/Start request repeated too quickly/),
+    hitStartLimit,
   ),
   ofSystemd('start-timeout', notUp),
   ofSystemd('crashed', notUp),
