@@ -38,7 +38,7 @@ export const downs = {
   'out-of-memory': {
     fact: 'was killed because memory ran out',
     remedy:
-      'see what used the memory: journalctl -k -b | grep -i -A 20 "out of memory"; add memory, or limit that program; see the limit of the unit itself: systemctl show -p MemoryMax {unit}',
+      'see what used the memory: journalctl -k -b | grep -i -A 20 "out of memory"; add memory, or limit that program; if the unit has a limit of its own, raise it: systemctl show -p MemoryMax {unit}',
   },
   'program-missing': {
     fact: 'has no program that can be executed',
@@ -72,7 +72,7 @@ export const downs = {
   crashed: {
     fact: 'crashed',
     remedy:
-      'keep the core dump for a bug report: coredumpctl info {unit}; check that package versions match, as after an unfinished upgrade',
+      'if systemd-coredump is installed, keep the dump for a bug report: coredumpctl info COREDUMP_UNIT={unit}; check that package versions match, as after an unfinished upgrade',
   },
   killed: {
     fact: 'was killed',

@@ -37,7 +37,7 @@ export const companionCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'sbd cannot open its device',
     why: withoutSbd,
-    todo: 'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; if it appears late at boot, add a `device` prerequisite for it',
+    todo: 'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; connect the disk or correct SBD_DEVICE; if the disk appears late at boot, add a `device` prerequisite for it',
     rerun: 'restart',
     find: anyOf(
       sbdSays(
@@ -78,7 +78,7 @@ export const companionCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'corosync-qdevice cannot read the certificates for its quorum device',
     why: 'corosync-qdevice exits without them and its vote is missing. They are needed unless corosync.conf sets tls to off',
-    todo: 'check whether they exist: ls /etc/corosync/qdevice/net/nssdb; to create them on all nodes, remove the quorum device and add it again: pcs quorum device remove; pcs quorum device add model net host=HOST algorithm=ffsplit',
+    todo: 'copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, remove the quorum device and add it again: pcs quorum device remove; pcs quorum device add model net host=HOST algorithm=ffsplit',
     rerun: 'restart',
     find: qdeviceSays(/Can't init nss|NSS error \(-?\d+\)/i),
   },

@@ -124,7 +124,7 @@ export const corosyncCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'corosync cannot load its encryption module',
     why: noStart,
-    todo: 'install the crypto plugins of kronosnet (Debian: libknet1 and libnss3, others: libknet1-crypto-nss-plugin)',
+    todo: 'install or reinstall the crypto plugins of kronosnet (Debian: libnss3 and libknet1 or libknet1t64, others: libknet1-crypto-nss-plugin)',
     rerun: 'restart',
     find: logged(corosync, /unable to dlopen \S*crypto|Unable to load (?:nss|openssl) lib/i),
   },
@@ -166,7 +166,7 @@ export const corosyncCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'the disk that holds {path} is full',
     why: 'corosync and pacemaker must save their state before they can join the cluster',
-    todo: 'free some space: df -h {path}; du -xsh /var/* | sort -h; journalctl --vacuum-size=200M',
+    todo: 'check space and inodes: df -h {path}; df -i {path}; see what fills it: du -xah $(stat -c %m {path}) | sort -h | tail -20; free some space; if the journal is on that disk: journalctl --vacuum-size=200M',
     rerun: 'restart',
     find: anyOf(
       logged(corosync, /'?(?<path>\/var\/\w+\/\w+)\S*: No space left on device/),
@@ -190,7 +190,7 @@ export const corosyncCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'corosync is running but does not answer',
     why: 'it is stopped or gets no CPU time, so its peers consider this node dead and may fence it',
-    todo: resumeOrFindLoad('corosync'),
+    todo: resumeOrFindLoad('-C corosync'),
     rerun: 'restart',
     find: evidence => {
       const tools = ['corosync-quorumtool', 'corosync-cfgtool'].map(tool => outputOf(evidence, tool));

@@ -2,7 +2,7 @@
 import { pacemaker, pacemakerRemote as remote } from '../../cluster/units.ts';
 import type { Cause } from '../cause.ts';
 import { allOf, anyOf, culpritIs, endsFor, isCulprit, logged } from '../signs.ts';
-import { fixPacemakerError } from './remedies.ts';
+import { addListenAddress, fixPacemakerError } from './remedies.ts';
 
 const staysDown = 'pacemaker_remote shuts down for good, so the cluster cannot run resources on this node';
 const settings = '/etc/default/pacemaker /etc/sysconfig/pacemaker';
@@ -34,7 +34,7 @@ export const pacemakerRemoteCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'no interface has the address that pacemaker_remote should listen on',
     why: staysDown,
-    todo: `compare: ip -brief address; grep PCMK_remote_address ${settings}; if the address appears late at boot, add an \`address\` prerequisite for it`,
+    todo: `compare: ip -brief address; grep PCMK_remote_address ${settings}; ${addListenAddress}`,
     rerun: 'up',
     find: logged(remote, /Cannot bind to \S+: Cannot assign requested address|Unable to get IP address\(es\) for /),
   },
@@ -43,7 +43,7 @@ export const pacemakerRemoteCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'pacemaker_remote cannot use its certificates',
     why: staysDown,
-    todo: `check that these files exist and belong together: grep -e PCMK_ca_file -e PCMK_cert_file -e PCMK_key_file -e PCMK_crl_file ${settings}`,
+    todo: `check that these files exist and belong together: grep -e PCMK_ca_file -e PCMK_cert_file -e PCMK_key_file -e PCMK_crl_file ${settings}; restore the files or correct the settings`,
     rerun: 'up',
     find: logged(remote, /Failed to set X509 (?:CA file|CRL file|cert\/key pair)/),
   },

@@ -6,6 +6,8 @@ import { fixErrorIn, fixPacemakerError, resumeOrFindLoad } from './remedies.ts';
 
 const notOnline = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
 const cib = '/var/lib/pacemaker/cib';
+/** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
+const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
 
 /** Problems with pacemaker's installation and files. */
 export const pacemakerFileCauses: readonly Cause[] = [
@@ -14,7 +16,8 @@ export const pacemakerFileCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'the user hacluster does not exist',
     why: 'pacemaker runs its daemons as this user and does not start without it',
-    todo: 'check the user: getent passwd hacluster; if it should come from a directory service, check that service; otherwise reinstall pacemaker, which creates it',
+    // A reinstallation does not help, because dpkg refuses all work while this user is missing.
+    todo: 'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
     rerun: 'restart',
     find: anyOf(
       logged(pacemaker, /Cluster user \S+ does not exist/),
@@ -38,7 +41,7 @@ export const pacemakerFileCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'the cluster configuration (CIB) is invalid or needs a newer pacemaker',
     why: 'pacemaker shuts down, stops corosync as well, and stays down',
-    todo: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml`,
+    todo: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml; correct the file and remove its old checksum: rm -f ${cib}/cib.xml.sig`,
     rerun: 'restart',
     find: logged(
       pacemaker,
@@ -50,7 +53,8 @@ export const pacemakerFileCauses: readonly Cause[] = [
     of: 'cluster',
     message: "this node's copy of the cluster configuration (CIB) is damaged",
     why: notOnline,
-    todo: `if the cluster runs on other nodes, move the copy away to get theirs: mkdir /root/cib && mv ${cib}/cib* /root/cib/; on a single node, restore a backup: ls -l ${cib}`,
+    // A running pacemaker may write the files again, and it rejects a backup beside the checksum of another copy.
+    todo: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
     rerun: 'restart',
     // A new node has no copy yet, and pacemaker logs `Primary configuration corrupt or unusable` there too.
     find: logged(
@@ -67,7 +71,7 @@ export const pacemakerCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'pacemaker was told that its node had been fenced',
     why: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
-    todo: 'find out on another node when and why: stonith_admin --history "*"; check that this node is healthy and may rejoin',
+    todo: 'find out on another node when and why: stonith_admin --history "*"; if this node was back before its fencing was confirmed, set `rejoin: { pause: 60s }` in the prerequisites file to prevent that; check that this node is healthy and may rejoin',
     rerun: 'restart',
     find: logged(pacemaker, /allegedly just fenced by .+ for \S+/),
   },
@@ -146,7 +150,7 @@ export const pacemakerCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'pacemaker waits for sbd before it starts its own daemons',
     why: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
-    todo: 'check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd)',
+    todo: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
     rerun: 'restart',
     find: unless(
       logged(pacemaker, /Received startup-trigger from SBD/),
@@ -158,7 +162,7 @@ export const pacemakerCauses: readonly Cause[] = [
     of: 'cluster',
     message: "one of pacemaker's daemons does not answer",
     why: notOnline,
-    todo: resumeOrFindLoad('pacemaker-controld'),
+    todo: resumeOrFindLoad('$(pgrep ^pacemaker)'),
     rerun: 'restart',
     find: anyOf(
       // pacemaker logs this also for a daemon that was only slow to start.
@@ -184,7 +188,7 @@ export const pacemakerCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'no DC was elected within the time that pacemaker was given',
     why: 'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
-    todo: 'check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime',
+    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${killPacemaker} && systemctl stop corosync`,
     rerun: 'up',
     find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },
@@ -201,8 +205,8 @@ export const pacemakerCauses: readonly Cause[] = [
     code: 'joining-slowly',
     of: 'cluster',
     message: 'this node was still joining when its time ran out',
-    why: 'it gets no resources before it has joined. A peer that is busy or has another version slows this down',
-    todo: 'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if not, run on the DC: journalctl -b -u pacemaker.service | grep -i -e join -e version',
+    why: 'it gets no resources before it has joined. A pending fencing delays this, and so does a peer that is busy or has another version',
+    todo: 'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if its fencing is pending, repair the fence device and let the cluster fence this node; otherwise find the error on the DC and fix it: journalctl -b -u pacemaker.service | grep -i -e join -e version',
     rerun: 'up',
     find: endsFor('pending'),
   },

@@ -2,7 +2,7 @@
 import { factOf } from '../../systemd/why.ts';
 import type { Cause } from '../cause.ts';
 import { anyOf, culpritSays, logged, unitOf } from '../signs.ts';
-import { fixErrorIn } from './remedies.ts';
+import { addListenAddress, fixErrorIn } from './remedies.ts';
 
 const pcsd = 'pcsd.service';
 const why =
@@ -23,7 +23,7 @@ export const pcsdCauses: readonly Cause[] = [
     of: 'pcsd',
     message: 'no interface has the address that pcsd should listen on',
     why,
-    todo: 'compare: ip -brief address; grep PCSD_BIND_ADDR /etc/default/pcsd /etc/sysconfig/pcsd; if the address appears late at boot, add an `address` prerequisite for it',
+    todo: `compare: ip -brief address; grep PCSD_BIND_ADDR /etc/default/pcsd /etc/sysconfig/pcsd; ${addListenAddress}`,
     rerun: 'up',
     find: logged(pcsd, /\[Errno 99\] Cannot assign requested address/),
   },
@@ -41,7 +41,7 @@ export const pcsdCauses: readonly Cause[] = [
     of: 'pcsd',
     message: "pcsd's certificate or key is damaged, or they do not match",
     why,
-    todo: 'move both away, and pcsd creates new ones: mkdir /root/pcsd && mv /var/lib/pcsd/pcsd.crt /var/lib/pcsd/pcsd.key /root/pcsd/; to install your own: pcs pcsd certkey CRT KEY',
+    todo: 'move both away, and pcsd creates new ones: mv /var/lib/pcsd/pcsd.crt /var/lib/pcsd/pcsd.key $(mktemp -d /root/pcsd.XXXXXX); to install your own: pcs pcsd certkey CRT KEY',
     rerun: 'up',
     find: logged(
       pcsd,
