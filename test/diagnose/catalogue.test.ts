@@ -1,5 +1,6 @@
 import { expect, it, test } from 'vitest';
 import { catalogue } from '../../src/diagnose/causes/catalogue.ts';
+import { notInTheLab, rows } from '../full-tier/support/trials.ts';
 
 it('knows at least 25 causes, each by a code of its own', () => {
   const codes = catalogue.map(({ code }) => code);
@@ -24,4 +25,9 @@ test.each(catalogue)('$code does not claim that other services were not started'
 test.each(catalogue)('$code advises nothing that parts a cluster from a peer that is alive', ({ todo }) => {
   const dangerous = /quorum unblock|stonith confirm|stonith_admin\s+(?:-C|--confirm)/;
   expect(todo).not.toMatch(dangerous);
+});
+
+it('has each remedy tried on a real node, or a reason why not', () => {
+  const tried = new Set(rows.map(([code]) => code));
+  expect([...tried, ...Object.keys(notInTheLab)].toSorted()).toEqual(catalogue.map(({ code }) => code).toSorted());
 });

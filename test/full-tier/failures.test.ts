@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
+import { breaks } from '../lab-tier/support/breaks.ts';
 import { deploy, dropIn, serviceOf, upByHand, type ByHand } from '../lab-tier/support/site.ts';
 import { startsOf, story } from '../lab-tier/support/story.ts';
 
@@ -95,7 +96,7 @@ describe('a daemon that fails', () => {
   it.each([
     {
       title: 'the address that it shall bind to is not there',
-      arrange: () => node.execChecked(['sh', '-c', 'echo PCSD_BIND_ADDR=10.99.0.1 >>/etc/default/pcsd']),
+      arrange: () => node.execChecked(['sh', '-c', breaks['pcsd-address-missing']]),
       says: 'Unable to start pcsd daemon, exiting: [Errno 99] Cannot assign requested address',
     },
     {

@@ -3,6 +3,7 @@ import type { Report } from '../../src/report/report.ts';
 import { isFull, suites } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
+import { breaks } from './support/breaks.ts';
 import { deploy, dropIn, killCluster, serviceOf, upByHand } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -15,19 +16,8 @@ services:
   - { unit: pcsd, attempts: 1 }
 `;
 
-const conf = '/etc/corosync/corosync.conf';
-const cib = '/var/lib/pacemaker/cib/cib.xml';
-const encrypt = `sed -i 's/crypto_cipher: none/crypto_cipher: aes256/; s/crypto_hash: none/crypto_hash: sha256/' ${conf}`;
-
-/** corosync opens its port only where there is somebody to talk to. */
-const secondNode = `sed -i 's/^nodelist {/&\\n  node {\\n    name: n2\\n    nodeid: 2\\n    ring0_addr: 10.77.0.12\\n  }/' ${conf}`;
-const takePort =
-  'import socket, time; taken = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); taken.bind(("", 5405)); time.sleep(1000)';
-
 interface Fault {
-  readonly code: string;
-  /** A script that runs in the node before `muster up`. */
-  readonly arrange: string;
+  readonly code: keyof typeof breaks;
   /** The prerequisites file; `config` unless it is here. */
   readonly file?: string;
   readonly advises: RegExp;
@@ -36,42 +26,16 @@ interface Fault {
 }
 
 const faults: readonly Fault[] = [
-  {
-    code: 'authkey-missing',
-    arrange: encrypt,
-    advises: /^copy \/etc\/corosync\/authkey .*; then: muster up$/,
-    quick: true,
-  },
-  { code: 'corosync-config-missing', arrange: `rm ${conf}`, advises: /^copy \/etc\/corosync\/corosync\.conf/ },
-  { code: 'corosync-config-invalid', arrange: `echo 'quorum {' >>${conf}`, advises: /corosync -t/ },
-  {
-    code: 'ring-address-missing',
-    arrange: `sed -i 's/10.77.0.11/10.99.9.9/; /name: n1/d' ${conf}`,
-    advises: /ip -brief address/,
-  },
-  {
-    code: 'disk-full',
-    arrange: 'mount -t tmpfs -o size=4k tmpfs /var/lib/corosync && ! head -c 8192 /dev/zero >/var/lib/corosync/fill',
-    advises: /df -h \/var\/lib\/corosync/,
-    quick: true,
-  },
-  { code: 'shared-memory-full', arrange: 'mount -o remount,size=256k /dev/shm', advises: /df -h \/dev\/shm/ },
-  {
-    code: 'program-missing',
-    arrange: 'mv /usr/sbin/corosync /usr/sbin/corosync.away',
-    advises: /systemctl cat/,
-  },
-  {
-    code: 'corosync-port-taken',
-    arrange: `${secondNode}; systemd-run --unit=taker python3 -c '${takePort}'; until ss -lun | grep -q :5405; do sleep 0.1; done`,
-    advises: /ss -lunp/,
-  },
+  { code: 'authkey-missing', advises: /^copy \/etc\/corosync\/authkey .*; then: muster up$/, quick: true },
+  { code: 'corosync-config-missing', advises: /^copy \/etc\/corosync\/corosync\.conf/ },
+  { code: 'corosync-config-invalid', advises: /corosync -t/ },
+  { code: 'ring-address-missing', advises: /ip -brief address/ },
+  { code: 'disk-full', advises: /df -h \/var\/lib\/corosync/, quick: true },
+  { code: 'shared-memory-full', advises: /df -h \/dev\/shm/ },
+  { code: 'program-missing', advises: /systemctl cat/ },
+  { code: 'corosync-port-taken', advises: /ss -lunp/ },
   {
     code: 'memory-not-locked',
-    // The lab's containers may not raise the limit of locked memory.
-    // A pause while it or pacemaker starts may end in another fault.
-    arrange:
-      "systemd-run --unit=pause sh -c 'until crm_mon -1 2>/dev/null | grep -q Online; do sleep 0.3; done; pkill -STOP -x corosync; sleep 3; pkill -CONT -x corosync'",
     // What else fails after that is not laid to it.
     file: config.replace(
       'unit: corosync, attempts: 1, readyTimeout: 6s',
@@ -79,19 +43,10 @@ const faults: readonly Fault[] = [
     ),
     advises: /vmstat/,
   },
-  {
-    code: 'cib-permissions',
-    arrange: `chown root:root ${cib}`,
-    advises: /chown -R hacluster/,
-    quick: true,
-  },
-  { code: 'cib-corrupt', arrange: `echo '<cib' >${cib}`, advises: /mv \/var\/lib\/pacemaker\/cib\/cib\*/ },
-  { code: 'cib-schema-unknown', arrange: `sed -i 's/pacemaker-3.0/pacemaker-99.0/' ${cib}`, advises: /crm_verify/ },
-  {
-    code: 'pcsd-environment-missing',
-    arrange: 'rm /etc/default/pcsd',
-    advises: /^corosync and pacemaker work; .*touch/,
-  },
+  { code: 'cib-permissions', advises: /chown -R hacluster/, quick: true },
+  { code: 'cib-corrupt', advises: /mv \/var\/lib\/pacemaker\/cib\/cib\*/ },
+  { code: 'cib-schema-unknown', advises: /crm_verify/ },
+  { code: 'pcsd-environment-missing', advises: /^corosync and pacemaker work; .*touch/ },
 ];
 
 const save = 'mkdir /save && cp -a /etc/corosync /var/lib/pacemaker /etc/default/pcsd /save/';
@@ -130,8 +85,8 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
 
   it.each(faults.filter(({ quick }) => isFull || quick))(
     '$code is recognised, and the report begins with what to do',
-    async ({ code, arrange, file, advises }) => {
-      await node.execChecked(['sh', '-c', arrange]);
+    async ({ code, file, advises }) => {
+      await node.execChecked(['sh', '-c', breaks[code]]);
       const { report, exitCode, progress } = await upByHand(node, file ?? config);
       const told = `${progress}\n${JSON.stringify(report.diagnosis, null, 1)}\n${await story(node)}`;
       expect(exitCode, told).toBe(1);
@@ -146,7 +101,7 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
   it.runIf(isFull)(
     'a corosync without a quorum provider: nobody waits for what cannot come, however much time there is',
     async () => {
-      await node.execChecked(['sh', '-c', `sed -i '/^quorum {/,/^}/d' ${conf}`]);
+      await node.execChecked(['sh', '-c', breaks['quorum-provider-missing']]);
       const { report, progress } = await upByHand(node, 'version: 1\n');
       const told = `${progress}\n${await story(node)}`;
       expect(report.findings.map(({ code }) => code)).toContain('quorum-provider');
@@ -161,8 +116,7 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
   );
 
   it('a corosync that hangs (SIGSTOP): its tools are given up, and the run ends', async () => {
-    await node.systemctl('start', 'corosync.service', 'pacemaker.service');
-    await node.execChecked(['pkill', '-STOP', '-x', 'corosync']);
+    await node.execChecked(['sh', '-c', breaks['corosync-hangs']]);
     const { report, progress } = await upByHand(node, config);
     expect(report.diagnosis?.cause?.code, `${progress}\n${await story(node)}`).toBe('corosync-hangs');
     expect(outputOf(report, 'corosync-quorumtool')).toMatchObject({ exitCode: null, problem: 'no answer within 3s' });

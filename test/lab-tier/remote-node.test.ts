@@ -5,6 +5,7 @@ import { isFull, suites } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
+import { breaks } from './support/breaks.ts';
 import { HandRun } from './support/hand-run.ts';
 import { awaitBootRun, deploy, readReport } from './support/site.ts';
 import { story } from './support/story.ts';
@@ -67,10 +68,7 @@ describe.each(suites)('a remote node of a one-node cluster, %s', suite => {
   });
 
   it('is not ready while another program has its port, and names that cause', async () => {
-    const take =
-      'import socket, time; taken = socket.socket(socket.AF_INET6); taken.bind(("", 3121)); taken.listen(1); time.sleep(1000)';
-    await node.execChecked(['systemd-run', '--unit=taker', 'python3', '-c', take]);
-    await node.execChecked(['sh', '-c', 'until ss -ltn | grep -q :3121; do sleep 0.1; done']);
+    await node.execChecked(['sh', '-c', breaks['remote-port-taken']]);
     const { exitCode } = await node.muster(['up']);
     await node.systemctl('stop', 'taker');
     const { diagnosis } = await readReport(node);
