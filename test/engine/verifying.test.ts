@@ -71,7 +71,7 @@ describe('ready is more than active', () => {
       cluster: { joins: Infinity },
       comes: [...starts, '180.3s failed 1'],
       says: /^pacemaker\.service does not work, because it was not ready within 3min: node n1 is not online.* no DC has been elected yet/,
-      advises: /more than dc-deadtime; then: muster up$/,
+      advises: /more than dc-deadtime; .*; then: muster up$/,
     },
     {
       title: 'an unclean node',
