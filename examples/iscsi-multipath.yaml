@@ -27,7 +27,8 @@ prerequisites:
   # its file systems before systemd logs out.
   iscsid: { unit: iscsid.service }
   # The login fails after two minutes. With `start: true`, muster logs in again once a portal answers.
-  sessions: { unit: open-iscsi.service, start: true, after: [portal, iscsid] } # iscsi.service on the Red Hat family
+  # It is optional, because it also fails if only an unrelated target refuses. Red Hat calls the unit iscsi.service.
+  sessions: { unit: open-iscsi.service, start: true, after: [portal, iscsid], required: false, timeout: 3min }
   multipathd: { unit: multipathd.service }
 
   # Only multipath creates this name. /dev/sdX and wwn-… would also match a single path. The device must stay for five

@@ -1,14 +1,16 @@
-/** Checks whether the reason of the last run still holds, before `muster status` repeats it. */
+/** Checks whether the reason for the last run still holds, before `muster status` repeats it. */
 import { conditionOf } from '../conditions/condition-of.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
+import { diagnose } from '../diagnose/diagnosis.ts';
 import { guardUnit } from '../guard/places.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { dateOf } from '../lib/iso-time.ts';
 import { timedOut, within } from '../lib/race.ts';
 import { isClusterDisabled, startsTarget } from '../plan/by-muster.ts';
 import { isFull } from '../plan/checks/space-check.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { SecondLook } from '../report/status-view.ts';
+import type { SecondLook, StatusView } from '../report/status-view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { guardOf } from './guard-of.ts';
 import type { Looking } from './look-at-units.ts';
@@ -86,4 +88,21 @@ async function atCause(
   if (folders === undefined) return undefined;
   const full = await Promise.all(folders.map(folder => isFull(folder, ports.files)));
   return overIf(!full.includes(true), 'there is free space now');
+}
+
+/** A service may fail seconds after a run, as when the confirmation of this node's fencing comes late. */
+export async function lookAtFall(
+  report: Report,
+  daemons: StatusView['daemons'],
+  { ports, signal }: Looking,
+): Promise<StatusView['fall']> {
+  const worked = report.services.filter(({ state }) => state === 'ready').map(({ unit }) => unit);
+  const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
+  if (culprit === undefined || report.exitCode !== 0) return undefined;
+  const question = { reason: '', culprit, services: worked, since: dateOf(report.startedAt) };
+  const {
+    diagnosis: { cause },
+    remedy,
+  } = await diagnose(ports, question, signal);
+  return cause && remedy ? { why: `${cause.message} [${cause.code}]`, remedy: remedy.todo } : undefined;
 }

@@ -3,6 +3,7 @@ import { defaultFile, type LoadResult } from '../config/load-config.ts';
 import { summarise } from '../config/summarise.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { ToldError } from '../messages/told-error.ts';
+import { isClusterDisabled } from '../plan/by-muster.ts';
 import { checkLine, healthOf, levels } from '../report/health.ts';
 import { renderStatusMetrics } from '../report/render-prometheus.ts';
 import { readLastRun } from '../report/kept/history.ts';
@@ -23,7 +24,7 @@ import {
 } from './context.ts';
 import { load } from './load.ts';
 import { readLiveRun } from './live-run.ts';
-import { lookAgain } from './look-again.ts';
+import { lookAgain, lookAtFall } from './look-again.ts';
 import { lookAtUnits, type Looking } from './look-at-units.ts';
 import { watchStatus } from './watch-status.ts';
 
@@ -96,7 +97,9 @@ async function lookAt(asked: Omit<Looking, 'ports'>): Promise<StatusView> {
       lookAtUnits(config, { ...asked, ports }),
       ended && config && mayLook ? lookAgain(ended, config, { ...asked, ports }) : [],
     ]);
-    return { ...units, again };
+    const fall = ended && mayLook ? await lookAtFall(ended, units.daemons, { ...asked, ports }) : undefined;
+    const isDisabled = config !== undefined && isOfBoot && (await isClusterDisabled(config, files).catch(() => false));
+    return { ...units, again, fall, isDisabled };
   }).catch((error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     noticeTo(context)('daemons-unseen', { reason: error.message });

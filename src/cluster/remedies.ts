@@ -7,3 +7,7 @@ export const addQuorumProvider =
 
 export const getCorosyncConf =
   'copy /etc/corosync/corosync.conf from a working node; for a new cluster: pcs cluster setup NAME NODE NODE';
+
+/** Debian's installer writes `127.0.1.1 NAME`, and that line wins over a correct one. */
+export const correctHosts =
+  'remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address';

@@ -1,4 +1,6 @@
 /** The units of the cluster stack. */
+import type { Files } from '../ports.ts';
+
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
 /** In place of both on a remote node: members of the cluster connect to it, and it has no vote. */
@@ -30,3 +32,9 @@ export function behindTheCluster<Service extends { readonly unit: string }>(
 export const stopOrderTarget = 'resource-agents-deps.target';
 export const stopOrderFolder = `/etc/systemd/system/${stopOrderTarget}.d`;
 export const stopOrderPath = `${stopOrderFolder}/50-muster.conf`;
+
+/** The units in muster's drop-in. The file may have changed since it was written. */
+export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
+  const text = await files.read(stopOrderPath).catch(() => undefined);
+  return text?.match(/(?<=^After=)\S+/gm) ?? [];
+}

@@ -90,7 +90,10 @@ async function saidToLog(ports: Pick<Ports, 'commands' | 'files'>, since: Date, 
 
 function invalid(result: CommandResult, conf: ConfFile, said: string): Tested {
   const { exitCode, signal } = result;
-  const reason = `${conf.path} is not valid: ${said || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
+  const what = /failed to parse \w+ address '(?![\d.]+')/.test(said)
+    ? 'has a name that does not resolve'
+    : 'is not valid';
+  const reason = `${conf.path} ${what}: ${said || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
   if (!refusals.includes(exitCode))
     return { status: 'unmet', reason, hint: 'see the error: corosync -t', isUnproved: true };
   if (noOwnNode.test(said) && conf.text !== '' && clusterNodes(conf.text).length === 0)

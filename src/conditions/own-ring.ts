@@ -4,6 +4,7 @@ import { shortList } from '../lib/short-list.ts';
 import type { Ports } from '../ports.ts';
 import type { Observation } from './condition.ts';
 import { bindNetworks, confSections } from '../cluster/corosync-conf.ts';
+import { correctHosts } from '../cluster/remedies.ts';
 import { isInNetwork, type LinkAddress, type LinkReading } from './ip-address-show.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { clusterNodes, nodeNamed } from './ring-addresses.ts';
@@ -72,7 +73,7 @@ export async function withoutRing(
         ? `no interface has the ring address of this node: ${shown.join(' or ')}`
         : `no interface has one of the ring addresses in corosync.conf: ${shortList(shown)}`,
     hint: hintFor(wanted, other, isOld),
-    why: 'no-ring-address',
+    why: wanted.every(isLoopback) ? 'ring-loopback' : 'no-ring-address',
   };
 }
 
@@ -93,15 +94,13 @@ async function withoutNetwork(
   };
 }
 
-const endsWithout = 'without it, corosync 2 would exit at once; the address is late, or the file is wrong';
+const endsWithout = 'without it, corosync 2 would exit at once; bring the address up, or correct corosync.conf';
 
 function hintFor(wanted: readonly string[], other: string | undefined, isOld: boolean): string {
-  // Debian's installer writes `127.0.1.1 NAME` there.
-  if (wanted.every(isLoopback))
-    return 'peers cannot reach a loopback address; give the name its ring address in /etc/hosts on all nodes';
+  if (wanted.every(isLoopback)) return `peers cannot reach a loopback address; ${correctHosts}`;
   if (other !== undefined)
     return `the name also resolves to ${other}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
-  return isOld ? endsWithout : 'without it, corosync would start alone; the address is late, or the file is wrong';
+  return isOld ? endsWithout : 'without it, corosync would start alone; bring the address up, or correct corosync.conf';
 }
 
 /** Asked only if an address is missing. */

@@ -17,6 +17,8 @@ export interface Finding<Code extends string = FindingCode> {
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
+  /** The prerequisite that this makes impossible to meet. */
+  readonly prerequisite?: string | undefined;
   /** Only of an obstacle. */
   readonly effect?: string | undefined;
 }
@@ -183,3 +185,10 @@ export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 
 /** Takes the engine's events. Whatever it does, it must not throw: a failing sink never fails a run. */
 export type EventSink = (event: RunEvent) => void;
+
+/** What to do about a prerequisite that can never be met. Its own hint would lead in a circle. */
+export function wayOut(findings: readonly Finding<string>[], name: string | undefined): string | undefined {
+  const isCertain = ({ code, severity }: Finding<string>) => severity === 'error' || code === 'not-a-pattern';
+  const found = findings.find(one => name !== undefined && one.prerequisite === name && isCertain(one));
+  return found && `${found.message}; ${found.remedy}; then: muster up`;
+}

@@ -1,6 +1,6 @@
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
-import { corosync, managerOf, stopOrderPath, stopOrderTarget } from '../cluster/units.ts';
+import { corosync, managerOf, stopOrderTarget, writtenStopOrder } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../plan/prerequisite-units.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { isUp } from '../systemd/unit-state.ts';
@@ -78,12 +78,11 @@ async function onlyInStopOrder({ config, ports }: RunContext): Promise<readonly 
 async function notNeeded({ config, ports, leftOut }: RunContext, isDeadline: boolean): Promise<Set<string>> {
   const named = prerequisiteUnits(config);
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => leftOut.has(prerequisite.name);
-  // The drop-in may still order units that have been removed from the file.
-  const written = isDeadline ? await ports.files.read(stopOrderPath).catch(() => undefined) : undefined;
-  const units = new Set([
-    ...(isDeadline ? unitsUnderTheCluster(config) : named.filter(isSkipped).map(({ unit }) => unit)),
-    ...(written?.match(/(?<=^After=)\S+/gm) ?? []),
-  ]);
+  const units = new Set(
+    isDeadline
+      ? [...unitsUnderTheCluster(config), ...(await writtenStopOrder(ports.files))]
+      : named.filter(isSkipped).map(({ unit }) => unit),
+  );
   for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
   return units;
 }

@@ -17,15 +17,17 @@ export type LookForFindings = (known: ReadonlyMap<string, UnitFacts>) => Promise
 export function tellFindings(
   findings: LookForFindings | undefined,
   { emit, stop, ports }: RunContext,
-): { begin: (known?: ReadonlyMap<string, UnitFacts>) => Promise<void> } {
+): { begin: (known?: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]> } {
   const look = async (known: ReadonlyMap<string, UnitFacts> = new Map()) => {
-    if (!findings || stop.signal.aborted) return;
+    if (!findings || stop.signal.aborted) return [];
     const found = await within(Promise.resolve(known).then(findings), findingsLimit, ports.clock, stop.signal).catch(
       () => [],
     );
-    for (const finding of found === timedOut ? [] : found) emit({ type: 'finding', finding });
+    if (found === timedOut) return [];
+    for (const finding of found) emit({ type: 'finding', finding });
+    return found;
   };
-  let looking: Promise<void> | undefined;
+  let looking: Promise<readonly Finding[]> | undefined;
   return { begin: known => (looking ??= look(known)) };
 }
 

@@ -3,6 +3,10 @@ export function millisecondsOf(time: string): number {
   return Date.parse(time);
 }
 
+export function dateOf(time: string): Date {
+  return new Date(time);
+}
+
 /** In UTC. */
 export function isoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();

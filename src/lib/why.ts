@@ -22,6 +22,8 @@ export type NetworkWhy =
 export type ClusterWhy =
   /** None of its ring addresses is on an interface. */
   | 'no-ring-address'
+  /** Its ring name resolves to a loopback address. */
+  | 'ring-loopback'
   | 'not-member'
   | 'not-quorate'
   /** Not quorate until all nodes have been seen once (wait_for_all). */

@@ -10,7 +10,7 @@ export const recordMessages = {
   },
   'no-report': {
     exit: 1,
-    words: 'no finished run is recorded in {folder}; make one with: muster up',
+    words: 'no finished run is recorded in {folder}; see whether one is in progress: muster status',
     cause:
       'No run has finished on this node since muster was installed, or none could be saved. A dry run leaves no report.',
     remedy: '`muster up` makes a report. For a run in progress, see `muster status`.',

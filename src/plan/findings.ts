@@ -26,7 +26,7 @@ import { checkSbdQuorum } from './checks/sbd-quorum-check.ts';
 import { checkSleeps } from './checks/sleep-check.ts';
 import { fullDisk } from './checks/space-check.ts';
 import { checkStars } from './checks/star-check.ts';
-import { checkStopAfterPacemaker, checkStopOrder } from './checks/stop-order-check.ts';
+import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './checks/stop-order-check.ts';
 import { checkTimeouts } from './checks/timeout-check.ts';
 import { checkUnits } from './checks/unit-check.ts';
 import { checkVersions } from './checks/version-check.ts';
@@ -48,6 +48,7 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkConflicts, 'units that conflict with a service'],
   [checkRequires, 'requires: of services'],
   [checkStopOrder, 'the stop order'],
+  [checkWrittenOrder, 'the stop order that is installed'],
   [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
   [checkFencing, 'whether peers may fence this node at boot'],

@@ -3,6 +3,7 @@ import type { StatusView } from './status-view.ts';
 import { cut, safeLine } from './text/layout.ts';
 import { describeCluster } from './words/cluster.ts';
 import { headlineOf, isUnchecked, works, type Headline } from './words/node.ts';
+import { describeAttempt } from './words/outcome.ts';
 
 /** The place of each is its exit status. */
 export const levels = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const;
@@ -29,7 +30,7 @@ export function healthOf(view: StatusView): Health {
     return {
       level: report.attempt && isDown ? 'CRITICAL' : 'WARNING',
       state: 'IN PROGRESS',
-      text: `IN PROGRESS: ${report.reason}`,
+      text: `IN PROGRESS: ${report.reason}${report.attempt ? `; ${describeAttempt(report.attempt)}` : ''}`,
     };
   const head = headlineOf(view);
   const missing = view.again.flatMap(({ name, isOver }) => (isOver ? [] : (name ?? [])));

@@ -60,6 +60,7 @@ const finding = z.looseObject({
   severity: z.enum(['error', 'warning', 'note']),
   message: text,
   remedy: text,
+  prerequisite: z.optional(text),
   effect: z.optional(text),
 });
 

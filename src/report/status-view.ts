@@ -28,6 +28,10 @@ export interface StatusView {
   /** The services that the file does not require. */
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  /** Why a service has failed since a run that went well. */
+  readonly fall?: { readonly why: string; readonly remedy: string } | undefined;
+  /** After `pcs cluster disable`. */
+  readonly isDisabled?: boolean;
   /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */
   readonly again: readonly SecondLook[];
 }

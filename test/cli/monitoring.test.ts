@@ -101,6 +101,17 @@ describe('the check and the metric', () => {
 });
 
 test.each<[string, NodeOptions, Step[]]>([
+  [
+    '^NOT WORKING .* why: .*fenced.* to do: .*pause: 60s.*then: muster up',
+    { daemons: { corosync: { starts: [{ dies: { after: 9000, exitStatus: 1 } }] } } },
+    [
+      up,
+      ({ world }) => (world.journal = 'crit: We were allegedly just fenced by n2 for n2!'),
+      ({ world }) => world.host.clock.advance(9000),
+      stop('pacemaker'),
+    ],
+  ],
+  ['^LATE .* to do: .* add `count:`.*; then: muster up', { file: needs('').replace('a|b', '*') }, [up]],
   ['^DOWN .* gone: data is met now to do: muster up last', { file: needs('') }, [up, put('/srv/a|b')]],
   ['^DOWN .* gone: data is no longer in the file', { file: needs('') }, [up, put(configFile, 'version: 1')]],
   [

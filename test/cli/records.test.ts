@@ -26,7 +26,7 @@ describe('muster report', () => {
     expect(await node().run('report')).toEqual({
       code: 1,
       out: '',
-      err: 'muster: no-report: no finished run is recorded in /var/lib/muster/boots; make one with: muster up\n',
+      err: 'muster: no-report: no finished run is recorded in /var/lib/muster/boots; see whether one is in progress: muster status\n',
     });
     const { code, out } = await node().run('report', '--format', 'json');
     expect([code, out]).toEqual([1, '']);

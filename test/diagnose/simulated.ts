@@ -133,6 +133,7 @@ export const simulated: Readonly<Record<string, Case>> = {
     ...evidence({ why: 'no-nodes' }),
     units: [unit('corosync'), unit('pacemaker', { log: [' notice: Waiting for startup-trigger from SBD.'] })],
   },
+  'ring-loopback': evidence({ why: 'ring-loopback' }),
   'fencing-awaited': evidence({ why: 'unclean' }),
   'node-unknown': evidence({ why: 'not-listed' }),
   'joining-slowly': evidence({ why: 'pending' }),

@@ -1,5 +1,5 @@
 /** Why corosync does not start or does not answer. */
-import { addQuorumProvider, getCorosyncConf } from '../../cluster/remedies.ts';
+import { addQuorumProvider, correctHosts, getCorosyncConf } from '../../cluster/remedies.ts';
 import { corosync } from '../../cluster/units.ts';
 import type { Cause } from '../cause.ts';
 import { allOf, anyOf, corosyncSays, endsFor, logged, outputOf, printed } from '../signs.ts';
@@ -46,6 +46,15 @@ export const corosyncConfigCauses: readonly Cause[] = [
     find: corosyncSays(/because it has no nodelist/),
   },
   {
+    code: 'ring-loopback',
+    of: 'cluster',
+    message: 'the ring name of this node resolves to a loopback address',
+    why: 'corosync would use that address, and never reach its peers',
+    todo: correctHosts,
+    rerun: 'restart',
+    find: endsFor('ring-loopback'),
+  },
+  {
     code: 'ring-address-missing',
     of: 'cluster',
     message: 'no interface has the ring address of this node',
@@ -64,7 +73,7 @@ export const corosyncConfigCauses: readonly Cause[] = [
     of: 'cluster',
     message: 'the node address {address} in corosync.conf does not resolve',
     why: 'corosync starts only if it can resolve the names of all nodes, including its peers',
-    todo: 'test the name: getent ahosts {address}; add it to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
+    todo: 'test the name: getent ahosts {address}; check the name servers, and that this file can be read: ls -lL /etc/hosts; add the name to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
     rerun: 'restart',
     find: corosyncSays(/failed to parse (?:node|bindnet) address '(?<address>[^']+)'/),
   },

@@ -21,7 +21,7 @@ function programBetween([program = '']: readonly string[]): Finding {
     severity: 'warning',
     message: `pacemaker.service first runs ${program} (ExecStartPre=), while corosync already votes. If the program fails, pacemaker does not start`,
     remedy:
-      'make it a `command` prerequisite, or write `ExecStartPre=-` if it may fail; to find the line: systemctl cat pacemaker.service',
+      'replace the line with a `command` prerequisite, or write `ExecStartPre=-` if it may fail; to find the line: systemctl cat pacemaker.service',
   };
 }
 

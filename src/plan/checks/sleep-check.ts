@@ -1,4 +1,5 @@
 import { corosync, pacemaker } from '../../cluster/units.ts';
+import { dropInOf } from '../by-muster.ts';
 import type { Finding } from '../finding.ts';
 import type { Sight } from '../sight.ts';
 
@@ -8,7 +9,7 @@ export async function checkSleeps(sight: Sight): Promise<Finding[]> {
     sight.config.services.map(async ({ unit }): Promise<Finding[]> => {
       const sleeps = ((await sight.settings(unit))?.execStartPre ?? []).filter(isSleep);
       if (sleeps.length === 0) return [];
-      const { dropInPaths } = await sight.unit(unit);
+      const dropInPaths = (await sight.unit(unit)).dropInPaths.filter(path => path !== dropInOf(unit));
       return sleeps.map(argv => ({
         code: 'sleep-drop-in',
         severity: 'warning',

@@ -1,5 +1,6 @@
-import { stopOrderTarget } from '../../cluster/units.ts';
+import { stopOrderTarget, writtenStopOrder } from '../../cluster/units.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
+import { isUnitName } from '../../systemd/unit-name.ts';
 import { whyNotLoaded } from '../../systemd/why.ts';
 import type { Finding } from '../finding.ts';
 import { stopsAfter, waysFrom } from '../ordered-after.ts';
@@ -11,6 +12,9 @@ import { startedLater } from './unit-check.ts';
 /** The service that runs the resources, on a cluster member and on a remote node. */
 const managers = ['pacemaker.service', 'pacemaker_remote.service'];
 
+/** The agent nfsserver stops these through systemd, too. */
+const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
+
 /** Storage and network units that systemd could stop while pacemaker still stops its resources. */
 export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
   const units = unitsUnderTheCluster(sight.config);
@@ -20,9 +24,7 @@ export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
   const exposed = units.filter(unit => !safe.has(unit));
   if (exposed.length === 0) return [];
   const ordered = await unitsToStopLater(sight);
-  // pacemaker orders the units of its own resources when it starts them.
-  const resources = await startedLater(sight);
-  const states = await sight.states(exposed.filter(unit => ordered.includes(unit) && !resources.includes(unit)));
+  const states = await sight.states(exposed.filter(unit => ordered.includes(unit)));
   return [...states.values()].filter(canRun).map(({ name: unit }) => ({
     code: 'stop-order',
     severity: 'warning',
@@ -47,7 +49,7 @@ export async function checkStopAfterPacemaker(sight: Sight): Promise<Finding[]> 
     const [fact, remedy] =
       way.length > 1
         ? [`starts only after ${way[0] ?? ''}`, `${removeOrder(way)}; then: muster plan --fix`]
-        : ['belongs to the start of the cluster itself', 'remove it from stopAfterPacemaker'];
+        : ['is a service or a resource of the cluster', 'remove it from stopAfterPacemaker'];
     const message = `${subject} ${fact}, so systemd cannot stop it after pacemaker`;
     return [{ code: 'stop-order', severity: 'warning', message, remedy }];
   });
@@ -60,10 +62,26 @@ export async function unitsToStopLater(sight: Sight): Promise<string[]> {
   return units.filter(unit => !later.has(unit));
 }
 
-/** Ordered before pacemaker, these would make a cycle or wait for muster, and the cluster would not start. */
-function afterTheCluster(units: readonly string[], sight: Sight): ReturnType<typeof waysFrom> {
+/** Units that muster has ordered earlier, and that have become resources or have got another order since. */
+export async function checkWrittenOrder(sight: Sight): Promise<Finding[]> {
+  const wrong = await afterTheCluster(await writtenStopOrder(sight.files), sight);
+  return [...wrong.keys()].map(unit => ({
+    code: 'stop-order',
+    severity: 'warning',
+    message: `${unit} is in muster's stop order, but starts only with the cluster or after it. At shutdown or at boot, it and pacemaker would wait for each other`,
+    remedy: 'write the stop order again: muster plan --fix',
+  }));
+}
+
+/**
+ * Ordered before pacemaker, these would make a cycle or wait for muster. pacemaker stops its resources through
+ * systemd, so the stop of a resource would wait for that of pacemaker, fail, and get the node fenced.
+ */
+async function afterTheCluster(units: readonly string[], sight: Sight): ReturnType<typeof waysFrom> {
   const services = sight.config.services.map(({ unit }) => unit);
-  return waysFrom([...waitForMuster, ...services, stopOrderTarget], units, sight);
+  const resources = units.length === 0 ? [] : (await startedLater(sight)).filter(isUnitName);
+  const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
+  return waysFrom([...waitForMuster, ...services, ...resources, ...withNfs, stopOrderTarget], units, sight);
 }
 
 /** Another check reports the other units. A mount can exist without a unit file. */

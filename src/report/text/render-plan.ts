@@ -22,7 +22,7 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
     '',
     ...(plan.stopAfterPacemaker.length > 0
       ? [
-          `${heading('Stop')} these only after pacemaker`,
+          `${heading('Stop')} these after pacemaker, like the units and mounts above`,
           ...wrap('  ', plan.stopAfterPacemaker.join(', '), style.columns),
           '',
         ]

@@ -1,4 +1,5 @@
 /** The short answer to "how is it": the run in progress or the last one, and the daemons as they are now. */
+import { wayOut } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { progressLines } from '../live/live-frame.ts';
@@ -48,7 +49,9 @@ function runningLines(report: Report, { pid, sinceWritten }: Running, style: Sty
   const waiting = report.prerequisites.filter(
     each => each.seen !== null && each.seen !== 'met' && each.state !== 'met',
   );
-  const hint = waiting.find(each => each.hint !== '')?.hint;
+  const hint =
+    waiting.map(({ name }) => wayOut(report.findings, name)).find(Boolean) ??
+    waiting.find(each => each.hint !== '')?.hint;
   const head = `for ${formatDuration(elapsed)} on ${clean(report.host, style)} (${describeTrigger(report)}, pid ${pid})`;
   const notes = [
     report.attempt ? describeAttempt(report.attempt, elapsed) : '',

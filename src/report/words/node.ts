@@ -214,6 +214,11 @@ function whyWithoutRun(view: StatusView, failure: BootFailure | undefined): WhyA
   if (fileWhy) return fileWhy;
   if (bootUnit?.isStarting === true || !sawSystemd) return { why: '', remedy: '' };
   const up = allWork(daemons) ? '' : 'muster up';
+  if (view.isDisabled === true)
+    return {
+      why: 'the cluster is disabled on this node',
+      remedy: `to start at each boot: systemctl enable pacemaker corosync${up ? `; now: ${up}` : ''}`,
+    };
   if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { why: '', remedy: up };
   return {
     why: '',
@@ -250,15 +255,15 @@ function working({ host }: StatusView): Headline {
   return { word: 'WORKING', verdict: 'good', where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
 }
 
-function byDaemons({ host, daemons }: StatusView, bad: readonly LiveDaemon[]): Headline {
+function byDaemons({ host, daemons, fall }: StatusView, bad: readonly LiveDaemon[]): Headline {
   const isDown = stackOf(daemons).length > 0 && stackOf(daemons).every(({ active }) => active === 'inactive');
   return {
     word: isDown ? 'DOWN' : 'NOT WORKING',
     verdict: isDown ? 'doubtful' : 'bad',
     where: `on ${host}`,
     message: describeDaemons(bad),
-    why: '',
-    remedy: remedyFor(bad),
+    why: fall?.why ?? '',
+    remedy: fall ? `${fall.remedy}; then: ${remedyFor(bad)}` : remedyFor(bad),
     isOfRun: false,
   };
 }
@@ -296,6 +301,7 @@ function ofRun({ host, report, daemons, bootUnit }: StatusView): Headline {
     return { word: 'ENDED WITHOUT A REPORT', verdict: 'doubtful', where, message, why: '', remedy, isOfRun: true };
   }
   const { outcome, reason, advice } = report;
+  const cause = report.diagnosis?.cause;
   const then =
     wasGood(outcome) && daemons.length === 0
       ? '; that was at the end of the last run, and the current state is unknown'
@@ -305,7 +311,7 @@ function ofRun({ host, report, daemons, bootUnit }: StatusView): Headline {
     verdict: verdictOf(outcome),
     where,
     message: `${meaningOf(outcome, report)}${then}`,
-    why: reason,
+    why: cause ? `${cause.message} [${cause.code}]; ${reason}` : reason,
     remedy: advice,
     isOfRun: true,
   };

@@ -62,7 +62,7 @@ export const corosyncConfig = rows({ 'corosync-config': 'valid' }, [
     conf: node('10.77.0.11'),
     status: 'unmet',
     reason: `${file} is valid, but no interface has the ring address of this node: 10.77.0.11`,
-    hint: 'without it, corosync would start alone; the address is late, or the file is wrong',
+    hint: 'without it, corosync would start alone; bring the address up, or correct corosync.conf',
   },
   {
     title: 'ring address by a name that /etc/hosts gives to the loopback',
@@ -71,7 +71,7 @@ export const corosyncConfig = rows({ 'corosync-config': 'valid' }, [
     hosts: ['127.0.1.1'],
     status: 'unmet',
     reason: `${file} is valid, but no interface has the ring address of this node: n1 (127.0.1.1)`,
-    hint: 'peers cannot reach a loopback address; give the name its ring address in /etc/hosts on all nodes',
+    hint: 'peers cannot reach a loopback address; remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address',
   },
   {
     title: 'ring address of the loopback in a cluster of one node, which has no peers',
@@ -95,7 +95,7 @@ export const corosyncConfig = rows({ 'corosync-config': 'valid' }, [
     title: 'a name does not resolve',
     answer: says("failed to parse node address 'node2.example.com'"),
     status: 'unmet',
-    reason: `${file} is not valid: failed to parse node address 'node2.example.com'`,
+    reason: `${file} has a name that does not resolve: failed to parse node address 'node2.example.com'`,
     hint: 'the name does not resolve; check the name server and /etc/hosts',
   },
   {

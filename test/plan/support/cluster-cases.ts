@@ -1,4 +1,6 @@
 /** Findings about what the cluster brings up itself, and about how long it waits for a node. */
+import { stopOrderPath } from '../../../src/cluster/units.ts';
+import { corosyncConf } from '../../lab/cluster-files.ts';
 import type { Case } from './case.ts';
 import { cib, primitive } from './cib.ts';
 import { plainService } from '../../support/unit-details.ts';
@@ -215,6 +217,27 @@ export const clusterCases: Case[] = [
       ),
     },
     found: ['timeouts warning: pacemaker has 3min'],
+  },
+  {
+    when: 'a resource, and a unit that must stop before it, are to stop after pacemaker',
+    file: 'stopAfterPacemaker: [nginx, above]',
+    units: { 'nginx.service': {}, 'above.service': { after: ['nginx.service'] } },
+    files: resources(web),
+    found: ['stop-order warning: nginx.service … a resource', 'stop-order warning: above.service … only after nginx'],
+  },
+  {
+    when: 'a unit that muster has ordered has become a resource',
+    units: { 'nginx.service': {} },
+    files: { ...resources(web), [stopOrderPath]: '[Unit]\nAfter=nginx.service\nAfter=store.service\n' },
+    found: ['stop-order warning: nginx.service … would wait for each other'],
+  },
+  {
+    when: "/etc/hosts has the installer's line before the right one",
+    files: {
+      '/etc/corosync/corosync.conf': corosyncConf(2).replace('10.77.0.11', 'n1'),
+      '/etc/hosts': '# 10.77.0.11 n1\n127.0.1.1\tn1.example.com N1\n10.77.0.11 n1\n',
+    },
+    found: ['ring-loopback warning: n1 … 127.0.1.1'],
   },
   {
     when: 'the disk of both daemons is full',

@@ -87,7 +87,7 @@ services: [corosync, pacemaker, { unit: pcsd, ready: { unix: "/run/*.socket" } }
       'unit-missing warning: typo.service … does not exist',
       'stop-order warning: late.service … only after multi-user.target',
       'stop-order warning: above.service … only after pacemaker.service',
-      'stop-order warning: corosync.service … the cluster itself',
+      'stop-order warning: corosync.service … is a service',
     ],
   },
 ];
