@@ -1,10 +1,11 @@
 /** What keeps a cluster from doing its work although all daemons of this node run. */
-import { cibPath } from '../cluster/cib.ts';
+import { cibPath, readCib } from '../cluster/cib.ts';
 import { inOwnTool } from '../cluster/crmsh.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, writtenStopOrder } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { timedOut, within } from '../lib/race.ts';
 import { fullDisk, saveCib } from '../plan/checks/space-check.ts';
+import { clusterProvides } from '../plan/cluster-provides.ts';
 import type { Obstacle } from '../plan/finding.ts';
 import type { Ports } from '../ports.ts';
 import { missingPeers } from './missing-peers.ts';
@@ -15,7 +16,8 @@ const timeout: Milliseconds = 2000;
 export async function findObstacles(units: readonly string[], ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
   const ofDisk = async () => {
     const full = await fullDisk(units, ports.files);
-    return full.length === 0 && units.includes(pacemaker) ? unsavedCib(ports, signal) : full;
+    if (!units.includes(pacemaker)) return full;
+    return [...(full.length > 0 ? full : await unsavedCib(ports, signal)), ...(await resourcesInStopOrder(ports))];
   };
   const looks = [
     ...(units.includes(corosync) ? [missingPeers(units.includes(pacemaker), ports, signal)] : []),
@@ -41,6 +43,28 @@ async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Prom
       blocks: false,
       message: `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`,
       remedy: `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`,
+    },
+  ];
+}
+
+/** A unit may become a resource long after muster has ordered it, and nobody runs `muster plan` then. */
+async function resourcesInStopOrder({ files }: Ports): Promise<Obstacle[]> {
+  const ordered = await writtenStopOrder(files);
+  const cib = ordered.length > 0 ? await readCib(files).catch(() => undefined) : undefined;
+  const unit =
+    cib &&
+    clusterProvides(cib)
+      .flatMap(({ units }) => units)
+      .find(one => ordered.includes(one));
+  if (unit === undefined) return [];
+  return [
+    {
+      code: 'stop-order',
+      severity: 'warning',
+      effect: 'the next shutdown would hang',
+      blocks: false,
+      message: `${unit} has become a resource, but systemd would still stop it only after pacemaker`,
+      remedy: 'write the stop order again: muster plan --fix',
     },
   ];
 }

@@ -207,7 +207,7 @@ export const findings = {
   'stop-order': {
     severity: 'warning',
     cause:
-      'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A unit that starts after the cluster cannot also stop after it.',
+      'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
     remedy:
       'Run `muster plan --fix` or `muster install`, also after each change of the file. They write `After=` lines for resource-agents-deps.target.',
   },
