@@ -1,3 +1,5 @@
+import { diagnose } from '../diagnose/diagnosis.ts';
+import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Config } from '../config/config.ts';
 import { keepValid } from '../config/last-valid.ts';
 import { summarise } from '../config/summarise.ts';
@@ -146,6 +148,7 @@ async function runAndReport({ config, file, ports, options, context }: Scene, re
   const result = await run({
     config,
     ports,
+    examiner: { diagnose, findObstacles },
     identity,
     dryRun: options.dryRun === true,
     guard: guardOf(config, options, context),

@@ -1,12 +1,4 @@
-import type { Case } from './evidence.ts';
-
-export const noCause = 'muster does not recognise the cause';
-
-/**
- * What to do after the remedy. `up`: run muster again. `restart`: the same, but first stop a running pacemaker, because muster
- * does not restart it. `none`: the node recovers by itself, if its services run.
- */
-export type Rerun = 'up' | 'restart' | 'none';
+import type { Case, Rerun } from './evidence.ts';
 
 /** One entry of the catalogue. `find` only reads the collected evidence. */
 export interface Cause {
@@ -27,19 +19,4 @@ export interface Sign {
   /** The log line or unit state that proves the cause. */
   readonly seen: string;
   readonly words?: Readonly<Record<string, string>>;
-}
-
-export interface FoundCause {
-  /** Stable. */
-  readonly code: string;
-  readonly message: string;
-  /** The effect. */
-  readonly why: string;
-  /** The log line, command output or unit state that proves it. */
-  readonly seen: string;
-}
-
-export interface Remedy {
-  readonly todo: string;
-  readonly rerun: Rerun;
 }

@@ -2,13 +2,12 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { timedOut, within } from '../lib/race.ts';
 import { redact } from '../lib/redact.ts';
-import type { Why } from '../lib/why.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
 import { readLog } from '../cluster/unit-log.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 import { digest } from './digest.ts';
-import type { Case, OutputEvidence, UnitEvidence } from './evidence.ts';
+import type { Case, OutputEvidence, Question, UnitEvidence } from './evidence.ts';
 
 /** Limits for systemd and for each tool. The tools of a stopped corosync never end. */
 const answerLimit: Milliseconds = 1500;
@@ -74,15 +73,6 @@ function isDenialSince(line: string, since: Date): boolean {
 
 function sinceOption(since: Date): string {
   return `--since=@${Math.floor(since.getTime() / 1000)}`;
-}
-
-export interface Question {
-  readonly reason: string;
-  readonly why?: Why | undefined;
-  readonly culprit: string;
-  readonly services: readonly string[];
-  /** Earlier lines in log files and in the kernel log belong to another run. */
-  readonly since: Date;
 }
 
 /** Never rejects. The evidence says which tool did not answer. */

@@ -1,15 +1,8 @@
 import { inOwnTool } from '../cluster/crmsh.ts';
 import type { Ports } from '../ports.ts';
-import type { FoundCause, Remedy } from './cause.ts';
-import { collect, type Question } from './collect.ts';
-import type { Evidence } from './evidence.ts';
+import { collect } from './collect.ts';
+import type { Diagnosis, Evidence, Question, Remedy } from './evidence.ts';
 import { recognise } from './recognise.ts';
-
-/** What muster found when the stack did not come up. The remedy is not here but in the `advice` of the run. */
-export interface Diagnosis extends Evidence {
-  /** Null if no cause of the catalogue fits. */
-  readonly cause: FoundCause | null;
-}
 
 /** Collects the evidence and finds the cause. Bounded in time and size; rejects only on abort. */
 export async function diagnose(

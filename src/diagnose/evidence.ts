@@ -47,3 +47,41 @@ export interface OutputEvidence {
   /** How many lines were left out. */
   readonly cut: number;
 }
+
+export interface Question {
+  readonly reason: string;
+  readonly why?: Why | undefined;
+  readonly culprit: string;
+  readonly services: readonly string[];
+  /** Earlier lines in log files and in the kernel log belong to another run. */
+  readonly since: Date;
+}
+
+/** What muster found when the stack did not come up. The remedy is not here but in the `advice` of the run. */
+export interface Diagnosis extends Evidence {
+  /** Null if no cause of the catalogue fits. */
+  readonly cause: FoundCause | null;
+}
+
+export interface FoundCause {
+  /** Stable. */
+  readonly code: string;
+  readonly message: string;
+  /** The effect. */
+  readonly why: string;
+  /** The log line, command output or unit state that proves it. */
+  readonly seen: string;
+}
+
+export const noCause = 'muster does not recognise the cause';
+
+export interface Remedy {
+  readonly todo: string;
+  readonly rerun: Rerun;
+}
+
+/**
+ * What to do after the remedy. `up`: run muster again. `restart`: the same, but first stop a running pacemaker, because muster
+ * does not restart it. `none`: the node recovers by itself, if its services run.
+ */
+export type Rerun = 'up' | 'restart' | 'none';

@@ -1,7 +1,7 @@
 import { typed } from '../systemd/unit-name.ts';
-import type { Cause, FoundCause, Remedy, Sign } from './cause.ts';
+import type { Cause, Sign } from './cause.ts';
 import { catalogue } from './causes/catalogue.ts';
-import type { Case, Evidence } from './evidence.ts';
+import type { Case, Evidence, FoundCause, Remedy } from './evidence.ts';
 import { hitStartLimit } from './signs.ts';
 
 /** The first cause that fits. The catalogue lists the ones that explain most first. */

@@ -1,6 +1,8 @@
 import type { Config } from '../config/config.ts';
 import type { RejoinGuard } from '../guard/rejoin-guard.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import type { Diagnosis, Question, Remedy } from '../diagnose/evidence.ts';
+import type { Obstacle } from '../plan/finding.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { Emit } from './emitter.ts';
@@ -30,6 +32,7 @@ export interface RunContext {
   /** Replaced when the file is read again before the gate; its services and stack stay the same. */
   config: Config;
   readonly ports: Ports;
+  readonly examiner: Examiner;
   readonly emit: Emit;
   readonly stop: Stop;
   readonly board: UnitBoard;
@@ -69,4 +72,16 @@ export interface RunContext {
   };
   /** Aborts when the run is over: ends every watch. */
   readonly over: AbortSignal;
+}
+
+/** Looks at the cluster when a run ends. It changes only the words of the result, so the caller hands it in. */
+export interface Examiner {
+  /** Why the stack did not come up. Rejects only on abort. */
+  diagnose(
+    ports: Ports,
+    question: Question,
+    signal: AbortSignal,
+  ): Promise<{ readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined }>;
+  /** What keeps the running `units` from their work. Never rejects. */
+  findObstacles(units: readonly string[], ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }

@@ -1,5 +1,4 @@
-import type { Remedy } from '../diagnose/cause.ts';
-import { diagnose } from '../diagnose/diagnosis.ts';
+import type { Remedy } from '../diagnose/evidence.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { timedOut, within } from '../lib/race.ts';
 import type { RunContext } from './context.ts';
@@ -26,7 +25,7 @@ export async function adviceByCause(
   const signal = AbortSignal.any([stop.signal, context.over, over.signal]);
   const { reason, why } = ending;
   const question = { reason, why, culprit, services, since: beganAt };
-  const looking = diagnose(ports, question, signal);
+  const looking = context.examiner.diagnose(ports, question, signal);
   const found = await within(looking, limit, ports.clock, signal).catch((): typeof timedOut => timedOut);
   over.abort(new Error('the time for the diagnosis is over'));
   if (found === timedOut) return undefined;

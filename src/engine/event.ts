@@ -2,8 +2,8 @@
  * Everything that can happen in a run. The engine emits these and nothing else; state, report, progress lines and the
  * journal are folds over them.
  */
+import type { Diagnosis } from '../diagnose/evidence.ts';
 import type { ObservationStatus } from '../conditions/condition.ts';
-import type { Diagnosis } from '../diagnose/diagnosis.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { FindingCode } from '../plan/finding.ts';
 

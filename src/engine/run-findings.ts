@@ -1,5 +1,4 @@
 /** The findings of a run: those about the node's set-up, and those that only a run can make. */
-import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
@@ -63,7 +62,7 @@ export function tellUnproved({ config, emit }: RunContext, watchlist: Pick<Watch
 export async function withObstacles(context: RunContext, ending: Ending): Promise<Ending> {
   const { dryRun, done, ports, stop, over, emit } = context;
   if (dryRun || (ending.outcome !== 'ready' && ending.outcome !== 'degraded')) return ending;
-  const found = await findObstacles([...done.ready], ports, AbortSignal.any([stop.signal, over]));
+  const found = await context.examiner.findObstacles([...done.ready], ports, AbortSignal.any([stop.signal, over]));
   for (const finding of found) emit({ type: 'finding', finding });
   return {
     ...ending,

@@ -3,7 +3,7 @@ import type { Config } from '../config/config.ts';
 import type { RejoinGuard } from '../guard/rejoin-guard.ts';
 import type { Ports } from '../ports.ts';
 import { SystemdError } from '../systemd/systemd.ts';
-import type { LeftOut, RunContext } from './context.ts';
+import type { Examiner, LeftOut, RunContext } from './context.ts';
 import { adviceByCause } from './diagnosing.ts';
 import { createEmitter } from './emitter.ts';
 import { exitCodeOf, goesOnStatus, type Ending } from './ending.ts';
@@ -26,6 +26,7 @@ import { Wakeup } from './wakeup.ts';
 export interface RunRequest {
   readonly config: Config;
   readonly ports: Ports;
+  readonly examiner: Examiner;
   readonly identity: {
     readonly host: string;
     readonly bootId: string;
@@ -94,6 +95,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     facts: new Map(),
     recover: request.recover ?? false,
     guard: request.guard,
+    examiner: request.examiner,
     over: over.signal,
   };
 

@@ -1,9 +1,9 @@
 /** The state of a run: a fold of its events through the tables of transitions.ts. Pure and total: nothing here throws. */
+import type { Diagnosis } from '../diagnose/evidence.ts';
 import { table } from '../lib/table.ts';
 import { applyToPrerequisite, isToldByAnother, plannedPrerequisite } from './prerequisite-state.ts';
 import { applyToService, beginAnew, plannedService, serviceStep } from './service-state.ts';
 import { prerequisiteTransitions, serviceTransitions } from './transitions.ts';
-import type { Diagnosis } from '../diagnose/diagnosis.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Table } from '../lib/table.ts';
 import type { ClusterView, Finding, RunEvent } from './event.ts';

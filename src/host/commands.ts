@@ -1,5 +1,5 @@
 /** Running other programs. The only importer of execa, loaded at the first command: it takes 35 ms. */
-import { constants, userInfo } from 'node:os';
+import { userInfo } from 'node:os';
 import { createLineSplitter } from './line-splitter.ts';
 import { nodeView } from './node-view.ts';
 import { nextUnit, outsideArgv, resultOutside, startProblem } from './outside.ts';
@@ -158,7 +158,7 @@ function collect(stream: Readable | null, limit: number): () => string {
 
 function killGroup(child: ChildProcess): void {
   try {
-    if (child.pid !== undefined) process.kill(-child.pid, constants.signals.SIGKILL);
+    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
   } catch {
     // It is gone already.
   }

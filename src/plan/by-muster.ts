@@ -4,7 +4,6 @@
  * boot.
  */
 import { lastOfTheCluster } from '../cluster/units.ts';
-import type { Config } from '../config/config.ts';
 import type { Files } from '../ports.ts';
 
 const unitFolder = '/etc/systemd/system';
@@ -25,7 +24,7 @@ export function linksOf(unit: string): string[] {
 
 /** True after `pcs cluster disable` or `crm cluster disable`, which remove the links. */
 export async function isClusterDisabled(
-  { services }: Pick<Config, 'services'>,
+  { services }: { readonly services: readonly { readonly unit: string }[] },
   files: Pick<Files, 'type'>,
 ): Promise<boolean> {
   const unit = lastOfTheCluster(services.map(service => service.unit));

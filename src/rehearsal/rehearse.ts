@@ -1,4 +1,6 @@
 /** `muster up` in virtual time: the same engine, on a virtual node, as fast as the machine can. */
+import { diagnose } from '../diagnose/diagnosis.ts';
+import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Config } from '../config/config.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
@@ -39,6 +41,7 @@ export async function rehearse(file: Config, scenario: Scenario, options: Rehear
     run({
       config,
       ports,
+      examiner: { diagnose, findObstacles },
       identity: { host, bootId: 'rehearsal', trigger: 'rehearsal', pid: 0, version },
       dryRun: false,
       sinks: [event => (state = apply(state, event)), ...sinks],

@@ -1,7 +1,7 @@
 /** All codes that muster prints, with what `muster explain` and docs/messages.md say about each. */
+import type { Rerun } from '../diagnose/evidence.ts';
 import { inBothTools } from '../cluster/crmsh.ts';
 import { problems } from '../config/problem-catalogue.ts';
-import type { Rerun } from '../diagnose/cause.ts';
 import { catalogue } from '../diagnose/causes/catalogue.ts';
 import { messages } from '../messages/catalogue.ts';
 import { interrupted, invalid } from '../messages/entry.ts';

@@ -1,6 +1,6 @@
 /** The report: a stable contract with programs that read it. Keys may be added, never renamed or removed. */
+import type { Diagnosis } from '../diagnose/evidence.ts';
 import type { ObservationStatus } from '../conditions/condition.ts';
-import type { Diagnosis } from '../diagnose/diagnosis.ts';
 import type { Attempt, Finding, Outcome, RunEvent, Trigger } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 

@@ -5,9 +5,7 @@ import { paint } from './style.ts';
 import { joinNames } from '../../lib/join-names.ts';
 import { count } from '../../lib/count.ts';
 import { factOf } from '../../systemd/why.ts';
-import { noCause } from '../../diagnose/cause.ts';
-import type { Diagnosis } from '../../diagnose/diagnosis.ts';
-import type { OutputEvidence, UnitEvidence } from '../../diagnose/evidence.ts';
+import { noCause, type Diagnosis, type OutputEvidence, type UnitEvidence } from '../../diagnose/evidence.ts';
 import type { Report } from '../report.ts';
 import type { Style } from './style.ts';
 

@@ -1,6 +1,6 @@
 /** The lines of the journal about a run as a whole. */
+import { noCause, type Diagnosis } from '../../diagnose/evidence.ts';
 import { factOf } from '../../systemd/why.ts';
-import { noCause } from '../../diagnose/cause.ts';
 import { count } from '../../lib/count.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/join-names.ts';
@@ -10,7 +10,6 @@ import { isAtTheGate } from './now.ts';
 import { describeAttempt, outcomeMeaning, stopMeaning, verdictOf } from './outcome.ts';
 import { inBrackets, marksOf } from './prerequisite.ts';
 import { queueWords, stages } from './stage.ts';
-import type { Diagnosis } from '../../diagnose/diagnosis.ts';
 import type { ClusterView, PlannedPrerequisite, RunEvent } from '../../engine/event.ts';
 import type { PrerequisiteEvent } from '../../engine/prerequisite-state.ts';
 import type { ServiceEvent } from '../../engine/service-state.ts';

@@ -1,4 +1,6 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
+import { diagnose } from '../../../src/diagnose/diagnosis.ts';
+import { findObstacles } from '../../../src/diagnose/obstacles.ts';
 import { expect, test } from 'vitest';
 import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
@@ -106,6 +108,7 @@ export async function play(schedule: Schedule): Promise<Played> {
     run({
       config: configOf(schedule),
       ports: watchful.ports,
+      examiner: { diagnose, findObstacles },
       identity: identityOf(schedule),
       dryRun: schedule.dryRun ?? false,
       sinks: [

@@ -1,5 +1,5 @@
+import { noCause } from '../../../src/diagnose/evidence.ts';
 import { describe, expect, it } from 'vitest';
-import { noCause } from '../../../src/diagnose/cause.ts';
 import { createJournalLines } from '../../../src/report/live/journal.ts';
 import { renderText } from '../../../src/report/text/render-text.ts';
 import { reportSchema } from '../../../src/report/report-schema.ts';
