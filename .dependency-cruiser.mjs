@@ -1,28 +1,13 @@
 /**
- * The architecture as rules: data flows config > plan > engine > events > report, and each package has one importer.
+ * The architecture as rules: data flows config > kinds > engine > report, and each package has one importer.
  * Run by `npm run check`.
  */
-const layers = [
-  'lib',
-  'messages',
-  'ports',
-  'cluster',
-  'conditions',
-  'config',
-  'guard',
-  'plan',
-  'services',
-  'diagnose',
-  'engine',
-  'report',
-  'init',
-  'install',
-  'rehearsal',
-  'cli',
-  'run-process',
-  'main',
-  'executable',
-];
+/** What a start needs, from the bottom up. */
+const core = ['lib', 'messages', '(ports|systemd)', 'cluster', 'kinds', 'config', 'services', 'engine', 'report'];
+/** The core imports none of these. Where a run uses one, `cli` hands it in. */
+const beside = ['findings', 'diagnose', 'pictures', 'setup', 'rehearsal'];
+const entries = ['run-process', 'main', 'executable'];
+const layers = [...core, ...beside, 'cli', ...entries];
 const mayNotImport = (from, to, why) => ({
   name: `${from.join('-')}-imports-no-${to.join('-')}`,
   comment: why,
@@ -40,14 +25,10 @@ export default {
   forbidden: [
     { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
     ...above,
+    mayNotImport([...core, ...beside, 'cli'], ['host'], 'Real ports are put in by run-process.ts.'),
     mayNotImport(
-      layers.filter(layer => !['run-process', 'main', 'executable', 'rehearsal'].includes(layer)),
-      ['host', 'simulation'],
-      'Real and virtual ports are put in by main.ts (and by rehearsals and tests).',
-    ),
-    mayNotImport(
-      ['host', 'systemd', 'simulation'],
-      ['cli', 'run-process', 'main', 'executable', 'report', 'init', 'install'],
+      ['host'],
+      ['report', ...beside, 'cli', ...entries],
       'Adapters serve the engine and know nothing of who asks.',
     ),
     {
@@ -65,7 +46,7 @@ export default {
     {
       name: 'one-importer-of-the-xml-parser',
       severity: 'error',
-      from: { path: '^src', pathNot: '^src/cluster/(parse-xml|cib)\\.ts$' },
+      from: { path: '^src', pathNot: '^src/cluster/(crm-mon|cib)\\.ts$' },
       to: { path: 'node_modules/fast-xml-parser/' },
     },
     {

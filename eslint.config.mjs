@@ -1,7 +1,8 @@
 // @ts-check
 import tseslint from 'typescript-eslint';
 
-const portsOnly = 'Only host/, systemd/, run-process.ts and simulation/ touch the real world: take it from the ports.';
+const portsOnly =
+  'Only host/, systemd/, run-process.ts and rehearsal/virtual/ touch the real world: take it from the ports.';
 
 export default tseslint.config(
   { ignores: ['dist', 'coverage', 'node_modules'] },
@@ -19,13 +20,13 @@ export default tseslint.config(
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
       eqeqeq: 'error',
-      'max-lines': ['error', { max: 300, skipBlankLines: true, skipComments: true }],
+      'max-lines': ['error', { max: 500, skipBlankLines: true, skipComments: true }],
       'max-params': ['error', 4],
     },
   },
   {
     files: ['src/**/*.ts'],
-    ignores: ['src/run-process.ts', 'src/host/**', 'src/systemd/**', 'src/simulation/**', 'src/lib/iso-time.ts'],
+    ignores: ['src/run-process.ts', 'src/host/**', 'src/systemd/**', 'src/rehearsal/virtual/**', 'src/lib/iso-time.ts'],
     rules: {
       'no-restricted-globals': [
         'error',
@@ -54,5 +55,11 @@ export default tseslint.config(
   },
   // What needs types costs half a minute for src alone: the tests are left to the compiler there.
   { files: ['test/**', '**/*.mjs'], ...tseslint.configs.disableTypeChecked },
-  { files: ['test/**/*.ts'], rules: { '@typescript-eslint/no-non-null-assertion': 'off' } },
+  {
+    files: ['test/**/*.ts'],
+    rules: {
+      '@typescript-eslint/no-non-null-assertion': 'off',
+      'max-lines': ['error', { max: 300, skipBlankLines: true, skipComments: true }],
+    },
+  },
 );

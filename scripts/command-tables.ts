@@ -1,9 +1,7 @@
 // Writes the tables of options and exit statuses into docs/commands.md: node scripts/command-tables.ts
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { exitStatuses } from '../src/cli/exit-statuses.ts';
-import { commonOptions, visibleOptions, type VerbDefinition } from '../src/cli/verb.ts';
-import { verbs } from '../src/cli/verbs.ts';
+import { commonOptions, exitStatuses, verbs, visibleOptions, type VerbDefinition } from '../src/cli/verbs.ts';
 
 const page = new URL('../docs/commands.md', import.meta.url);
 const table = /<!-- ([\w ]+): written by scripts\/command-tables\.ts -->\n.*?<!-- end -->/gs;

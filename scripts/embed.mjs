@@ -17,4 +17,4 @@ const entries = await Promise.all(
     return `/** ${path} */\nexport const ${name} = ${quote(text)};\n`;
   }),
 );
-await writeFile(new URL('src/install/embedded.ts', root), `// Written by scripts/embed.mjs.\n${entries.join('\n')}`);
+await writeFile(new URL('src/setup/embedded.ts', root), `// Written by scripts/embed.mjs.\n${entries.join('\n')}`);

@@ -1,9 +1,9 @@
 // Writes the tables of fields into docs/file.md and docs/prerequisites.md: node scripts/field-tables.ts
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { kinds } from '../src/conditions/registry.ts';
-import { fileSchema, type JsonSchema } from '../src/config/json-schema.ts';
 import { commonFields, pollingFields } from '../src/config/fields.ts';
+import { fileSchema, type JsonSchema } from '../src/config/json-schema.ts';
+import { kinds } from '../src/kinds/registry.ts';
 
 export const pages = ['docs/file.md', 'docs/prerequisites.md'] as const;
 const table = /<!-- ([\w ]+): written by scripts\/field-tables\.ts -->\n.*?<!-- end -->/gs;

@@ -1,7 +1,6 @@
 // Writes the man pages, from the definitions of the program: node scripts/man-pages.ts [FOLDER] (default: dist/man)
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { filePage } from '../src/cli/man/file-page.ts';
-import { musterPage } from '../src/cli/man/muster-page.ts';
+import { filePage, musterPage } from '../src/cli/man.ts';
 
 const root = new URL('../', import.meta.url);
 const folder = process.argv[2] ?? new URL('dist/man', root).pathname;

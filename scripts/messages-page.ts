@@ -1,7 +1,7 @@
 // Writes docs/messages.md from the catalogues in src: node scripts/messages-page.ts
 // A test fails when this was forgotten.
 import { writeFileSync } from 'node:fs';
-import { codeGroups, type CodeEntry } from '../src/report/code-entries.ts';
+import { codeGroups, type CodeEntry } from '../src/cli/explain.ts';
 
 export function messagesPage(): string {
   const groups = codeGroups().map(({ title, intro, entries }) =>

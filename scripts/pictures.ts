@@ -5,9 +5,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { argv, exit, stdout } from 'node:process';
 import { readConfig } from '../src/config/read-config.ts';
-import { readScenario } from '../src/rehearsal/read-scenario.ts';
+import { renderSvg } from '../src/pictures/svg.ts';
 import { rehearse } from '../src/rehearsal/rehearse.ts';
-import { renderSvg } from '../src/report/timeline/render-svg.ts';
+import { readScenario } from '../src/rehearsal/scenario-file.ts';
 
 const file = `version: 1
 implicit: false

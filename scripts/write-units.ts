@@ -1,9 +1,8 @@
 // Writes the units as they are on a node: node scripts/write-units.ts byHand|packaged FOLDER
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { guardUnit as guardName } from '../src/guard/places.ts';
-import { guardUnit, unit } from '../src/install/embedded.ts';
-import { byHand, filled, packaged } from '../src/install/layout.ts';
-import { unitName } from '../src/install/places.ts';
+import { guardUnit as guardName } from '../src/engine/guard.ts';
+import { guardUnit, unit } from '../src/setup/embedded.ts';
+import { byHand, filled, packaged, unitName } from '../src/setup/layout.ts';
 
 const layouts = { byHand, packaged };
 

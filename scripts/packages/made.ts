@@ -1,11 +1,11 @@
 /** The files of the packages that are no files of the project: what the executable and its sources print. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { example } from '../../src/install/embedded.ts';
-import { packaged, starterFile } from '../../src/install/layout.ts';
+import { example } from '../../src/setup/embedded.ts';
+import { packaged, starterFile } from '../../src/setup/layout.ts';
 import { writeUnits } from '../write-units.ts';
-import { copyrightFile } from './licences.ts';
 import { root, type Description } from './description.ts';
+import { copyrightFile } from './licences.ts';
 import type { Release } from './release.ts';
 
 /** Writes them into `folder`, as deploy/packages/packages.yaml names them. */

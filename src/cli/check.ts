@@ -1,13 +1,12 @@
-import { conditionOf, describeSpec } from '../conditions/condition-of.ts';
-import { withHint } from '../conditions/network-hint.ts';
 import type { Config, Prerequisite } from '../config/config.ts';
-import type { Finding } from '../plan/finding.ts';
-import { prerequisiteFindings } from '../plan/findings.ts';
+import { prerequisiteFindings } from '../findings/findings.ts';
+import { withHint } from '../kinds/condition.ts';
+import { conditionOf, describeSpec } from '../kinds/registry.ts';
+import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { renderCheck, type Checked } from '../report/text/render-check.ts';
-import { interruptible, withPortsToLook, type CliContext, type CommonOptions, textOptions } from './context.ts';
-import { expectNames } from './expect-names.ts';
-import { loadOrExplain } from './load.ts';
+import { renderCheck, type Checked } from '../report/text/check.ts';
+import { interruptible, textOptions, withPortsToLook, type CliContext, type CommonOptions } from './context.ts';
+import { expectNames, loadOrExplain } from './load.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
 export async function check(asked: readonly string[], options: CommonOptions, context: CliContext): Promise<number> {

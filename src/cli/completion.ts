@@ -1,9 +1,6 @@
-import { bashCompletion } from './completion-bash.ts';
-import { fishCompletion } from './completion-fish.ts';
-import { zshCompletion } from './completion-zsh.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { readBoots } from '../report/kept/history.ts';
-import { numberBoots } from '../report/kept/kept-runs.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import { numberBoots, readBoots } from '../report/history.ts';
+import { bashCompletion, fishCompletion, zshCompletion } from './completion-scripts.ts';
 import { busOf, type CliContext, type CommonOptions } from './context.ts';
 import { load } from './load.ts';
 
@@ -48,7 +45,7 @@ async function namesOf(which: Names, options: CommonOptions, context: CliContext
 
 async function codes(): Promise<readonly string[]> {
   // Only loaded here: completion must be quick.
-  const { codeGroups } = await import('../report/code-entries.ts');
+  const { codeGroups } = await import('./explain.ts');
   return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
 }
 

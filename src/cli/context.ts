@@ -1,7 +1,7 @@
-import { untilAborted } from '../conditions/until-aborted.ts';
 import { exitCodeOf } from '../engine/ending.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
 import type { Trigger } from '../engine/event.ts';
+import { Stop, Stopped } from '../engine/stop.ts';
+import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printable, printableLines } from '../lib/terminal-text.ts';
 import { labelled, type Said } from '../messages/catalogue.ts';

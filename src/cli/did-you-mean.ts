@@ -2,8 +2,7 @@
 import { nearest } from '../lib/nearest.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Said } from '../messages/catalogue.ts';
-import { commonOptions, flagParts, visibleOptions, type VerbDefinition } from './verb.ts';
-import { verbs } from './verbs.ts';
+import { commonOptions, flagParts, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
 /** The names that other tools use. */
 const otherVerbs: Readonly<Record<string, string>> = {

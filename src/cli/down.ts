@@ -1,26 +1,24 @@
 import { printDiagnostics } from '../config/print-diagnostic.ts';
-import { formatDuration } from '../lib/duration.ts';
 import { exitCodeOf } from '../engine/ending.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
+import { Stop, Stopped } from '../engine/stop.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { endBootRun } from './boot-unit.ts';
+import type { UnitState } from '../systemd/systemd.ts';
 import {
-  type CliContext,
-  type CommonOptions,
   complain,
   expectSystemd,
   noticeTo,
   tellOf,
   withPorts,
+  type CliContext,
+  type CommonOptions,
 } from './context.ts';
-import type { UnitState } from '../systemd/systemd.ts';
 import { holdingSuspend } from './hold-suspend.ts';
 import { load } from './load.ts';
-import { takeLock } from './take-lock.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { labelled } from '../messages/catalogue.ts';
+import { endBootRun, takeLock } from './take-lock.ts';
 
 /** The services of a usual cluster node. Services that do not exist count as down. */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];

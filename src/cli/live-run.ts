@@ -1,10 +1,10 @@
 import type { Milliseconds } from '../lib/duration.ts';
+import { messageOf } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
-import type { StatusView } from '../report/status-view.ts';
 import type { Report } from '../report/report.ts';
-import { parseState, stateFileName } from '../report/kept/state-file.ts';
-import { busOf, type CliContext, type CommonOptions, noticeTo } from './context.ts';
-import { messageOf } from '../lib/message-of.ts';
+import { parseState, stateFileName } from '../report/state-file.ts';
+import type { StatusView } from '../report/status-view.ts';
+import { busOf, noticeTo, type CliContext, type CommonOptions } from './context.ts';
 
 export interface LiveRun {
   readonly report: Report;

@@ -1,14 +1,17 @@
+/** The prerequisites file for a verb, and what follows from it. */
 import type { Config } from '../config/config.ts';
-import { readLastValid, lastValidPath } from '../config/last-valid.ts';
-import { loadConfig, type LoadResult } from '../config/load-config.ts';
+import { summarise } from '../config/diagnostic.ts';
+import { lastValidPath, loadConfig, readLastValid, type LoadResult } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import type { SourceText } from '../config/source-text.ts';
-import { summarise } from '../config/summarise.ts';
 import type { Finding } from '../engine/event.ts';
+import { createRejoinGuard, guardFolder, type RejoinGuard } from '../engine/guard.ts';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
+import { nearest } from '../lib/nearest.ts';
+import { printable } from '../lib/terminal-text.ts';
+import { ToldError } from '../messages/catalogue.ts';
 import { complain, tellOf, type CliContext, type CommonOptions } from './context.ts';
-import { ToldError } from '../messages/told-error.ts';
 
 type Invalid = Extract<LoadResult, { readonly config?: never }>;
 
@@ -71,4 +74,32 @@ export function load(
 ): Promise<LoadResult> {
   const file = options.config === undefined ? undefined : system.absolute(options.config);
   return loadConfig({ file, asRoot: system.userId === 0 && !trusting, files: system.host.files });
+}
+
+/** Throws one error for all names that are not in `known`. */
+export function expectNames(names: readonly string[], known: readonly string[], whose = 'the file'): void {
+  const unknown = [...new Set(names)].filter(name => !known.includes(name));
+  if (unknown.length === 0) return;
+  throw new ToldError('unknown-name', {
+    what: 'prerequisite',
+    names: unknown.map(name => meant(name, known, whose)).join(', '),
+  });
+}
+
+/** Adds a suggestion to an unknown name. */
+export function meant(name: string, known: readonly string[], whose: string): string {
+  const guess = nearest(name, known);
+  const instead = guess === undefined ? `${whose} has: ${known.join(', ') || 'none'}` : `did you mean ${guess}?`;
+  return `${printable(name)} (${instead})`;
+}
+
+/** The rejoin guard of this node; a user's own systemd manager has none. */
+export function guardOf(
+  { rejoin }: Pick<Config, 'rejoin'>,
+  options: CommonOptions,
+  { system }: CliContext,
+): RejoinGuard | undefined {
+  if (options.user === true) return undefined;
+  const { bootId } = system.identity();
+  return createRejoinGuard({ store: system.store(guardFolder), clock: system.host.clock, bootId, rejoin });
 }

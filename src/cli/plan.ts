@@ -1,18 +1,16 @@
 import type { Config } from '../config/config.ts';
-import { applyStopOrder } from '../install/stop-order.ts';
-import { unitTimeouts } from '../plan/checks/timeout-check.ts';
-import type { Finding } from '../plan/finding.ts';
-import { findingsByHand } from '../plan/findings.ts';
-import { planRun } from '../plan/plan.ts';
-import { look } from '../plan/sight.ts';
+import { planRun } from '../config/plan.ts';
+import { unitTimeouts } from '../findings/delays.ts';
+import { findingsByHand } from '../findings/findings.ts';
+import { look } from '../findings/sight.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { planDocument } from '../report/plan-document.ts';
-import { planDot } from '../report/plan-dot.ts';
-import { renderPlan } from '../report/text/render-plan.ts';
-import { interruptible, withPortsToLook, type CliContext, type CommonOptions, textOptions } from './context.ts';
-import { installContext, inWords } from './install.ts';
+import { planDocument, planDot, renderPlan } from '../report/plan.ts';
+import { applyStopOrder } from '../setup/files.ts';
+import { interruptible, textOptions, withPortsToLook, type CliContext, type CommonOptions } from './context.ts';
 import { loadOrExplain } from './load.ts';
-import { ToldError } from '../messages/told-error.ts';
+import { installContext, inWords } from './setup.ts';
 
 export interface PlanOptions extends Omit<CommonOptions, 'format'> {
   readonly format: 'text' | 'json' | 'dot';

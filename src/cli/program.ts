@@ -1,23 +1,30 @@
 import { Argument, Command, CommanderError, Option } from 'commander';
-import { messageOf } from '../lib/message-of.ts';
+import { messageOf } from '../lib/words.ts';
+import { messages, ToldError } from '../messages/catalogue.ts';
 import { usage } from '../messages/entry.ts';
-import { ToldError } from '../messages/told-error.ts';
+import { problems } from '../messages/problems.ts';
+import { wrap } from '../report/text/layout.ts';
 import type { CompletionOptions, Shell } from './completion.ts';
 import { complain, tellOf, type CliContext, type CommonOptions } from './context.ts';
-import type { DownOptions } from './down.ts';
 import { dashForgotten, explainUsage } from './did-you-mean.ts';
-import { afterHelp, afterVerbHelp } from './help.ts';
-import type { InitOptions } from './init.ts';
-import type { InstallOptions } from './install.ts';
+import type { DownOptions } from './down.ts';
 import type { PlanOptions } from './plan.ts';
 import type { RehearseOptions } from './rehearse.ts';
 import type { ReleaseOptions } from './release.ts';
 import type { ReportOptions } from './report.ts';
+import type { InitOptions, InstallOptions } from './setup.ts';
 import type { StatusOptions } from './status.ts';
-import { noteCodes } from './tell-more.ts';
 import type { UpOptions } from './up.ts';
-import { commonOptions, type ArgumentDefinition, type OptionDefinition, type VerbDefinition } from './verb.ts';
-import { forTools, verbs, type VerbName } from './verbs.ts';
+import {
+  commonOptions,
+  exitStatuses,
+  forTools,
+  verbs,
+  type ArgumentDefinition,
+  type OptionDefinition,
+  type VerbDefinition,
+  type VerbName,
+} from './verbs.ts';
 
 /** Runs `argv` (without node and script) and returns the exit status. A user's mistake never makes it throw. */
 export function runCli(argv: readonly string[], context: CliContext, version: string): Promise<number> {
@@ -41,7 +48,7 @@ async function runAsPlugin(argv: readonly string[], given: CliContext, version: 
     return Infinity;
   });
   if (exitCode <= unknown) return exitCode;
-  const { checkLine } = await import('../report/health.ts');
+  const { checkLine } = await import('../report/status-document.ts');
   given.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
   return unknown;
 }
@@ -175,9 +182,9 @@ const load = {
   explain: () => import('./explain.ts'),
   down: () => import('./down.ts'),
   release: () => import('./release.ts'),
-  init: () => import('./init.ts'),
-  install: () => import('./install.ts'),
-  uninstall: () => import('./uninstall.ts'),
+  init: () => import('./setup.ts'),
+  install: () => import('./setup.ts'),
+  uninstall: () => import('./setup.ts'),
   completion: () => import('./completion.ts'),
   schema: () => import('./schema.ts'),
 } satisfies Record<VerbName, () => Promise<unknown>>;
@@ -209,5 +216,59 @@ function actionsOf(
     completion: (shell: Shell | undefined, options: CompletionOptions) =>
       finish(async c => (await load.completion()).completion(shell, options, c)),
     schema: (of: 'file' | 'scenario') => finish(async c => (await load.schema()).schema(of, c)),
+  };
+}
+
+// The part of `--help` below the options, which commander prints.
+
+const firstSteps = [
+  ['muster init', "write a first file from this node's configuration"],
+  ['muster plan', 'show the start order and any problems'],
+  ['muster check', 'test every prerequisite now'],
+  ['muster install', 'let muster start the cluster from the next boot on'],
+  ['muster up', 'start the node now; running services are left alone'],
+] as const;
+
+function afterHelp(columns: number): string {
+  const statuses = exitStatuses.flatMap(([status, meaning]) => wrap(`  ${status.padEnd(8)}  `, meaning, columns));
+  return `\nFirst steps:\n${commandLines(firstSteps)}\n\nExit status:\n${statuses.join('\n')}`;
+}
+
+function afterVerbHelp({ examples }: VerbDefinition): string {
+  return `\nExamples:\n${commandLines(examples)}`;
+}
+
+function commandLines(commands: VerbDefinition['examples']): string {
+  const explained = commands.filter(([, what]) => what !== '');
+  const width = Math.max(0, ...explained.map(([command]) => command.length));
+  return commands.map(([command, what]) => `  ${command.padEnd(width)}  ${what}`.trimEnd()).join('\n');
+}
+
+interface Told {
+  /** Notes the codes of the messages that are printed. */
+  readonly context: CliContext;
+  /** Prints the command that explains them. */
+  readonly tellMore: () => void;
+}
+
+/** Ends the output on a terminal with the command that explains the messages in it. */
+function noteCodes(given: CliContext): Told {
+  const { console } = given;
+  const codes = new Set<string>();
+  const err = (text: string) => {
+    for (const [, code = ''] of text.matchAll(/^(?:muster|.+:\d+:\d+): ([a-z-]+): /gm))
+      if (code in messages || code in problems) codes.add(code);
+    console.err(text);
+  };
+  return {
+    context: {
+      console: { ...console, err },
+      get system() {
+        return given.system;
+      },
+    },
+    tellMore() {
+      if (console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${[...codes].join(' ')}\n`);
+    },
   };
 }

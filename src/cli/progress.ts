@@ -1,8 +1,6 @@
 import type { EventSink } from '../engine/event.ts';
-import { createJournalLines } from '../report/live/journal.ts';
-import { startLive } from '../report/live/live.ts';
-import { createProgressLines } from '../report/live/progress.ts';
-import { openScreen } from '../report/live/screen.ts';
+import { openScreen, startLive } from '../report/live/live.ts';
+import { createJournalLines, createProgressLines } from '../report/live/narrate.ts';
 import { canRedraw, hasUtf8, wantsColor, type CliContext, type CommonOptions } from './context.ts';
 
 export interface Progress {

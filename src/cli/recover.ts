@@ -1,29 +1,28 @@
-import type { Config } from '../config/config.ts';
-import { formatDuration } from '../lib/duration.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Finding } from '../engine/event.ts';
 import {
   describeTrouble,
   findTroubles,
   goOn,
-  patience,
   objectionsToRestart,
   pacemakerIsUp,
+  patience,
   recovered,
   ringTime,
   toRestart,
   unmetNow,
   type Diagnosed,
 } from '../engine/recover.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
 import { stopInOrder } from '../engine/stop-in-order.ts';
+import { Stop, Stopped } from '../engine/stop.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { type CliContext, type CommonOptions, complain, tellOf, withPorts } from './context.ts';
+import { complain, tellOf, withPorts, type CliContext, type CommonOptions } from './context.ts';
 import { describeStop, tellObjections } from './down.ts';
 import { holdingSuspend } from './hold-suspend.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { labelled } from '../messages/catalogue.ts';
 
 export interface RecoverOptions extends CommonOptions {
   readonly dryRun?: boolean;

@@ -1,25 +1,23 @@
 import type { Config } from '../config/config.ts';
-import { parseDuration, formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { longestDuration } from '../lib/duration-schema.ts';
-import { quote } from '../lib/terminal-text.ts';
-import { wrap } from '../report/text/layout.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
+import { formatDuration, parseDuration, type Milliseconds } from '../lib/duration.ts';
+import { longestDuration } from '../lib/schema.ts';
+import { quote } from '../lib/terminal-text.ts';
+import { messageOf } from '../lib/words.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import { renderHtml } from '../pictures/html.ts';
+import { renderSvg } from '../pictures/svg.ts';
 import { explore, type Exploration } from '../rehearsal/explore.ts';
-import { readScenario } from '../rehearsal/read-scenario.ts';
 import { rehearse as play } from '../rehearsal/rehearse.ts';
+import { readScenario, writeScenario } from '../rehearsal/scenario-file.ts';
 import { fairWeather, flapping, never, usualService, type Course, type Scenario } from '../rehearsal/scenario.ts';
-import { writeScenario } from '../rehearsal/write-scenario.ts';
-import { renderHtml } from '../report/timeline/render-html.ts';
-import { renderJson } from '../report/render-json.ts';
-import { renderSvg } from '../report/timeline/render-svg.ts';
-import { renderText } from '../report/text/render-text.ts';
+import { renderJson } from '../report/json.ts';
+import { wrap } from '../report/text/layout.ts';
+import { renderText } from '../report/text/report.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import { complain, type CliContext, type CommonOptions, textOptions } from './context.ts';
-import { loadOrExplain } from './load.ts';
+import { complain, textOptions, type CliContext, type CommonOptions } from './context.ts';
+import { loadOrExplain, meant } from './load.ts';
 import { startProgress } from './progress.ts';
-import { meant } from './expect-names.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { messageOf } from '../lib/message-of.ts';
 
 export interface RehearseOptions extends Omit<CommonOptions, 'format'> {
   readonly format: 'text' | 'json' | 'svg' | 'html';

@@ -1,16 +1,15 @@
-import { pacemaker, corosync } from '../cluster/units.ts';
-import { isUp } from '../systemd/unit-state.ts';
-import { guardFolder } from '../guard/places.ts';
-import { unitName } from '../install/places.ts';
+import { corosync, pacemaker } from '../cluster/units.ts';
+import { guardFolder } from '../engine/guard.ts';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
+import { messageOf } from '../lib/words.ts';
+import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { type CliContext, type CommonOptions, interruptible, noticeTo, withPorts } from './context.ts';
-import { guardOf } from './guard-of.ts';
-import { loadOrExplain } from './load.ts';
+import { unitName } from '../setup/layout.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { interruptible, noticeTo, withPorts, type CliContext, type CommonOptions } from './context.ts';
+import { guardOf, loadOrExplain } from './load.ts';
 import { takeLock } from './take-lock.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { messageOf } from '../lib/message-of.ts';
 
 export interface ReleaseOptions extends CommonOptions {
   readonly once?: boolean;

@@ -1,5 +1,5 @@
 import { fileSchema } from '../config/json-schema.ts';
-import { scenarioSchema } from '../rehearsal/scenario-fields.ts';
+import { scenarioSchema } from '../rehearsal/scenario-file.ts';
 import type { CliContext } from './context.ts';
 
 /** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */

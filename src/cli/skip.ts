@@ -1,13 +1,12 @@
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/kept/skip-file.ts';
-import { joinNames } from '../lib/join-names.ts';
-import { busOf, type CliContext, type CommonOptions, interruptible, noticeTo, whoAsks } from './context.ts';
-import { expectNames } from './expect-names.ts';
-import { readLiveRun, type LiveRun } from './live-run.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { messageOf } from '../lib/message-of.ts';
 import { printableLines } from '../lib/terminal-text.ts';
+import { joinNames, messageOf } from '../lib/words.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
+import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/state-file.ts';
+import { busOf, interruptible, noticeTo, whoAsks, type CliContext, type CommonOptions } from './context.ts';
+import { readLiveRun, type LiveRun } from './live-run.ts';
+import { expectNames } from './load.ts';
 
 /** How long to wait for the run, which writes its state at most four times a second. */
 const patience: Milliseconds = 5000;

@@ -1,32 +1,35 @@
-import { readLastValid } from '../config/last-valid.ts';
-import { defaultFile, type LoadResult } from '../config/load-config.ts';
-import { summarise } from '../config/summarise.ts';
+import { askCrmMon } from '../cluster/crm-mon.ts';
+import { isClusterDisabled } from '../cluster/enabled.ts';
+import { overviewOf, unseenCluster } from '../cluster/overview.ts';
+import { pacemaker } from '../cluster/units.ts';
+import { summarise } from '../config/diagnostic.ts';
+import { defaultFile, readLastValid, type LoadResult } from '../config/load-config.ts';
 import { exitCodeOf } from '../engine/ending.ts';
-import { ToldError } from '../messages/told-error.ts';
-import { isClusterDisabled } from '../plan/by-muster.ts';
-import { checkLine, healthOf, levels } from '../report/health.ts';
-import { renderStatusMetrics } from '../report/render-prometheus.ts';
-import { readLastRun } from '../report/kept/history.ts';
-import { stateFileName } from '../report/kept/state-file.ts';
-import { renderStatus } from '../report/text/render-status.ts';
-import { statusDocument } from '../report/status-document.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import { readLastRun } from '../report/history.ts';
+import { openScreen } from '../report/live/live.ts';
+import { renderStatusMetrics } from '../report/prometheus.ts';
+import { stateFileName } from '../report/state-file.ts';
+import { checkLine, healthOf, levels, statusDocument, withoutTime } from '../report/status-document.ts';
 import type { FileView, StatusView } from '../report/status-view.ts';
-import { SystemdError } from '../systemd/systemd.ts';
-import { showCluster } from './cluster-status.ts';
+import { renderCluster, renderStatus } from '../report/text/status.ts';
+import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { whyNotLoaded } from '../systemd/why.ts';
 import {
   busOf,
-  type CliContext,
-  type CommonOptions,
+  canRedraw,
   interruptible,
   noticeTo,
-  withPortsToLook,
+  tellOf,
   textOptions,
+  withPortsToLook,
+  type CliContext,
+  type CommonOptions,
 } from './context.ts';
-import { load } from './load.ts';
 import { readLiveRun } from './live-run.ts';
-import { lookAgain, lookAtFall } from './look-again.ts';
-import { lookAtUnits, type Looking } from './look-at-units.ts';
-import { watchStatus } from './watch-status.ts';
+import { load } from './load.ts';
+import { lookAgain, lookAtFall, lookAtUnits, type Looking } from './look-at-node.ts';
 
 export interface StatusOptions extends Omit<CommonOptions, 'format'> {
   readonly format: CommonOptions['format'] | 'prometheus';
@@ -139,4 +142,111 @@ async function fileViewOf(
   const path = config === undefined ? defaultFile : system.absolute(config);
   const isMissing = (await system.host.files.type(path).catch(() => 'unreadable')) === undefined;
   return isMissing ? { is: 'missing', path } : { is: 'invalid', problem: summarise(diagnostics) };
+}
+
+/** Looks once, and reports on stderr what it cannot see. */
+export type Look = (context: CliContext) => Promise<StatusView>;
+
+/** How often to look again: a terminal shows the elapsed time, and services do not report changes themselves. */
+const every: Milliseconds = 2000;
+/** The shortest time between two looks, because each one also asks the services. */
+const least: Milliseconds = 500;
+
+/**
+ * Shows the status whenever a run has written its state, and every two seconds. A terminal is redrawn in place. Otherwise it prints a new text
+ * or JSON line if anything but the time has changed. It continues with the next run, until `signal` aborts or nobody reads.
+ */
+async function watchStatus(
+  look: Look,
+  { options, context, signal }: { options: CommonOptions; context: CliContext; signal: AbortSignal },
+): Promise<number> {
+  const { console, system } = context;
+  const { clock, files } = system.host;
+  const show = await createShow(options, context);
+  let changes = 0;
+  let wake: AbortController | undefined;
+  files.watch(
+    `${system.folders(busOf(options)).runtime}/${stateFileName}`,
+    () => {
+      changes += 1;
+      wake?.abort(new Error('the state has changed'));
+    },
+    signal,
+  );
+  while (console.outIsOpen()) {
+    const before = changes;
+    const notices: string[] = [];
+    const view = await look({ ...context, console: { ...console, err: text => void notices.push(text) } });
+    signal.throwIfAborted();
+    show(view, notices.join(''));
+    await clock.sleep(least, signal);
+    if (changes !== before) continue;
+    wake = new AbortController();
+    await clock.sleep(every - least, AbortSignal.any([signal, wake.signal])).catch(() => undefined);
+    signal.throwIfAborted();
+  }
+  return 0;
+}
+
+type Show = (view: StatusView, notices: string) => void;
+
+async function createShow(options: CommonOptions, context: CliContext): Promise<Show> {
+  const { console } = context;
+  const style = textOptions(context, options);
+  if (options.format === 'text' && canRedraw(context, options, console.outIsTerminal)) {
+    const screen = await openScreen(console.out);
+    return (view, notices) => {
+      const columns = console.columns() - 1;
+      const lines = (renderStatus(view, { ...style, columns }) + notices).trimEnd().split('\n');
+      const rows = Math.max(1, console.rows() - 1);
+      screen.draw([], lines.slice(0, rows), console.columns());
+    };
+  }
+  let shown: string | undefined;
+  let told = '';
+  return (view, notices) => {
+    if (notices !== told) console.err(notices);
+    told = notices;
+    const now = withoutTime(view);
+    if (now === shown) return;
+    if (options.format === 'json') console.out(`${JSON.stringify(statusDocument(view))}\n`);
+    else console.out((shown === undefined ? '' : '\n') + renderStatus(view, style));
+    shown = now;
+  };
+}
+
+/** All nodes of the cluster, by what pacemaker on this one knows. Exit status 1: it does not answer here. */
+async function showCluster(options: CommonOptions, context: CliContext, signal: AbortSignal): Promise<number> {
+  const { console, system } = context;
+  if (options.user === true)
+    throw new ToldError('option-misplaced', {
+      what: '--cluster is about the cluster of the system',
+      options: '--user',
+    });
+  const view = await askCrmMon(system.host, signal);
+  const reason =
+    'reason' in view
+      ? await reasonFor(view.reason, options, context)
+      : view.nodes.length === 0
+        ? 'its controller has not joined yet'
+        : undefined;
+  const overview = 'reason' in view || reason !== undefined ? unseenCluster(reason ?? '') : overviewOf(view);
+  if (options.format === 'json') console.out(`${JSON.stringify(overview, null, 2)}\n`);
+  if (reason !== undefined) {
+    tellOf(context, 'cluster-unseen', { reason });
+    return 1;
+  }
+  if (options.format === 'text' && options.quiet !== true)
+    console.out(renderCluster(overview, textOptions(context, options)));
+  return 0;
+}
+
+/** systemd says of a pacemaker that is down what crm_mon cannot tell from one that is starting. */
+async function reasonFor(said: string, options: CommonOptions, context: CliContext): Promise<string> {
+  const details = await withPortsToLook(context, options, ({ systemd }) => systemd.unit(pacemaker)).catch(
+    () => undefined,
+  );
+  if (!details || isUp(details)) return said;
+  const why = whyNotLoaded(pacemaker, details);
+  return `${pacemaker} ${why?.fact ?? `is ${details.activeState}`} on this node`;
 }

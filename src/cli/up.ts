@@ -1,41 +1,55 @@
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
+import { summarise } from '../config/diagnostic.ts';
+import { keepValid } from '../config/load-config.ts';
+import { noneKnown, planRun, type UnitTimeouts } from '../config/plan.ts';
+import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
-import type { Config } from '../config/config.ts';
-import { keepValid } from '../config/last-valid.ts';
-import { summarise } from '../config/summarise.ts';
+import type { Orders } from '../engine/context.ts';
 import { goesOnStatus } from '../engine/ending.ts';
+import type { Attempt, EventSink, Finding, Outcome } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
-import type { EventSink, Finding, Outcome } from '../engine/event.ts';
-import type { Orders } from '../engine/orders.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { apply, initialState } from '../engine/state.ts';
+import { unitTimeouts } from '../findings/delays.ts';
+import { findings } from '../findings/findings.ts';
+import { look } from '../findings/sight.ts';
+import { oneAtATime, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
-import { unitTimeouts } from '../plan/checks/timeout-check.ts';
-import { findings } from '../plan/findings.ts';
-import { noneKnown, planRun, type UnitTimeouts } from '../plan/plan.ts';
-import { look } from '../plan/sight.ts';
-import { renderJson } from '../report/render-json.ts';
-import { renderText } from '../report/text/render-text.ts';
-import { toReport } from '../report/to-report.ts';
-import { addRun, type History } from '../report/kept/history.ts';
-import type { Report } from '../report/report.ts';
-import { createServiceStatus, type ServiceStatus } from '../report/live/service-status.ts';
-import { createStateFile, type StateFile } from '../report/kept/state-file.ts';
-import { attemptOf } from './attempt.ts';
-import { endBootRun, letBootEnd } from './boot-unit.ts';
-import { busOf, complain, expectSystemd, noticeTo, textOptions, whoAsks, withPorts } from './context.ts';
-import type { CliContext, CommonOptions } from './context.ts';
-import { expectNames } from './expect-names.ts';
-import { load, loadToRun, type FileToRun } from './load.ts';
-import { guardOf } from './guard-of.ts';
-import { holdHalfWay } from './hold-suspend.ts';
-import { recover } from './recover.ts';
-import { startProgress } from './progress.ts';
+import { joinNames } from '../lib/words.ts';
+import { ToldError } from '../messages/catalogue.ts';
 import type { Clock, Ports } from '../ports.ts';
-import { takeLockToStart } from './take-lock.ts';
-import { clearSkips, followSkips, rereader } from './take-orders.ts';
-import { ToldError } from '../messages/told-error.ts';
+import { addRun, type History } from '../report/history.ts';
+import { renderJson } from '../report/json.ts';
+import { createServiceStatus, type ServiceStatus } from '../report/live/service-status.ts';
+import type { Report } from '../report/report.ts';
+import {
+  createStateFile,
+  parseSkips,
+  parseState,
+  skipFileName,
+  stateFileName,
+  type RunKey,
+  type StateFile,
+} from '../report/state-file.ts';
+import { renderText } from '../report/text/report.ts';
+import { toReport } from '../report/to-report.ts';
+import {
+  busOf,
+  complain,
+  expectSystemd,
+  noticeTo,
+  textOptions,
+  whoAsks,
+  withPorts,
+  type CliContext,
+  type CommonOptions,
+} from './context.ts';
+import { holdHalfWay } from './hold-suspend.ts';
+import { expectNames, guardOf, load, loadToRun, type FileToRun } from './load.ts';
+import { startProgress } from './progress.ts';
+import { recover } from './recover.ts';
+import { endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
 export interface UpOptions extends CommonOptions {
   readonly dryRun?: boolean;
@@ -225,4 +239,74 @@ function print(report: Report, options: UpOptions, context: CliContext): void {
   // The journal already has everything in single lines.
   else if (!console.errIsJournal && options.quiet !== true)
     console.out(renderText(report, textOptions(context, options)));
+}
+
+/**
+ * Returns the number of this attempt of muster.service; undefined for the first one. It uses the state file of the previous attempt in /run, so
+ * that a hanging disk cannot delay the start.
+ */
+async function attemptOf(options: CommonOptions, { system }: CliContext): Promise<Attempt | undefined> {
+  const { trigger, bootId } = system.identity();
+  if (trigger !== 'boot') return undefined;
+  const { runtime } = system.folders(busOf(options));
+  const text = await system
+    .store(runtime)
+    .read(stateFileName)
+    .catch(() => undefined);
+  const state = text === undefined ? undefined : parseState(text);
+  if (!state || state.report.trigger !== 'boot' || state.report.bootId !== bootId) return undefined;
+  const { outcome, exitCode, attempt, durationMs } = state.report;
+  // systemd starts muster again only after this exit status or a crash.
+  if (exitCode !== goesOnStatus && outcome !== null) return undefined;
+  const sinceItBegan = system.host.clock.now() - (state.writtenAtMs - durationMs);
+  return {
+    number: (attempt?.number ?? 1) + 1,
+    triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan),
+    last: describeLast(state.report),
+  };
+}
+
+function describeLast({ outcome, prerequisites }: Report): string {
+  if (outcome === null) return 'killed';
+  const lost = prerequisites.filter(({ state, required }) => state === outcome && required).map(({ name }) => name);
+  return lost.length > 0 ? `${outcome}: ${joinNames(lost, 3)}` : outcome;
+}
+
+// Handles requests to a waiting run: `muster skip` through a file, and reading the prerequisites file again on a signal.
+
+/** Removes requests for earlier runs. A failure does no harm, because each request names its run. */
+async function clearSkips({ system }: CliContext, options: CommonOptions): Promise<void> {
+  const store = system.store(system.folders(busOf(options)).runtime);
+  await store.remove(skipFileName).catch(() => undefined);
+}
+
+/** Passes on the requests in the runtime folder until `over`. An unreadable file counts as no request. */
+function followSkips(
+  orders: Orders,
+  run: RunKey,
+  { context, options, over }: { context: CliContext; options: CommonOptions; over: AbortSignal },
+): void {
+  const { system } = context;
+  const store = system.store(system.folders(busOf(options)).runtime);
+  const look = oneAtATime(async () => {
+    const text = await store.read(skipFileName).catch(() => undefined);
+    if (over.aborted) return;
+    for (const { name, by } of parseSkips(text, run)) orders.give({ is: 'skip', name, by });
+  });
+  store.watch(skipFileName, look, over);
+}
+
+/** Reads the file again on a signal. If it is invalid, muster shows all problems and keeps the current settings. */
+function rereader(orders: Orders, context: CliContext, options: CommonOptions): () => void {
+  return oneAtATime(async () => {
+    const { config, diagnostics, sources } = await load(context, options);
+    if (config) {
+      orders.give({ is: 'reload', config });
+      return;
+    }
+    complain(context, printDiagnostics(diagnostics, sources));
+    const problems = diagnostics.map(({ file, line, column, message }) => `${file}:${line}:${column}: ${message}`);
+    const reason = `it has ${problems.length} ${problems.length === 1 ? 'problem' : 'problems'}`;
+    orders.give({ is: 'keep', reason, problems });
+  });
 }

@@ -1,8 +1,28 @@
-/** corosync.conf as corosync reads it: its sections with their lines, without comments. Pure. */
-
+/** corosync.conf: where it is, its sections, its nodes and its quorum options. */
+import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
+import type { Files } from '../ports.ts';
+import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 
-export interface ConfSection {
+// Which file corosync reads: since version 3, `-c` in its options names another one.
+
+export const usualConf = '/etc/corosync/corosync.conf';
+
+type Reading = Pick<Files, 'read'>;
+
+export async function corosyncConfPath(files: Reading): Promise<string> {
+  const { values } = await daemonSettings('corosync', files).catch(() => noSettings);
+  return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
+}
+
+/** Undefined if there is none. Throws if it cannot be read. */
+export async function readCorosyncConf(files: Reading, limit?: number): Promise<string | undefined> {
+  return files.read(await corosyncConfPath(files), limit);
+}
+
+// corosync.conf as corosync reads it: its sections with their lines, without comments. Pure.
+
+interface ConfSection {
   /** With the sections around it: `nodelist.node`. */
   readonly path: string;
   readonly values: ReadonlyMap<string, string>;
@@ -62,4 +82,94 @@ function lines(conf: string): ReadonlyMap<string, string> {
       return telling.map(([key, value]) => [[path, which, key, value].join('\0'), `${path}.${key}`] as const);
     }),
   );
+}
+
+// The nodes of corosync.conf and their ring addresses. Pure.
+
+export interface ClusterNode {
+  /** Its `name`, else its first address. */
+  readonly name: string;
+  /** Its `nodeid`, which corosync 2 does not need. */
+  readonly id?: string | undefined;
+  /** The names by which corosync may know it, including its `ring0_addr`. */
+  readonly names: readonly string[];
+  /** One for each ring, as in the file: an address or a name. */
+  readonly addresses: readonly string[];
+}
+
+export function clusterNodes(conf: string): readonly ClusterNode[] {
+  const sections = confSections(conf);
+  const nodes = sections.filter(({ path }) => path === 'nodelist.node');
+  if (nodes.length === 0) return members(sections);
+  return nodes.map(({ values }) => {
+    const rings = [...values.keys()].filter(key => /^ring\d+_addr$/.test(key));
+    const inOrder = rings.toSorted((one, other) => Number(/\d+/.exec(one)) - Number(/\d+/.exec(other)));
+    const names = [values.get('name'), values.get('ring0_addr')].filter(name => name !== undefined);
+    return {
+      name: names[0] ?? '',
+      id: values.get('nodeid'),
+      names,
+      addresses: inOrder.map(key => values.get(key) ?? ''),
+    };
+  });
+}
+
+/** Without a nodelist, each ring of corosync 2 may list the addresses of all nodes. Those of the first ring are enough. */
+function members(sections: readonly ConfSection[]): readonly ClusterNode[] {
+  const listed = sections.slice(sections.findIndex(({ path }) => path === 'totem.interface') + 1);
+  const end = listed.findIndex(({ path }) => path !== 'totem.interface.member');
+  return listed
+    .slice(0, end < 0 ? undefined : end)
+    .flatMap(({ values }) => values.get('memberaddr') ?? [])
+    .map(address => ({ name: address, names: [address], addresses: [address] }));
+}
+
+/**
+ * Finds the node that corosync takes for this one. It tries the whole host name, then the name without its last parts,
+ * one by one, and at last both names without their domain.
+ */
+export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): ClusterNode | undefined {
+  if (hostname === '') return undefined;
+  const parts = hostname.split('.');
+  for (let count = parts.length; count > 0; count -= 1) {
+    const node = nodes.find(({ names }) => names.includes(parts.slice(0, count).join('.')));
+    if (node) return node;
+  }
+  return nodes.find(({ names }) => names.some(name => name.split('.')[0] === parts[0]));
+}
+
+/** The ring addresses, as written, of the node that has this name; empty when none has. */
+export function ringAddressesByName(conf: string, hostname: string): readonly string[] {
+  return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
+}
+
+/** What corosync.conf says of quorum, as far as it matters for what is started and who may start without whom. */
+export interface QuorumOptions {
+  readonly nodes: number;
+  /** What counts votes; undefined: nothing does. */
+  readonly provider: string | undefined;
+  /** No quorum after a start before all nodes have been seen once; `two_node` brings it along. */
+  readonly waitForAll: boolean;
+  /** There is a quorum device: corosync-qdevice has a vote to cast. */
+  readonly hasDevice: boolean;
+  /** How long it may delay the quorum after a change of the membership. Undefined without a device. */
+  readonly deviceTimeout: Milliseconds | undefined;
+}
+
+const usualDeviceTimeout: Milliseconds = 30_000;
+
+export function quorumOptions(conf: string): QuorumOptions {
+  const sections = confSections(conf);
+  const quorum = new Map(sections.filter(({ path }) => path === 'quorum').flatMap(({ values }) => [...values]));
+  const device = sections.find(({ path }) => path === 'quorum.device')?.values;
+  // With multicast, the file of corosync 2 only says how many votes there are.
+  const votes = Number(quorum.get('expected_votes') ?? 0) - Number(device?.get('votes') ?? 0);
+  const hasDevice = (device?.get('model') ?? '') !== '';
+  return {
+    nodes: clusterNodes(conf).length || votes,
+    provider: quorum.get('provider'),
+    waitForAll: (quorum.get('wait_for_all') ?? quorum.get('two_node')) === '1',
+    hasDevice,
+    deviceTimeout: hasDevice ? Number(device?.get('sync_timeout') ?? usualDeviceTimeout) : undefined,
+  };
 }

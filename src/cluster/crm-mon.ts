@@ -1,10 +1,102 @@
 /** What pacemaker says of the whole cluster: crm_mon's XML, asked for and read. */
+import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
-import { installHints } from '../lib/install-hints.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { container, instancesOf, type ClusterResource } from './crm-resources.ts';
-import { parseXml } from './parse-xml.ts';
+import { installHints } from './remedies.ts';
+
+// The resources in crm_mon's XML: groups, clones and bundles nest. Pure.
+
+/** A primitive resource, or one instance of it. */
+export interface ClusterResource {
+  readonly id: string;
+  /** The ids of what it is part of, the outermost first. */
+  readonly partOf: readonly string[];
+  /** What it shares with the rest of its replica of a bundle, which runs on one node as a whole; undefined outside of bundles. */
+  readonly replica: string | undefined;
+  /** `ocf:pacemaker:controld` */
+  readonly agent: string;
+  /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
+  readonly role: string;
+  /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
+  readonly disabled: boolean;
+  readonly managed: boolean;
+  /** The node that it may only run on, until that one is back from its shutdown (shutdown-lock). */
+  readonly lockedTo: string | undefined;
+  readonly failed: boolean;
+  /** Pacemaker will do nothing more about it by itself. */
+  readonly blocked: boolean;
+  /** The nodes where it is active. One that is `Starting` is told as active, too. */
+  readonly nodes: readonly string[];
+  /** Being stopped: crm_mon does not say where. */
+  readonly stopping: boolean;
+}
+
+const yes = z.optional(z.string());
+const primitive = z.object({
+  id: z.string(),
+  resource_agent: z.optional(z.string()),
+  role: z.optional(z.string()),
+  target_role: z.optional(z.string()),
+  active: yes,
+  managed: yes,
+  locked_to: yes,
+  failed: yes,
+  blocked: yes,
+  node: z.optional(z.array(z.object({ name: z.string() }))),
+});
+/** A group, clone, bundle or replica, or the list of all: nested as deep as pacemaker allows. */
+interface Container {
+  readonly id?: string | undefined;
+  readonly resource?: readonly z.infer<typeof primitive>[] | undefined;
+  readonly group?: readonly (Container | '')[] | undefined;
+  readonly clone?: readonly (Container | '')[] | undefined;
+  readonly bundle?: readonly (Container | '')[] | undefined;
+  readonly replica?: readonly (Container | '')[] | undefined;
+}
+const parts = z.optional(z.array(z.union([z.literal(''), z.lazy((): z.ZodMiniType<Container> => container)])));
+const container: z.ZodMiniType<Container> = z.object({
+  id: z.optional(z.string()),
+  resource: z.optional(z.array(primitive)),
+  group: parts,
+  clone: parts,
+  bundle: parts,
+  replica: parts,
+});
+
+/** All in it, in its order. */
+function instancesOf(whole: Container, partOf: readonly string[] = [], ofReplica?: string): ClusterResource[] {
+  const { resource = [], group = [], clone = [], bundle = [], replica = [] } = whole;
+  const within = (part: Container) => (part.id === undefined ? partOf : [...partOf, part.id]);
+  const own = resource.map((each): ClusterResource => {
+    const { id, resource_agent: agent = '', role = '', active, node = [] } = each;
+    return {
+      ...{ id, partOf, replica: ofReplica, role },
+      // Before 2.1, and on RHEL 8 always, it writes `ocf::pacemaker:controld`.
+      agent: agent.replace('::', ':'),
+      disabled: each.target_role?.toLowerCase() === 'stopped',
+      managed: each.managed !== 'false',
+      lockedTo: each.locked_to,
+      failed: each.failed === 'true',
+      blocked: each.blocked === 'true',
+      nodes: active === 'true' ? node.map(({ name }) => name) : [],
+      stopping: role === 'Stopping',
+    };
+  });
+  return [
+    ...[...clone, ...group, ...bundle].flatMap(part => (part === '' ? [] : instancesOf(part, within(part), ofReplica))),
+    ...replica.flatMap(part => (part === '' ? [] : instancesOf(part, within(part), within(part).join('/')))),
+    ...own,
+  ];
+}
+
+/** Those that are active on `node`. */
+export function activeOn(
+  node: string,
+  { resources }: { readonly resources: readonly ClusterResource[] },
+): ClusterResource[] {
+  return resources.filter(({ nodes }) => nodes.includes(node));
+}
 
 const timeout = 10_000;
 /** Some 700 bytes an instance of a resource: 300 nodes with five each have 1.4 MB. */
@@ -222,4 +314,26 @@ function withoutCluster(error: string): string {
   // Pacemaker 2.0 tells nothing until its fencer is up.
   if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
   return `pacemaker is running, but has no connection to the cluster: ${error}`;
+}
+
+/** Elements that may stand once or several times, whatever they are in. */
+const lists = new Set([
+  ...['node', 'resource', 'group', 'clone', 'bundle', 'replica'],
+  ...['attribute', 'failure', 'fence_event', 'error'],
+]);
+
+/** crm_mon's XML as plain data: attributes and elements alike are keys. Undefined when it is no XML. */
+function parseXml(xml: string): unknown {
+  try {
+    const parser = new XMLParser({
+      ignoreAttributes: false,
+      attributeNamePrefix: '',
+      parseAttributeValue: false,
+      isArray: (name, _path, _isLeaf, isAttribute) => !isAttribute && lists.has(name),
+    });
+    const document = parser.parse(xml) as Record<string, unknown>;
+    return document['pacemaker-result'] ?? document['crm_mon'];
+  } catch {
+    return undefined;
+  }
 }

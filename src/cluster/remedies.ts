@@ -1,4 +1,7 @@
-/** Remedies for corosync.conf that findings, causes and readiness share. */
+/** Remedies that several messages share, in the commands that this node has. */
+import type { Files } from '../ports.ts';
+
+// Remedies for corosync.conf that findings, causes and readiness share.
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
 
@@ -11,3 +14,60 @@ export const getCorosyncConf =
 /** Debian's installer writes `127.0.1.1 NAME`, and that line wins over a correct one. */
 export const correctHosts =
   'remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address';
+
+/** Remedies for programs that are missing. */
+export const installHints = {
+  chrony: 'install the package chrony',
+  corosync: 'install the package corosync',
+  crmTools: 'install the package pacemaker-cli-utils (Debian, Ubuntu) or pacemaker-cli',
+  ip: 'install the package iproute2 (Debian, Ubuntu) or iproute',
+  ping: 'install the package iputils-ping (Debian, Ubuntu) or iputils',
+  timedatectl: 'install the package of systemd that contains it, or set `daemon: chrony`',
+  qdevice: 'install the package corosync-qdevice',
+} as const;
+
+// muster names commands of pcs. Where only crmsh is installed, as on SLES, it names those of crmsh instead.
+
+/**
+ * Tasks for which each of the two has a command, and no program of corosync or pacemaker is as short. Of two that begin alike the longer one
+ * comes first.
+ */
+const inCrmsh: Readonly<Record<string, string>> = {
+  'pcs cluster setup NAME NODE NODE': 'crm cluster init',
+  'pcs cluster setup': 'crm cluster init',
+  'pcs cluster stop --all': "crm cluster run 'crm cluster stop'",
+  'pcs node standby': 'crm node standby',
+  'pcs node unstandby': 'crm node online',
+  'pcs node unmaintenance': 'crm node ready',
+  'pcs property set maintenance-mode=false': 'crm configure property maintenance-mode=false',
+  'pcs quorum device add model net host=HOST algorithm=ffsplit': 'crm cluster init qdevice --qnetd-hostname HOST',
+  'pcs quorum device remove': 'crm cluster remove --qdevice',
+  'pcs quorum unblock': 'corosync-cmapctl -s quorum.cancel_wait_for_all u8 1',
+  'pcs resource enable': 'crm resource start',
+  'pcs resource manage': 'crm resource manage',
+};
+
+const commands = Object.keys(inCrmsh).join('|');
+
+/** The text with the commands that this node has. Never rejects. */
+export async function inOwnTool(text: string, files: Pick<Files, 'type'>): Promise<string> {
+  const known = new RegExp(commands, 'g');
+  if (text.search(known) < 0 || !(await hasOnlyCrmsh(files))) return text;
+  return text.replaceAll(known, command => inCrmsh[command] ?? command);
+}
+
+/** False if it cannot be known. */
+export function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean> {
+  return Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).then(
+    ([pcs, crm]) => pcs === undefined && crm !== undefined,
+    () => false,
+  );
+}
+
+/** An explanation with the commands of both, for readers on any node. */
+export function inBothTools(text: string): string {
+  return text.replaceAll(new RegExp(`(\`?)(${commands})\\1`, 'g'), (found, quote: string, command: string) => {
+    const other = `${quote}${inCrmsh[command] ?? ''}${quote}`;
+    return quote === '' ? `${found} (or ${other})` : `${found} or ${other}`;
+  });
+}

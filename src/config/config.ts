@@ -1,6 +1,6 @@
 /** The prerequisites file once read: frozen, complete, valid. Every default has been filled in; nothing downstream asks again. */
-import type { ConditionSpec } from '../conditions/registry.ts';
-import type { Polling } from '../conditions/condition.ts';
+import type { Polling } from '../kinds/condition.ts';
+import type { ConditionSpec } from '../kinds/registry.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 export interface Config {
@@ -50,7 +50,7 @@ export interface Service {
   /** Takes the place of what muster knows about this unit; undefined: what muster knows, or just active. */
   readonly ready: ConditionSpec | undefined;
   readonly readyTimeout: Milliseconds;
-  /** Names of prerequisites. What that means depends on the place of the service: see plan/behind-the-gate.ts. */
+  /** Names of prerequisites. What that means depends on the place of the service: see `behindTheGate` in plan.ts. */
   readonly requires: readonly string[];
   /** If false, the run ends degraded without it, and later services still start. */
   readonly required: boolean;

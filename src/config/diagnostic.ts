@@ -1,7 +1,7 @@
 /** A problem of the file, with its place. Plain data: print-diagnostic.ts turns it into text. */
 import { redact } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
-import type { problems } from './problem-catalogue.ts';
+import type { problems } from '../messages/problems.ts';
 
 export type DiagnosticCode = keyof typeof problems;
 
@@ -83,4 +83,13 @@ export function inOrder(diagnostics: readonly Diagnostic[], files: readonly stri
   const rank = new Map(files.map((file, index) => [file, index]));
   const rankOf = (file: string) => rank.get(file) ?? files.length;
   return diagnostics.toSorted((a, b) => rankOf(a.file) - rankOf(b.file) || a.line - b.line || a.column - b.column);
+}
+
+/** What is wrong with a file, in one line: how many problems, and the first with its place. */
+export function summarise(diagnostics: readonly Diagnostic[]): string {
+  const [first] = diagnostics;
+  if (!first) return 'no problem';
+  const { file, line, column, message } = first;
+  const many = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
+  return `${many}: ${printable(file)}:${line}:${column}: ${message}`;
 }

@@ -1,12 +1,10 @@
 /** The fields of the file that do not depend on a kind, with every default. */
 import * as z from 'zod/mini';
-import type { Polling } from '../conditions/condition.ts';
-import { servicePattern } from '../conditions/patterns.ts';
-import { unitName } from '../conditions/unit.ts';
-import type { Milliseconds } from '../lib/duration.ts';
-import { writeDuration } from '../lib/duration.ts';
-import { duration } from '../lib/duration-schema.ts';
-import { noted } from '../lib/schema-notes.ts';
+import type { Polling } from '../kinds/condition.ts';
+import { servicePattern } from '../kinds/fields.ts';
+import { unitName } from '../kinds/unit.ts';
+import { writeDuration, type Milliseconds } from '../lib/duration.ts';
+import { duration, noted } from '../lib/schema.ts';
 import type { Backoff, Rejoin, Stack } from './config.ts';
 
 const minute: Milliseconds = 60_000;

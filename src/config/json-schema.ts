@@ -3,10 +3,10 @@
  * takes (but a drop-in without `version`); what only muster can know, such as names in `after`, it lets pass. Pure.
  */
 import * as z from 'zod/mini';
-import type { Kind } from '../conditions/condition.ts';
-import { kinds as registry } from '../conditions/registry.ts';
+import type { Kind } from '../kinds/condition.ts';
+import { kinds as registry } from '../kinds/registry.ts';
 import { writeDuration } from '../lib/duration.ts';
-import { noteOf } from '../lib/schema-notes.ts';
+import { noteOf } from '../lib/schema.ts';
 import {
   commonFields,
   mostPrerequisites,

@@ -1,17 +1,14 @@
 /** From the files of this machine to a Config: finds them, checks who can write them, reads them. */
-import { readCorosyncConf } from '../cluster/corosync-file.ts';
+import * as z from 'zod/mini';
+import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { messageOf } from '../lib/message-of.ts';
-import type { Files } from '../ports.ts';
+import { messageOf } from '../lib/words.ts';
+import type { FileEntry, Files, Tree } from '../ports.ts';
 import type { Config } from './config.ts';
-import { decodeText } from './decode-text.ts';
 import { collectProblems, inOrder, startOf, type Diagnostic, type Problems } from './diagnostic.ts';
-import type { Surroundings } from './merge-files.ts';
-import { readConfig } from './read-config.ts';
-import type { KindTable } from './read-kind.ts';
-import { largestFile, type SourceText } from './source-text.ts';
-import { quorumOptions } from './quorum-options.ts';
-import { distrustOf } from './trust.ts';
+import { readConfig, type Surroundings } from './read-config.ts';
+import type { KindTable } from './read-entries.ts';
+import { decodeText, largestFile, type SourceText } from './source-text.ts';
 
 export const defaultFile = '/etc/muster/muster.yaml';
 export const dropInFolder = '/etc/muster/muster.d';
@@ -140,4 +137,114 @@ function byBytes(a: string, b: string): number {
 
 function reasonOf(error: unknown): string {
   return printable(messageOf(error));
+}
+
+// Checks whether root may trust a file. Anyone who can change it, or a folder above it, could run commands as root.
+
+export interface Distrust {
+  readonly message: string;
+  readonly remedy: string;
+}
+
+const othersMayWrite = 0o022;
+const sticky = 0o1000;
+/** As many as the kernel follows. */
+const mostLinks = 40;
+
+/**
+ * Looks at `path` (absolute) and at every folder and link on the way to it. Undefined: only root can change what it
+ * leads to, or there is nothing. In a sticky folder such as /tmp nobody can replace what root owns.
+ */
+async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<Distrust | undefined> {
+  const ahead = partsOf(path);
+  let way: readonly string[] = [];
+  let links = 0;
+  for (let first = true; first || ahead.length > 0; first = false) {
+    if (!first) way = step(way, ahead.shift() ?? '');
+    const here = `/${way.join('/')}`;
+    const entry = await files.entry(here);
+    if (!entry) return undefined;
+    const found = judge(here, entry);
+    if (found) return found;
+    if (entry.target === undefined) continue;
+    if (++links > mostLinks)
+      return { message: `${printable(path)} leads through too many links`, remedy: 'name the file by its real path' };
+    way = entry.target.startsWith('/') ? [] : way.slice(0, -1);
+    ahead.unshift(...partsOf(entry.target));
+  }
+  return undefined;
+}
+
+function judge(path: string, { type, owner, mode }: FileEntry): Distrust | undefined {
+  const name = printable(path);
+  if (owner !== 0) {
+    return {
+      message: `${name} belongs to user ${owner}, who could then run commands as root`,
+      remedy: `chown ${type === 'symlink' ? '-h ' : ''}root ${shellWord(path)}`,
+    };
+  }
+  // The permissions of a link mean nothing.
+  const open = type !== 'symlink' && (mode & othersMayWrite) !== 0;
+  if (!open || (type === 'directory' && (mode & sticky) !== 0)) return undefined;
+  const who = (mode & 0o002) === 0 ? 'its group' : 'everybody';
+  return {
+    message: `${name} is writable for ${who}, who could then run commands as root`,
+    remedy: `chmod go-w ${shellWord(path)}`,
+  };
+}
+
+function partsOf(path: string): string[] {
+  return path.split('/').filter(part => part !== '' && part !== '.');
+}
+
+function step(way: readonly string[], part: string): readonly string[] {
+  return part === '..' ? way.slice(0, -1) : [...way, part];
+}
+
+function shellWord(path: string): string {
+  const name = printable(path);
+  return /^[\w@%+=:,./-]+$/.test(name) ? name : `'${name.replaceAll("'", `'\\''`)}'`;
+}
+
+// The last valid prerequisites file with its drop-ins, for a boot that finds a mistake in them.
+
+export const lastValidPath = '/var/lib/muster/last-valid.json';
+
+const schema = z.strictObject({
+  schema: z.literal('muster.last-valid/1'),
+  files: z.array(z.strictObject({ file: z.string(), text: z.string() })),
+});
+
+/** For root alone, since a file may hold passwords. Throws as the file system does. */
+export async function keepValid(sources: readonly SourceText[], tree: Pick<Tree, 'read' | 'write'>): Promise<void> {
+  const files = sources.map(({ file, text }) => ({ file, text }));
+  const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files }, undefined, 2)}\n`;
+  if ((await tree.read(lastValidPath)) !== text) await tree.write(lastValidPath, text, 0o600);
+}
+
+/** Undefined if no usable file was kept, or if the current file was deleted. Never throws. */
+export async function readLastValid(
+  files: LoadOptions['files'],
+  tree: Pick<Tree, 'read'>,
+): Promise<Config | undefined> {
+  try {
+    if (!(await isThere(defaultFile, files)) || (await distrustOf(lastValidPath, files))) return undefined;
+    const kept = schema.parse(JSON.parse((await tree.read(lastValidPath)) ?? '')).files;
+    const there = await Promise.all(kept.map(({ file }) => isThere(file, files)));
+    const around = await surroundings(files);
+    // A drop-in that was taken away stays away, unless the others need it.
+    const remaining = readConfig(
+      kept.filter((_, index) => there[index]),
+      undefined,
+      around,
+    );
+    return remaining.config ?? readConfig(kept, undefined, around).config;
+  } catch {
+    return undefined;
+  }
+}
+
+/** What cannot be looked at was not taken away. */
+async function isThere(path: string, files: LoadOptions['files']): Promise<boolean> {
+  return (await files.type(path).catch(() => 'unreadable')) !== undefined;
 }

@@ -1,6 +1,6 @@
 /** The text of one file before it is YAML: limits, odd characters, and offsets turned into lines and columns. */
-import { tokensOf } from './too-much.ts';
-import { startOf, type Place, type Problems } from './diagnostic.ts';
+import { Lexer } from 'yaml';
+import { startOf, type Place, type Problems, type Span } from './diagnostic.ts';
 
 /** A file as it was read. */
 export interface SourceText {
@@ -121,4 +121,58 @@ function oddName(character: string): string {
   const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
   if (code === 'FFFD') return 'a byte that is not UTF-8';
   return code === '0000' ? 'a NUL byte' : `the control character U+${code}`;
+}
+
+/** As people save the file: UTF-8, or UTF-16 with the byte order mark by which Windows tells it apart. */
+export function decodeText(bytes: Buffer): string {
+  const mark = bytes.subarray(0, 2).toString('hex');
+  const whole = bytes.subarray(2, bytes.length - (bytes.length % 2));
+  if (mark === 'fffe') return whole.toString('utf16le');
+  return mark === 'feff' ? Buffer.from(whole).swap16().toString('utf16le') : bytes.toString();
+}
+
+// What a file consists of is counted before anything is made of it: half a megabyte of brackets would take 400 MB.
+
+/** Twice what 5,000 prerequisites of ten words take. */
+const mostTokens = 250_000;
+/** Far more than combinations can be nested, and far less than the parser bears. */
+const mostOpen = 500;
+/** Tokens of the lexer that stand for no text: the begin of a document, of a plain scalar, and the end of a broken flow. */
+const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
+
+/** What the text consists of, each with its offset. */
+export function* tokensOf(text: string): Generator<{ readonly token: string; readonly at: number }> {
+  let at = 0;
+  for (const token of new Lexer().lex(text)) {
+    yield { token, at };
+    at += lengthOf(token);
+  }
+}
+
+/** All that the text consists of, or undefined when that is too much: it was told to `problems`. */
+export function tokensWithin(
+  source: Span['source'] & { readonly text: string },
+  problems: Problems,
+): readonly string[] | undefined {
+  const tokens: string[] = [];
+  let [at, open] = [0, 0];
+  for (const token of new Lexer().lex(source.text)) {
+    if (tokens.push(token) > mostTokens) {
+      const message = `the file has more than ${mostTokens} words and symbols`;
+      problems.add({ source, start: at, end: at + 1 }, 'too-large', message);
+      return undefined;
+    }
+    if (token === '{' || token === '[') open += 1;
+    if (token === '}' || token === ']') open -= 1;
+    if (open > mostOpen) {
+      problems.add({ source, start: at, end: at + 1 }, 'too-deep', 'this is nested too deeply');
+      return undefined;
+    }
+    at += lengthOf(token);
+  }
+  return tokens;
+}
+
+function lengthOf(token: string): number {
+  return markers.has(token) ? 0 : token.length;
 }

@@ -2,7 +2,7 @@
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import type { Problems, Span } from './diagnostic.ts';
-import { entryOf, type Node } from './tree.ts';
+import { entryOf, type Node } from './yaml.ts';
 
 export interface UnitStart {
   /** Complete. */

@@ -1,14 +1,21 @@
 /** What keeps a cluster from doing its work although all daemons of this node run. */
 import { cibPath, readCib } from '../cluster/cib.ts';
-import { inOwnTool } from '../cluster/crmsh.ts';
+import { clusterNodes, confSections, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
+import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, writtenStopOrder } from '../cluster/units.ts';
+import { clusterProvides } from '../findings/cluster-provides.ts';
+import { fullDisk, saveCib } from '../findings/space.ts';
+import { probe } from '../kinds/peers.ts';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
-import { fullDisk, saveCib } from '../plan/checks/space-check.ts';
-import { clusterProvides } from '../plan/cluster-provides.ts';
-import type { Obstacle } from '../plan/finding.ts';
+import { isLoopback } from '../lib/ip-address.ts';
+import { joinNames } from '../lib/words.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { missingPeers } from './missing-peers.ts';
+import { quorumAfterLeaving, quorumLook, waitsForAll, type QuorumAfter } from '../services/corosync.ts';
+import { typed } from '../systemd/unit-name.ts';
+import { diagnose } from './diagnosis.ts';
 
 const timeout: Milliseconds = 2000;
 
@@ -67,4 +74,223 @@ async function resourcesInStopOrder({ files }: Ports): Promise<Obstacle[]> {
       remedy: 'write the stop order again: muster plan --fix',
     },
   ];
+}
+
+// Why other nodes are missing from the membership, if the cluster cannot do its work without them.
+
+interface Peer {
+  readonly name: string;
+  readonly addresses: readonly string[];
+  /** Its host answers on the network. */
+  readonly answers: boolean;
+  /** Silence is no proof, because a firewall or a cut cable looks the same. */
+  readonly isProvenOff: boolean;
+}
+
+interface Scene {
+  readonly votes: QuorumAfter;
+  /** corosync waits until it has seen all nodes once. */
+  readonly waits: boolean;
+  readonly view: CrmView | undefined;
+  readonly peers: readonly Peer[];
+  readonly conf: string;
+}
+
+/** Somebody may have switched a node on again that was fenced earlier. */
+const proofLasts: Milliseconds = 600_000;
+const pcsdPort = 2224;
+const restart = 'systemctl stop pacemaker corosync && muster up';
+
+/** A healthy cluster costs one question to each daemon. */
+async function missingPeers(
+  hasPacemaker: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+  mayRepeat = true,
+): Promise<Obstacle[]> {
+  const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
+  const [votes, told] = await Promise.all([askVotes(), hasPacemaker ? askCrmMon(ports, signal, 3000) : undefined]);
+  const view = told && 'reason' in told ? undefined : told;
+  if (votes === undefined) return [];
+  if (votes.isQuorateNow && unclean(view).length > 0) return [unfenced(unclean(view))];
+  if (votes.isQuorateNow && !(await mayBeSplit(votes, view, ports, signal))) return [];
+  const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
+  const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
+  const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
+  if (obstacle === undefined) return [];
+  const found = await withCause(obstacle, ports, signal);
+  // The search takes seconds, in which a node that boots at the same time often joins.
+  return mayRepeat && (await askVotes())?.totalVotes !== votes.totalVotes
+    ? missingPeers(hasPacemaker, ports, signal, false)
+    : [found];
+}
+
+/** With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced. */
+async function mayBeSplit(
+  votes: QuorumAfter,
+  view: CrmView | undefined,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
+  if (view?.nodes.some(node => !node.online && node.expected_up === 'true') === true) return true;
+  const { stdout } = await ports.commands.run(['corosync-cmapctl', 'runtime.'], { timeout: 3000, signal });
+  return !/\.members\.\d+\.status \(str\) = left/.test(stdout);
+}
+
+/** Others cut a node off from its storage or network, or count on it to reset itself. It may still run afterwards. */
+function cutsPower(view: CrmView | undefined): boolean {
+  const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
+  const others = /scsi|mpath|nvme|watchdog|kdump|brocade|ifmib|cisco_mds|sanbox|vpc_net|dummy|null/;
+  return devices.length > 0 && !devices.some(({ agent }) => others.test(agent));
+}
+
+function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, signal: AbortSignal): Promise<Peer[]> {
+  const members = [votes.own, ...votes.staying].map(String);
+  const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
+  const listed = clusterNodes(conf);
+  // corosync 2 needs neither a nodelist nor IDs in it, and pacemaker may not know a node that it has never seen.
+  const nodes =
+    listed.length > 0 && listed.every(({ id }) => id !== undefined)
+      ? listed
+      : known.map(({ id, name }) => ({
+          name,
+          names: [],
+          addresses: [name],
+          ...listed.find(({ names }) => names.includes(name)),
+          id,
+        }));
+  const now = ports.clock.wallTime().getTime();
+  const asked = nodes
+    .filter(({ id = '' }) => !members.includes(id))
+    .map(async node => {
+      const own = known.find(({ id }) => id === node.id);
+      const { name } = own ?? node;
+      const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
+      const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
+      const isOff =
+        last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
+      return { name, addresses, answers, isProvenOff: isOff && own?.unclean !== true && !answers };
+    });
+  return Promise.all(asked);
+}
+
+function judge(scene: Scene): Obstacle | undefined {
+  const { votes, waits, view, conf } = scene;
+  const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
+  const found =
+    onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : (fenced(scene) ?? silent(scene)));
+  if (found === undefined) return undefined;
+  const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
+  const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
+  const lacking = waits
+    ? 'This node has no quorum until it has seen all nodes once (wait_for_all)'
+    : `This node has no quorum (${votes.totalVotes} of the ${votes.quorum} votes needed)`;
+  const harm = votes.isQuorateNow
+    ? 'If the cluster runs there too, both sides may run the same resources or fence each other'
+    : `${lacking}${blocks ? ', so it starts no resources' : ''}`;
+  const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
+  return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
+}
+
+type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
+
+function onLoopback({ votes, peers }: Scene): Found | undefined {
+  const nodes = [{ name: 'this node', addresses: [votes.address] }, ...peers];
+  const { name, addresses: [address = ''] = [] } = nodes.find(({ addresses }) => isLoopback(addresses[0] ?? '')) ?? {};
+  if (name === undefined) return undefined;
+  return {
+    code: 'ring-loopback',
+    effect: `the ring uses ${address}`,
+    message: `the ring address of ${name} is ${address} here, so the nodes cannot reach each other`,
+    remedy: `remove the name of ${name} from the line of ${address} in /etc/hosts, and give it its ring address there or in corosync.conf; then: ${restart}`,
+  };
+}
+
+function unseen({ peers, conf }: Scene): Found | undefined {
+  const alive = peers.filter(({ answers }) => answers);
+  if (alive.length === 0) return undefined;
+  const names = namesOf(alive);
+  return {
+    code: 'peer-unseen',
+    effect: `corosync does not see ${names}`,
+    message: `${names} answered on the network, but corosync gets no packets from there`,
+    remedy: `on ${names}, see whether the cluster runs: muster status; if it does, open UDP ${portsOf(conf)} in the firewall of each node and between them. The nodes then join by themselves`,
+  };
+}
+
+function unfenced(nodes: CrmView['nodes']): Obstacle {
+  const names = namesOf(nodes);
+  return {
+    code: 'peer-unclean',
+    severity: 'warning',
+    effect: `resources wait for the fencing of ${names}`,
+    blocks: true,
+    message: `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`,
+    remedy: `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`,
+  };
+}
+
+/** The only place that advises to continue without the other nodes. */
+function fenced({ votes, waits, peers }: Scene): Found | undefined {
+  if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
+  const steps = [
+    ...(waits ? ['pcs quorum unblock'] : []),
+    ...(votes.totalVotes < votes.quorum || !waits ? [`corosync-quorumtool -e ${votes.totalVotes}`] : []),
+  ];
+  return {
+    code: 'peer-fenced',
+    effect: `quorum still needs ${namesOf(peers)}`,
+    message: `the cluster has the confirmation that fencing has switched off ${namesOf(peers)}`,
+    remedy: `if nobody has switched the power on again since, continue without ${namesOf(peers)}: ${steps.join(' && ')}`,
+  };
+}
+
+function silent({ peers, view, conf }: Scene): Found {
+  const open = peers.filter(({ isProvenOff }) => !isProvenOff);
+  const names = namesOf(open) || 'the other nodes';
+  const canFence = open.length > 0 && cutsPower(view);
+  const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
+  return {
+    code: 'peer-silent',
+    effect: `this node waits for ${names}`,
+    message: `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`,
+    remedy: `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}). This node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`,
+  };
+}
+
+/** These look like a firewall, but corosync's log or the interfaces show them. */
+const exactCauses = ['peers-have-another-key', 'ring-mtu', 'corosync-port-taken', 'ring-address-lost'];
+
+async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal): Promise<Obstacle> {
+  if (obstacle.code !== 'peer-unseen' && obstacle.code !== 'peer-silent') return obstacle;
+  const question = { reason: '', culprit: corosync, services: [corosync], since: ports.clock.wallTime() };
+  const {
+    diagnosis: { cause },
+    remedy,
+  } = await diagnose(ports, { ...question, why: 'not-quorate' }, signal);
+  if (!cause || !remedy || !exactCauses.includes(cause.code)) return obstacle;
+  const then = remedy.rerun === 'none' ? '' : `; then: ${restart}`;
+  return { ...obstacle, message: `${cause.message}; ${obstacle.message}`, remedy: remedy.todo + then };
+}
+
+function unclean(view: CrmView | undefined): CrmView['nodes'] {
+  return view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
+}
+
+function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
+  return joinNames(
+    nodes.map(({ name }) => name),
+    3,
+  );
+}
+
+function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
+  return nodes.map(({ name }) => `stonith_admin --fence ${typed(name)}`).join(' && ');
+}
+
+/** Without `mcastport`, knet takes one port for each of its eight links. */
+function portsOf(conf: string): string {
+  const own = confSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
+  return joinNames([...new Set(['5405-5412', ...own.filter(port => Number(port) < 5405 || Number(port) > 5412)])]);
 }

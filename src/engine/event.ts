@@ -2,10 +2,10 @@
  * Everything that can happen in a run. The engine emits these and nothing else; state, report, progress lines and the
  * journal are folds over them.
  */
-import type { Diagnosis } from '../diagnose/evidence.ts';
-import type { ObservationStatus } from '../conditions/condition.ts';
+import type { Diagnosis } from '../cluster/evidence.ts';
+import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { FindingCode } from '../plan/finding.ts';
+import type { FindingCode } from '../messages/findings.ts';
 
 export type Trigger = 'boot' | 'manual' | 'rehearsal';
 

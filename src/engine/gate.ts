@@ -1,10 +1,9 @@
-import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
 import { corosync, managerOf, stopOrderTarget, writtenStopOrder } from '../cluster/units.ts';
-import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../plan/prerequisite-units.ts';
+import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
+import { isUp, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
-import { isUp } from '../systemd/unit-state.ts';
-import { requestStart } from './request-start.ts';
+import type { RunContext } from './context.ts';
+import { requestStart } from './job.ts';
 
 /** Targets that corosync and pacemaker pull in: started early, so that nothing of theirs is queued at the gate. */
 const pulledIn = ['network-online.target', stopOrderTarget];

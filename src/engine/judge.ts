@@ -1,5 +1,5 @@
 /** The pure judge: the latest observations in, a verdict out. It alone decides what a run waits for. */
-import type { ObservationStatus } from '../conditions/condition.ts';
+import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 /** What is known of one prerequisite at a moment. Times are on the engine's clock. */

@@ -2,10 +2,10 @@
  * Later attempts of a boot do not delay anything else. While no cluster service was requested, they also wait for broken prerequisites, because an
  * administrator may repair them. Only the deadline ends such an attempt.
  */
-import type { Condition, Observation } from '../conditions/condition.ts';
 import type { Config } from '../config/config.ts';
+import { behindTheGate } from '../config/plan.ts';
+import type { Condition, Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { behindTheGate } from '../plan/behind-the-gate.ts';
 import type { Patience, RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { Trigger } from './event.ts';

@@ -1,11 +1,10 @@
 import { corosync, managerOf } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { unmetKernelCondition } from '../plan/kernel-command-line.ts';
-import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
-import { isUp } from '../systemd/unit-state.ts';
+import { unmetKernelCondition } from '../systemd/kernel-command-line.ts';
+import { isUp, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
-import { whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
 
 /**
  * The state of the cluster's units. `down`: muster starts them. `starting`: pacemaker has a start job, which also starts corosync. `corosync-alone`:

@@ -1,25 +1,24 @@
+/** From the first look to the start of the services. */
+import { isClusterDisabled, startsTarget } from '../cluster/enabled.ts';
+import { corosync } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { conditionOf } from '../conditions/condition-of.ts';
-import { untilAborted } from '../conditions/until-aborted.ts';
-import { behindTheGate } from '../plan/behind-the-gate.ts';
-import { SystemdError } from '../systemd/systemd.ts';
-import { awaitPrerequisites } from './await-prerequisites.ts';
+import { behindTheGate } from '../config/plan.ts';
+import { conditionOf, describeSpec } from '../kinds/registry.ts';
+import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { SystemdError, type UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { Finding } from './event.ts';
 import { openGate, type Gate } from './gate.ts';
-import { heedStops, heldAsDisabled } from './held-meanwhile.ts';
-import { timedOut, within } from '../lib/race.ts';
-import { corosync } from '../cluster/units.ts';
-import { untilMended } from './patience.ts';
+import { untilMended, withoutHaste } from './patience.ts';
 import { preflight, stackOf, type Preflight, type Stack } from './preflight.ts';
 import { heldByGuard } from './rejoin.ts';
 import { corosyncAlone, tellUnproved, unmetWhileUp } from './run-findings.ts';
-import { createServiceWaits, withPredecessors, type Turn } from './service-waits.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
-import { takeOver } from './take-over.ts';
 import { startPrerequisite } from './start-prerequisite.ts';
-import { createWatchlist, type Watchlist } from './watchlist.ts';
+import { isDown } from './stop-in-order.ts';
+import { awaitPrerequisites, createServiceWaits, withPredecessors, type Turn } from './wait.ts';
+import { changesBetween, createWatchlist, needsNewRun, type Watchlist } from './watchlist.ts';
 import { withRetries } from './whole-stack.ts';
 
 /** Gets what was read of the services before anything was waited for. */
@@ -195,3 +194,100 @@ function dryRunEnding(context: RunContext, watchlist: Watchlist, missing: readon
   ].join('; ');
   return { outcome: missing.length + without.length > 0 ? 'degraded' : 'ready', reason, advice: '' };
 }
+
+export const tooLate = 'it comes too late for this run, and counts from the next one on';
+
+/** A file that was read again takes the place of the run's own, or is refused as a whole. */
+function takeOver(context: RunContext, watchlist: Watchlist, read: Config): void {
+  const { emit } = context;
+  const config = withoutHaste(read, context.patience);
+  const before = context.config;
+  const keys = needsNewRun(before, config);
+  if (keys.length > 0) {
+    const reason = `${keys.join(' and ')} changed, which a run in progress cannot apply, so nothing of the file was applied; to apply it: systemctl restart muster`;
+    emit({ type: 'config-kept', reason, problems: [] });
+    return;
+  }
+  context.config = config;
+  const changes = changesBetween(before.prerequisites, config.prerequisites);
+  emit({ type: 'config-reloaded', ...describePlan(config), ...changes });
+  for (const name of changes.removed) {
+    if (!context.leftOut.has(name)) emit({ type: 'prerequisite-skipped', name, reason: 'no longer in the file' });
+  }
+  watchlist.replace(config.prerequisites);
+}
+
+/** As a run's events tell it. */
+export function describePlan(config: Config) {
+  const { sources, deadline, prerequisites } = config;
+  const behind = behindTheGate(config);
+  return {
+    sources,
+    deadline,
+    prerequisites: prerequisites.map(({ name, spec, required, timeout, after }) => {
+      const requiredBy = behind.get(name) ?? [];
+      return { name, kind: spec.kind, text: describeSpec(spec), required, timeout, after, requiredBy };
+    }),
+  };
+}
+
+// Orders of other tools while a boot waits: `pcs cluster disable` and `pcs cluster stop`.
+
+const startAgain = 'then: muster up';
+
+/** Only a boot respects a disabled cluster. An administrator may start it by hand. */
+async function heldAsDisabled({ config, ports, trigger }: RunContext): Promise<Ending | undefined> {
+  // A disk that cannot say so does not keep the node down.
+  if (trigger !== 'boot' || !(await isClusterDisabled(config, ports.files).catch(() => false))) return undefined;
+  return {
+    outcome: 'held',
+    reason: 'the cluster was disabled on this node while muster waited, so muster does not start it',
+    advice: `to start it: systemctl enable pacemaker corosync; ${startAgain}`,
+    step: startAgain,
+    culprit: startsTarget,
+  };
+}
+
+/**
+ * Detects that an administrator stops the cluster while muster waits. Nothing runs yet, so the only sign is a job of corosync that ends without
+ * changing the unit. A job of pacemaker is no sign, because Debian stops pacemaker at each upgrade. An upgrade of corosync on RHEL 8 looks the same
+ * (`try-restart`), but it has replaced the unit's file.
+ */
+function heedStops(context: RunContext): () => Ending | undefined {
+  const { config, ports, board, wakeup, over, trigger, dryRun } = context;
+  if (trigger !== 'boot' || dryRun || !config.services.some(({ unit }) => unit === corosync)) return () => undefined;
+  const fileChangedAt = async ({ fragmentPath }: UnitFacts) => (await ports.files.entry(fragmentPath))?.changedAt;
+  const atFirst = ports.systemd
+    .unit(corosync)
+    .then(async unit => ({ fileChangedAt: await fileChangedAt(unit), startedAt: unit.conditionAt }))
+    .catch(() => undefined);
+  let lastStartAt: number | undefined;
+  let ending: Ending | undefined;
+  let jobId: number | undefined;
+  const judge = async () => {
+    const { result, unit } = await (await ports.systemd.follow(corosync)).ended;
+    const before = await atFirst;
+    // systemd tests the conditions at each start, also at one that is skipped or fails at once.
+    const wasStarted = unit.conditionAt !== (lastStartAt ?? before?.startedAt);
+    lastStartAt = unit.conditionAt;
+    if ((result !== 'done' && result !== 'lost') || wasStarted || !isDown(unit)) return;
+    // What cannot be told from an upgrade must not keep the node down. One upgrade may stop corosync several times.
+    if (before?.fileChangedAt === undefined || before.fileChangedAt !== (await fileChangedAt(unit))) return;
+    ending = stoppedByOrder;
+    wakeup.poke();
+  };
+  board.onChange(({ name, activeState, job }) => {
+    if (name !== corosync || job === undefined || job.id === jobId) return;
+    jobId = job.id;
+    // A signal reports a job without its type.
+    if (job.type !== 'start' && (activeState === 'inactive' || activeState === 'failed'))
+      judge().catch(() => undefined);
+  }, over);
+  return () => ending;
+}
+
+const stoppedByOrder: Ending = {
+  outcome: 'held',
+  reason: 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot',
+  advice: 'to start it: muster up',
+};

@@ -1,14 +1,14 @@
 /** Tells all nodes how the run goes, by transient attributes of this one in pacemaker. Nothing here can fail or hold up a run. */
+import { attributes } from '../cluster/overview.ts';
+import { pacemaker } from '../cluster/units.ts';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
-import { timedOut, within } from '../lib/race.ts';
 import type { CommandResult } from '../ports.ts';
-import { attributes } from '../cluster/muster-attributes.ts';
+import { isUp } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { EventSink, Finding, Outcome } from './event.ts';
-import { pacemaker } from '../cluster/units.ts';
-import { isUp } from '../systemd/unit-state.ts';
 import { apply, initialState } from './state.ts';
 
 /** attrd answers about 1.2 s after the start of pacemaker, and resources are placed once a DC is elected. */

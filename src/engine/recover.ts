@@ -1,16 +1,16 @@
 /** What `up --recover` does before the run: it resumes or stops active services that do not work. Never at boot. */
-import { conditionOf } from '../conditions/condition-of.ts';
-import type { Observation } from '../conditions/condition.ts';
-import type { Config, Service } from '../config/config.ts';
-import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { behindTheGate } from '../plan/behind-the-gate.ts';
 import { pacemakerTime, readCib } from '../cluster/cib.ts';
-import type { Ports } from '../ports.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { isStalled } from '../services/unit-processes.ts';
-import type { Finding } from './event.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { isUp } from '../systemd/unit-state.ts';
+import type { Config, Service } from '../config/config.ts';
+import { behindTheGate } from '../config/plan.ts';
+import type { Observation } from '../kinds/condition.ts';
+import { conditionOf } from '../kinds/registry.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { isStalled } from '../services/pacemaker-remote.ts';
+import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
+import { isUp } from '../systemd/systemd.ts';
+import type { Finding } from './event.ts';
 import { readinessFor } from './verify-service.ts';
 
 /** Longer than dc-deadtime's 20 s: a pacemaker that only waits for its first election is not to be called broken. */

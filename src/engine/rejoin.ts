@@ -1,19 +1,17 @@
 /** The rejoin guard in a run: asked before anything is waited for, told when the wait is over, looked after once corosync is up. */
-import { usesGuard, type RejoinGuard, type Verdict } from '../guard/rejoin-guard.ts';
-import { guardFolder, guardUnit } from '../guard/places.ts';
+import { corosync } from '../cluster/units.ts';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
+import { messageOf } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
-import type { UnitState } from '../systemd/systemd.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { Finding } from './event.ts';
-import { corosync } from '../cluster/units.ts';
+import { guardFolder, guardUnit, usesGuard, type RejoinGuard, type Verdict } from './guard.ts';
+import { requestStart } from './job.ts';
 import { stackOf } from './preflight.ts';
-import { isUp } from '../systemd/unit-state.ts';
-import { requestStart } from './request-start.ts';
 import { isDown } from './stop-in-order.ts';
-import { messageOf } from '../lib/message-of.ts';
 
 /** How long the guard's unit may take to note how the stack has just been stopped; longer than its own time limit. */
 const guardSettles: Milliseconds = 35_000;

@@ -1,10 +1,10 @@
 /** The findings of a run: those about the node's set-up, and those that only a run can make. */
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import type { Finding } from './event.ts';
-import { timedOut, within } from '../lib/race.ts';
 import type { Watchlist } from './watchlist.ts';
 
 /** How long the end of a run waits for its findings. */

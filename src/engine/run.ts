@@ -1,27 +1,32 @@
 /** A run of muster on one screen: look, wait, start in order, verify, report. */
+import type { Remedy } from '../cluster/evidence.ts';
+import { pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import type { RejoinGuard } from '../guard/rejoin-guard.ts';
+import { timedOut, within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { SystemdError } from '../systemd/systemd.ts';
-import type { Examiner, LeftOut, RunContext } from './context.ts';
-import { adviceByCause } from './diagnosing.ts';
-import { createEmitter } from './emitter.ts';
-import { exitCodeOf, goesOnStatus, type Ending } from './ending.ts';
+import { isUp, SystemdError } from '../systemd/systemd.ts';
+import {
+  createEmitter,
+  createUnitBoard,
+  Orders,
+  Wakeup,
+  type Examiner,
+  type LeftOut,
+  type RunContext,
+} from './context.ts';
+import { exitCodeOf, goesOnStatus, stopFirst, type Ending } from './ending.ts';
 import { wayOut, type Attempt, type EventSink, type Trigger } from './event.ts';
-import { stopLoneCorosync } from './lone-corosync.ts';
-import { Orders } from './orders.ts';
+import type { RejoinGuard } from './guard.ts';
+import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { goesOn, patienceOf, withoutHaste } from './patience.ts';
-import { proceed, type OnWatching } from './proceed.ts';
+import { describePlan, proceed, tooLate, type OnWatching } from './proceed.ts';
 import { createPublisher, publishesNothing } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
-import { endingOf, interruptedEnding } from './run-ending.ts';
 import { tellFindings, withObstacles, type LookForFindings } from './run-findings.ts';
-import { stopAtShutdown } from './shutdown.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
+import { stopLoneCorosync } from './stop-in-order.ts';
 import { Stop, Stopped } from './stop.ts';
-import { describePlan, tooLate } from './take-over.ts';
-import { createUnitBoard } from './unit-board.ts';
-import { Wakeup } from './wakeup.ts';
 
 export interface RunRequest {
   readonly config: Config;
@@ -181,4 +186,95 @@ function leaveOut(without: RunRequest['without'], { leftOut, emit }: RunContext)
 /** By then how the run ends is decided: an order to stop, or a systemd that went away, changes nothing of it. */
 function expected(error: unknown): void {
   if (!(error instanceof Stopped) && !(error instanceof SystemdError)) throw error;
+}
+
+// How a run ends that did not come to a verdict.
+
+/** What an error means for the run; anything but an order to stop or a systemd that went away is thrown again. */
+async function endingOf(error: unknown, context: RunContext): Promise<Ending> {
+  if (error instanceof Stopped) {
+    if (error.cause === 'SIGTERM' && !context.stop.shuttingDown) await noticeShutdown(context);
+    return interruptedEnding(context);
+  }
+  if (error instanceof SystemdError) {
+    return {
+      // At boot muster begins again then, and finds what became of all that it had asked for.
+      outcome: error.mayPass ? 'late' : 'failed',
+      culprit: 'systemd',
+      reason: error.message,
+      advice: 'check whether D-Bus and systemd answer: systemctl is-system-running',
+    };
+  }
+  throw error;
+}
+
+function interruptedEnding({ done, stop }: RunContext): Ending {
+  const by = stop.shuttingDown ? 'the system is shutting down' : `interrupted by ${stop.cause ?? 'nobody'}`;
+  const left = [...done.requested].filter(unit => !done.stopped.has(unit));
+  const started = left.filter(unit => done.started.has(unit));
+  const starting = left.filter(unit => !done.started.has(unit));
+  const what = [
+    done.stopped.size > 0 && `stopped: ${[...done.stopped].join(', ')}`,
+    started.length > 0 && `already started: ${started.join(', ')}`,
+    starting.length > 0 &&
+      `${stop.shuttingDown ? 'requested but not up yet' : 'still starting'}: ${starting.join(', ')}`,
+  ].filter(part => part !== false);
+  return {
+    outcome: 'interrupted',
+    reason: [by, ...(what.length > 0 ? what : ['nothing was started'])].join('; '),
+    advice: stop.shuttingDown ? '' : 'start again with: muster up',
+  };
+}
+
+/** Beyond every limit of a single look, so that one that hangs costs no other. */
+const limit: Milliseconds = 5000;
+
+/**
+ * Looks at what an administrator would look at, when the stack is why the run ends, and tells it. Resolves with what to do
+ * where the cause is known; never rejects, and changes nothing of how the run ends.
+ */
+async function adviceByCause(
+  context: RunContext,
+  ending: Ending,
+): Promise<Pick<Ending, 'advice' | 'again'> | undefined> {
+  const { ports, stop, emit, config, beganAt } = context;
+  const culprit = stackCulprit(context, ending);
+  if (culprit === undefined) return undefined;
+  const services = config.services.map(({ unit }) => unit);
+  const over = new AbortController();
+  const signal = AbortSignal.any([stop.signal, context.over, over.signal]);
+  const { reason, why } = ending;
+  const question = { reason, why, culprit, services, since: beganAt };
+  const looking = context.examiner.diagnose(ports, question, signal);
+  const found = await within(looking, limit, ports.clock, signal).catch((): typeof timedOut => timedOut);
+  over.abort(new Error('the time for the diagnosis is over'));
+  if (found === timedOut) return undefined;
+  emit({ type: 'diagnosis', diagnosis: found.diagnosis });
+  return found.remedy && { advice: found.remedy.todo, again: commandAfter(found.remedy, ending, context) };
+}
+
+/**
+ * The part of the stack that decided; empty when systemd itself failed. Undefined when the run ends for something that has
+ * nothing to do with the stack: what is to be said of a disk that did not come is said by its own prerequisite. Nor is there anything
+ * to find out where a run is held: its reason is the cause.
+ */
+function stackCulprit({ config, dryRun }: RunContext, { outcome, culprit = '' }: Ending): string | undefined {
+  if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
+  if (config.services.some(({ unit }) => unit === culprit)) return culprit;
+  const prerequisite = config.prerequisites.find(({ name }) => name === culprit);
+  if (prerequisite?.spec.kind === 'corosync-config') return prerequisite.spec.kind;
+  return outcome === 'failed' || culprit === 'systemd' ? '' : undefined;
+}
+
+function commandAfter(
+  { rerun }: Remedy,
+  { again = 'muster up' }: Ending,
+  { board, config }: RunContext,
+): string | undefined {
+  // Quorum returns by itself, but nothing starts a service that the run gave up.
+  const isLeftDown = config.services.some(
+    ({ unit, required, evenIfHeld }) => required && !evenIfHeld && !isUp(board.get(unit)),
+  );
+  if (rerun === 'none') return isLeftDown ? 'muster up' : undefined;
+  return rerun === 'restart' && isUp(board.get(pacemaker)) ? stopFirst : again;
 }

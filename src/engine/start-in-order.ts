@@ -1,16 +1,15 @@
+import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { qdeviceUnit } from '../config/fields.ts';
-import type { RunContext } from './context.ts';
-import { stopFirst, type Ending } from './ending.ts';
-import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { isUp } from '../systemd/unit-state.ts';
-import { whatIsMissing, type ServiceWaits, type Turn } from './service-waits.ts';
-import { startService, type StartResult } from './start-service.ts';
-import { inOrderOfStart, startTogether, Together } from './start-together.ts';
-import { createVerification } from './verify.ts';
-import type { Verified } from './verify-service.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { lookAt } from '../systemd/why.ts';
+import type { RunContext } from './context.ts';
+import { stopFirst, type Ending } from './ending.ts';
+import { inOrderOfStart, startService, startTogether, Together, type StartResult } from './start-service.ts';
+import type { Verified } from './verify-service.ts';
+import { createVerification } from './verify.ts';
+import { whatIsMissing, type ServiceWaits, type Turn } from './wait.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification of a service begins

@@ -1,9 +1,7 @@
-import type { UnitToStart } from '../conditions/condition.ts';
+import type { UnitToStart } from '../kinds/condition.ts';
 import { SystemdError, type Job } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
-import { judgeJobEnd, judgeRefusal } from './job-verdict.ts';
-import { hasStopped, stopInTheWay } from './outlast-stops.ts';
-import { requestStart } from './request-start.ts';
+import { hasStopped, judgeJobEnd, judgeRefusal, requestStart, stopInTheWay } from './job.ts';
 import { Stopped } from './stop.ts';
 
 /** More than any unit pulls in. This only prevents an endless loop. */

@@ -1,14 +1,64 @@
 /** The state of a run: a fold of its events through the tables of transitions.ts. Pure and total: nothing here throws. */
-import type { Diagnosis } from '../diagnose/evidence.ts';
-import { table } from '../lib/table.ts';
-import { applyToPrerequisite, isToldByAnother, plannedPrerequisite } from './prerequisite-state.ts';
-import { applyToService, beginAnew, plannedService, serviceStep } from './service-state.ts';
-import { prerequisiteTransitions, serviceTransitions } from './transitions.ts';
+import type { Diagnosis } from '../cluster/evidence.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Table } from '../lib/table.ts';
 import type { ClusterView, Finding, RunEvent } from './event.ts';
-import type { PrerequisiteEvent, PrerequisiteState } from './prerequisite-state.ts';
-import type { ServiceEvent, ServiceState } from './service-state.ts';
+import {
+  applyToPrerequisite,
+  applyToService,
+  beginAnew,
+  isToldByAnother,
+  plannedPrerequisite,
+  plannedService,
+  prerequisiteTransitions,
+  serviceStep,
+  serviceTransitions,
+  type PrerequisiteEvent,
+  type PrerequisiteState,
+  type ServiceEvent,
+  type ServiceState,
+} from './transitions.ts';
+
+/** Immutable rows under a fixed set of names, in a fixed order. Changing one row of n copies about 2 * sqrt(n) references, not n. */
+interface Table<Row> {
+  readonly size: number;
+  get(name: string): Row | undefined;
+  /** A table with that row replaced. A name the table does not have is a mistake of the caller: RangeError. */
+  with(name: string, row: Row): Table<Row>;
+  rows(): Row[];
+}
+
+/** Of two rows with one name the later counts. */
+export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): Table<Row> {
+  const unique = new Map(rows);
+  const places = new Map([...unique.keys()].map((name, place) => [name, place]));
+  const chunk = Math.max(1, Math.ceil(Math.sqrt(unique.size)));
+  const all = [...unique.values()];
+  const chunks = Array.from({ length: Math.ceil(all.length / chunk) }, (_, i) => all.slice(i * chunk, (i + 1) * chunk));
+  return chunkedTable({ places, chunk }, chunks);
+}
+
+interface Layout {
+  readonly places: ReadonlyMap<string, number>;
+  readonly chunk: number;
+}
+
+function chunkedTable<Row>(layout: Layout, chunks: readonly (readonly Row[])[]): Table<Row> {
+  const { places, chunk } = layout;
+  return {
+    size: places.size,
+    get(name) {
+      const place = places.get(name);
+      return place === undefined ? undefined : chunks[Math.floor(place / chunk)]?.[place % chunk];
+    },
+    with(name, row) {
+      const place = places.get(name);
+      if (place === undefined) throw new RangeError(`no row named ${name}`);
+      const index = Math.floor(place / chunk);
+      return chunkedTable(layout, chunks.with(index, (chunks[index] ?? []).with(place % chunk, row)));
+    },
+    rows: () => chunks.flat(),
+  };
+}
 
 export { prerequisiteTransitions, serviceTransitions } from './transitions.ts';
 

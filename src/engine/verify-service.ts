@@ -1,13 +1,13 @@
-import type { Observation } from '../conditions/condition.ts';
-import { conditionOf } from '../conditions/condition-of.ts';
 import type { Service } from '../config/config.ts';
+import type { Observation } from '../kinds/condition.ts';
+import { conditionOf } from '../kinds/registry.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { Why } from '../lib/why.ts';
 import { readinessOf } from '../services/known-services.ts';
 import type { Readiness, ReadinessLook } from '../services/readiness.ts';
+import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { stateOf, whyServiceDown } from '../systemd/why.ts';
 import type { RunContext } from './context.ts';
-import { describeFall, hasFallen, type Failure } from './fall.ts';
-import { isUp } from '../systemd/unit-state.ts';
-import { stateOf } from '../systemd/why.ts';
 
 export type Proof = { readonly is: 'ready' } | ({ readonly is: 'failed' } & Failure);
 
@@ -110,4 +110,31 @@ export function readinessFor({ ports, config }: Pick<RunContext, 'ports' | 'conf
   }
   const known = readinessOf(service.unit, ports, { requireQuorum: config.stack.requireQuorum });
   return known ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
+}
+
+// Pure: whether a service that was active is down, and what became of it.
+
+/** Down, and systemd is not about to start it again (Restart=). */
+export function hasFallen(state: UnitState | undefined): boolean {
+  if (state === undefined || restartIsDue(state)) return false;
+  return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
+}
+
+/** What is wrong with a service that does not work. */
+export interface Failure {
+  readonly detail: string;
+  /** The detail as a code, where anything depends on it. */
+  readonly why?: Why | undefined;
+  /** No other start can help. */
+  readonly hopeless?: boolean;
+}
+
+/** Hopeless where pacemaker said so, or where it was stopped in order, which only somebody else can have done. */
+export function describeFall(unit: UnitDetails): Failure {
+  const { code, fact } = whyServiceDown(unit);
+  const end = code === 'unit-down' ? 'went down without an error' : fact;
+  const lived = unit.activeExitAt - unit.activeEnterAt;
+  const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
+  if (code === 'ended-for-good') return { detail, why: code, hopeless: true };
+  return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
 }

@@ -1,16 +1,16 @@
-import type { Service } from '../config/config.ts';
-import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { timedOut, within } from '../lib/race.ts';
-import { ownWords } from '../cluster/own-words.ts';
-import type { ReadinessLook } from '../services/readiness.ts';
-import { invocationOf, lastLog } from '../cluster/unit-log.ts';
-import type { RunContext } from './context.ts';
-import type { ClusterView } from './event.ts';
-import { describeFall, hasFallen, type Failure } from './fall.ts';
-import { leaveStandby } from './leave-standby.ts';
+import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
+import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
+import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import { proveAgain, watchForFalls, type Proved } from './prove-again.ts';
-import { readinessFor, verifyService, type Verified } from './verify-service.ts';
+import type { Service } from '../config/config.ts';
+import { timedOut, within } from '../lib/async.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { ReadinessLook } from '../services/readiness.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { stateOf } from '../systemd/why.ts';
+import type { RunContext } from './context.ts';
+import type { ClusterView, Finding } from './event.ts';
+import { describeFall, hasFallen, readinessFor, verifyService, type Failure, type Verified } from './verify-service.ts';
 
 /** Proves, for all services at the same time, that each really works. */
 export interface Verification {
@@ -245,5 +245,141 @@ function createClusterTeller({ emit }: RunContext): (look: ReadinessLook) => boo
     view = next;
     emit({ type: 'cluster-observed', cluster: view });
     return true;
+  };
+}
+
+interface Proved {
+  readonly service: Service;
+  readonly proof: Verified;
+}
+
+/** Which services went down since they were ready. */
+export interface Falls {
+  /** From this moment on, in which it is ready. */
+  watch(unit: string): void;
+  /** Whether it went down since then. */
+  has(unit: string): boolean;
+}
+
+/** Tells at once of a service that goes down after it was ready: what was proved of it holds no longer. */
+function watchForFalls({ board, emit, over }: RunContext, abandoned: AbortSignal): Falls {
+  const watched = new Set<string>();
+  const down = new Set<string>();
+  const look = (unit: string) => {
+    const state = board.get(unit);
+    if (state === undefined || isUp(state) || down.has(unit)) return;
+    down.add(unit);
+    const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
+    emit({ type: 'service-observed', unit, status: 'unmet', reason });
+  };
+  board.onChange(
+    ({ name }) => {
+      if (watched.has(name)) look(name);
+    },
+    AbortSignal.any([over, abandoned]),
+  );
+  return {
+    watch(unit) {
+      watched.add(unit);
+      down.delete(unit);
+      look(unit);
+    },
+    has: unit => down.has(unit),
+  };
+}
+
+/**
+ * Proves once more those that went down and are started again by systemd (Restart=): not one of the ready may be down, or up
+ * and not looked at, when the run ends.
+ */
+async function proveAgain(
+  { board }: RunContext,
+  proved: readonly Proved[],
+  { falls, verify }: { readonly falls: Falls; readonly verify: (service: Service) => Promise<Verified> },
+): Promise<readonly Proved[]> {
+  const wentDown = ({ service: { unit }, proof }: Proved) =>
+    proof.is === 'ready' && !hasFallen(board.get(unit)) && falls.has(unit);
+  let all = proved;
+  for (;;) {
+    const again = new Set(all.filter(wentDown).map(({ service }) => service));
+    if (again.size === 0) return all;
+    all = await Promise.all(
+      all.map(async ({ service, proof }) => ({ service, proof: again.has(service) ? await verify(service) : proof })),
+    );
+  }
+}
+
+// `standby: leave`: a node whose stack this run has started, and which works, takes part again.
+
+const timeout: Milliseconds = 10_000;
+const interval: Milliseconds = 250;
+const looks = 20;
+
+/**
+ * Deletes both the permanent and the transient attribute, and looks whether that helped. Called once pacemaker works, before
+ * the services behind it are proved: what they need of the cluster is not placed on a node in standby. Tells a finding in
+ * any case; a failure changes nothing of how the run ends, since the node works and standby harms nobody. Bounded; rejects
+ * only on abort. True: it is out of standby.
+ */
+async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
+  const { config, ports, emit, done, dryRun } = context;
+  if (config.stack.standby !== 'leave' || dryRun || !done.started.has(pacemaker)) return false;
+  const left = await tryToLeave(ports, signal);
+  if (left === undefined) return false;
+  const finding = left.is === 'left' ? outOfStandby(left.node) : stillInStandby(left.reason);
+  emit({ type: 'finding', finding: { ...finding, remedy: await inOwnTool(finding.remedy, ports.files) } });
+  return left.is === 'left';
+}
+
+type Left = { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
+
+/** Undefined: it is not in standby. */
+async function tryToLeave(ports: RunContext['ports'], signal: AbortSignal): Promise<Left | undefined> {
+  const node = await askNodeName(ports, signal);
+  if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
+  const before = await standbyOf(node, ports, signal);
+  if (before === false) return undefined;
+  if (before !== true) return { is: 'failed', reason: before };
+  for (const lifetime of ['forever', 'reboot']) {
+    const argv = ['crm_attribute', '--node', node, '--name', 'standby', '--lifetime', lifetime, '--delete'];
+    const { exitCode, spawnError, timedOut, stderr } = await ports.commands.run(argv, { timeout, signal });
+    if (exitCode === 0) continue;
+    const why = spawnError ?? (timedOut ? 'no answer within 10s' : stderr.trim().split('\n')[0]);
+    return {
+      is: 'failed',
+      reason: `crm_attribute: ${why === undefined || why === '' ? `exit status ${exitCode ?? '?'}` : why}`,
+    };
+  }
+  for (let look = 1; ; look += 1) {
+    const now = await standbyOf(node, ports, signal);
+    if (now === false) return { is: 'left', node };
+    if (look === looks) return { is: 'failed', reason: now === true ? 'crm_mon still shows it there 5s later' : now };
+    await ports.clock.sleep(interval, signal);
+  }
+}
+
+/** Or why it cannot be known. */
+async function standbyOf(name: string, ports: RunContext['ports'], signal: AbortSignal): Promise<boolean | string> {
+  const view = await askCrmMon(ports, signal);
+  if ('reason' in view) return view.reason;
+  const node = view.nodes.find(each => each.name === name);
+  return node?.standby ?? `crm_mon does not list ${name}`;
+}
+
+function outOfStandby(node: string): Finding {
+  return {
+    code: 'standby-left',
+    severity: 'note',
+    message: `this node (${node}) was in standby, and muster took it out because of standby: leave in the prerequisites file`,
+    remedy: `nothing to do; to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${node}`,
+  };
+}
+
+function stillInStandby(reason: string): Finding {
+  return {
+    code: 'standby-kept',
+    severity: 'warning',
+    message: `muster could not take this node out of standby, so it runs no resources: ${reason}`,
+    remedy: 'do it by hand: pcs node unstandby',
   };
 }

@@ -1,24 +1,11 @@
-import { ignoreAbort, untilAborted } from '../conditions/until-aborted.ts';
-import { withHint } from '../conditions/network-hint.ts';
-import type { Condition, Observation, UnitToStart } from '../conditions/condition.ts';
-import type { Prerequisite } from '../config/config.ts';
+import type { Config, Prerequisite } from '../config/config.ts';
+import { withHint, type Condition, type Observation, type UnitToStart } from '../kinds/condition.ts';
+import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
-import type { LeftOut } from './context.ts';
-import type { Emit } from './emitter.ts';
-import { isSettled, judge, type Judgement } from './judge.ts';
-import { sameContent } from './reload.ts';
+import type { Emit, LeftOut } from './context.ts';
+import { isSettled, judge, type Judgement, type Standing, type Standpoint } from './judge.ts';
 import type { Started } from './start-prerequisite.ts';
-import {
-  createItem,
-  endWatches,
-  sameObservation,
-  standingOf,
-  tellChange,
-  tellMet,
-  withNotes,
-  type WatchedItem,
-} from './watched-item.ts';
 
 /** Watches the prerequisites and keeps their latest observations, for the judge. */
 export interface Watchlist {
@@ -290,4 +277,138 @@ export function createWatchlist(options: WatchlistOptions): Watchlist {
       return item?.observation ?? { status: 'unknown', reason: 'no such prerequisite' };
     },
   };
+}
+
+// One prerequisite that is watched: what was seen of it, and what of that has been told.
+
+interface WatchedItem {
+  readonly prerequisite: Prerequisite;
+  readonly condition: Condition;
+  watchedAt: Milliseconds | undefined;
+  lookedAt: Milliseconds;
+  caughtUpAt: Milliseconds;
+  observation: Observation;
+  /** What the condition told last, before the notes. */
+  seen: Observation;
+  /** Why starting its units came to nothing. */
+  readonly notes: string[];
+  metSince: Milliseconds | undefined;
+  /** The last reason why it was not met. */
+  lostBy: string;
+  firstMetAt: Milliseconds | undefined;
+  /** The standpoint told last. */
+  told: Standpoint['is'] | undefined;
+  /** The observation told last. */
+  toldObservation: Observation;
+  toldAt: Milliseconds;
+  hushed: boolean;
+  /** Aborts at the end of its watch. */
+  readonly end: AbortController;
+}
+
+function endWatches(items: readonly WatchedItem[], reason: unknown = new Error('nothing waits for it')): void {
+  for (const { end } of items) end.abort(reason);
+}
+
+const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
+
+function sameObservation(one: Observation, other: Observation): boolean {
+  return one.status === other.status && one.reason === other.reason && one.hint === other.hint;
+}
+
+function withNotes(seen: Observation, notes: readonly string[]): Observation {
+  return seen.status === 'met' ? seen : { ...seen, reason: [seen.reason, ...notes].join('; ') };
+}
+
+function createItem(prerequisite: Prerequisite, condition: Condition): WatchedItem {
+  return {
+    prerequisite,
+    condition,
+    watchedAt: undefined,
+    lookedAt: -Infinity,
+    caughtUpAt: -Infinity,
+    observation: notYet,
+    seen: notYet,
+    notes: [],
+    metSince: undefined,
+    lostBy: '',
+    firstMetAt: undefined,
+    told: undefined,
+    toldObservation: notYet,
+    toldAt: -Infinity,
+    hushed: false,
+    end: new AbortController(),
+  };
+}
+
+function standingOf({
+  prerequisite,
+  observation: { status },
+  watchedAt,
+  lookedAt,
+  metSince,
+  firstMetAt,
+}: WatchedItem): Standing {
+  const { name, required, after, timeout, stable } = prerequisite;
+  const looked = lookedAt !== -Infinity;
+  return { name, required, after, timeout, stable, watchedAt, status, looked, metSince, firstMetAt };
+}
+
+function tellChange(item: WatchedItem, point: Standpoint | undefined, emit: Emit): void {
+  if (point === undefined) return;
+  const { name } = item.prerequisite;
+  const before = item.told;
+  item.told = point.is;
+  // A skipped prerequisite is reported when it is skipped.
+  if (point.is === before || point.is === 'skipped') return;
+  if (point.is === 'holds') {
+    emit({ type: 'prerequisite-met', name });
+  } else if (before === 'holds') {
+    // With `stable`, it may be back already, but must stay met for that time again.
+    const { status, reason } = item.observation;
+    emit({ type: 'prerequisite-lost', name, reason: status === 'met' ? `for a moment: ${item.lostBy}` : reason });
+  }
+  if (point.is === 'broken') emit({ type: 'prerequisite-broken', name, reason: item.observation.reason });
+  if (point.is === 'late') emit({ type: 'prerequisite-late', name, limit: point.limit });
+}
+
+function tellMet(name: string, emit: Emit): 'holds' {
+  emit({ type: 'prerequisite-met', name });
+  return 'holds';
+}
+
+// Pure: what a file that was read again means for a run that waits.
+
+export interface Changes {
+  readonly added: readonly string[];
+  readonly changed: readonly string[];
+  readonly removed: readonly string[];
+}
+
+export function changesBetween(before: readonly Prerequisite[], after: readonly Prerequisite[]): Changes {
+  const old = new Map(before.map(each => [each.name, each]));
+  const names = new Set(after.map(({ name }) => name));
+  return {
+    added: after.filter(({ name }) => !old.has(name)).map(({ name }) => name),
+    changed: after.filter(each => isAnother(old.get(each.name), each)).map(({ name }) => name),
+    removed: before.map(({ name }) => name).filter(name => !names.has(name)),
+  };
+}
+
+/**
+ * The keys that a run in progress cannot take over: what follows the gate was looked at and asked for when the run began.
+ * With any of them changed the file is not taken over at all, never half of it.
+ */
+export function needsNewRun(before: Config, after: Config): readonly string[] {
+  const keys = ['services', 'stack'] as const;
+  return keys.filter(key => JSON.stringify(before[key]) !== JSON.stringify(after[key]));
+}
+
+function sameContent(one: Prerequisite, other: Prerequisite): boolean {
+  // Both come from the same reader: plain data, its keys in the same order.
+  return JSON.stringify(one) === JSON.stringify(other);
+}
+
+function isAnother(before: Prerequisite | undefined, after: Prerequisite): boolean {
+  return before !== undefined && !sameContent(before, after);
 }

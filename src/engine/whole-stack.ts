@@ -1,10 +1,10 @@
 /** Attempts of the stack as a whole: stopped in reverse and started again, where that can do no harm. */
-import { objectionsToStop, lookAtResources } from '../services/stop-objections.ts';
+import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { hasWaitForAll, notQuorate, quorumLook } from '../services/corosync.ts';
+import { lookAtResources, objectionsToStop } from '../services/stop-objections.ts';
+import { isUp } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
-import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { isUp } from '../systemd/unit-state.ts';
 import { isDown, stopInOrder, type StopStep } from './stop-in-order.ts';
 
 /** Services of the file up to the last of these are the stack; pcsd and what comes after it are not. */

@@ -1,12 +1,9 @@
 /** The file system. Nothing here blocks the event loop: a look at a dead network mount hangs alone. */
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { lstat, open, readdir, readlink, stat, statfs } from 'node:fs/promises';
-import { isAbsence } from './absence.ts';
-import { createMountWatcher } from './mount-watcher.ts';
-import { seenPath } from './node-view.ts';
-import { createPathWatcher } from './path-watcher.ts';
 import type { Files, FileType, Space } from '../ports.ts';
-import type { Stats } from 'node:fs';
+import { isAbsence, seenPath } from './node-view.ts';
+import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
 const mounts = createMountWatcher();

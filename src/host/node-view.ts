@@ -4,7 +4,6 @@
  */
 import { lstat, readlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { isAbsence } from './absence.ts';
 
 /**
  * Empty: muster is in no sandbox, and paths mean what they say. Only systemd is believed: a shell inherits much. Asked for each time,
@@ -55,4 +54,13 @@ export function partsOf(path: string): string[] {
 
 function isBootUnit(): boolean {
   return process.env['INVOCATION_ID'] !== undefined && process.ppid === 1;
+}
+
+/** Whether an error of the file system says that nothing is there (a part of the path may be missing, or be no folder). */
+export function isAbsence(error: unknown): boolean {
+  return hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR');
+}
+
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof Error && 'code' in error && error.code === code;
 }

@@ -37,3 +37,15 @@ export function wordsOf(...[code, facts]: Said): string {
 export function labelled(...said: Said): string {
   return `${said[0]}: ${wordsOf(...said)}`;
 }
+
+/** An error that is printed as a message, without a stack trace. */
+export class ToldError extends Error {
+  readonly code: MessageCode;
+  readonly exitCode: number;
+
+  constructor(...said: Said) {
+    super(wordsOf(...said));
+    this.code = said[0];
+    this.exitCode = messages[this.code].exit ?? 1;
+  }
+}

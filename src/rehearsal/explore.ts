@@ -1,12 +1,21 @@
 /** Many random scenarios of one file: what can come of them, and the smallest scenario for each. */
-import type { Config } from '../config/config.ts';
+import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { longestDuration } from '../lib/schema.ts';
 import type { Report } from '../report/report.ts';
-import { rehearse, type RehearsalOptions } from './rehearse.ts';
-import { seededRandom } from './seeded-random.ts';
-import { randomScenario } from './random-scenario.ts';
-import { simplerScenarios } from './simpler-scenarios.ts';
-import type { Scenario } from './scenario.ts';
+import { canFail } from './props.ts';
+import { rehearse, seededRandom, type RehearsalOptions } from './rehearse.ts';
+import {
+  fairWeather,
+  flapping,
+  metAtOnce,
+  never,
+  usualCluster,
+  usualService,
+  type Course,
+  type Scenario,
+  type ServiceCourse,
+} from './scenario.ts';
 
 /** Of the search for a smaller scenario, for each way to end. */
 const mostTries = 100;
@@ -88,4 +97,148 @@ async function shrink(scenario: Scenario, stillSo: (scenario: Scenario) => Promi
     }
     return smallest;
   }
+}
+
+type Random = () => number;
+
+/** What comes a little later has to fit into a scenario file as well. */
+const longest: Milliseconds = longestDuration - 60_000;
+
+/** A bad day for this file: mostly one or two things go wrong, now and then many. */
+export function randomScenario(config: Config, random: Random): Scenario {
+  const badness = random() ** 2;
+  const chance = (probability: number) => random() < probability;
+  const { prerequisites, services, deadline } = config;
+  const time = (most: Milliseconds) => Math.round(Math.min(most, longest) * random() ** 3);
+  const courses = prerequisites
+    .map(({ name, spec }): [string, Course] => [
+      name,
+      chance(badness) ? randomCourse(random, time(1.2 * deadline), canFail(spec)) : metAtOnce,
+    ])
+    .filter(([, course]) => course !== metAtOnce);
+  const serviceCourses = services
+    .map((service): [string, ServiceCourse] => [
+      service.unit,
+      chance(badness / 2) ? randomService(service, random) : usualService,
+    ])
+    .filter(([, course]) => course !== usualService);
+  const quorate = !chance(badness / 8);
+  return {
+    prerequisites: new Map(courses),
+    services: new Map(serviceCourses),
+    cluster: quorate ? usualCluster : { ...usualCluster, quorate, waitForAll: chance(0.5) },
+    shutdownAt: chance(badness / 16) ? time(deadline) : undefined,
+    interruptAt: chance(badness / 16) ? time(deadline) : undefined,
+    bus: chance(badness / 16) ? randomGap(time(deadline), random) : undefined,
+    seed: Math.floor(random() * 1_000_000),
+  };
+}
+
+function randomCourse(random: Random, at: Milliseconds, hasUnit: boolean): Course {
+  const kind = random();
+  if (kind < 0.1) return never;
+  if (kind < 0.25) return flapping(100 + Math.round(random() * 10_000));
+  if (kind < 0.35)
+    return [
+      { at: 0, met: true },
+      { at: at + 1, met: false },
+    ];
+  if (kind < 0.5 && hasUnit) return [{ at, met: false, fails: true }];
+  return [{ at, met: true }];
+}
+
+function randomService({ readyTimeout }: Service, random: Random): ServiceCourse {
+  const kind = random();
+  if (kind < 0.1) return { ...usualService, fails: Infinity };
+  if (kind < 0.5) return { ...usualService, fails: 1 + Math.floor(random() * 3) };
+  if (kind < 0.6) return { ...usualService, takes: Math.round(random() * 120_000) };
+  if (kind < 0.7) return { ...usualService, dies: 1 + Math.round(random() * 10_000) };
+  return { ...usualService, ready: Math.round(random() * Math.min(longest, 1.2 * readyTimeout)) };
+}
+
+function randomGap(
+  lostAt: Milliseconds,
+  random: Random,
+): { readonly lostAt: Milliseconds; readonly backAt: Milliseconds } {
+  return { lostAt, backAt: lostAt + 1 + Math.round(random() * 30_000) };
+}
+
+/** Simpler in each possible way, the largest steps first: one mishap alone, one mishap less, a mishap that is simpler by itself. */
+export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
+  const mishaps = mishapsOf(scenario);
+  if (mishaps.length > 0) yield compose([]);
+  if (mishaps.length > 1) {
+    for (const mishap of mishaps) yield compose([mishap]);
+    if (mishaps.length > 2) for (const mishap of mishaps) yield compose(mishaps.filter(other => other !== mishap));
+  }
+  for (const mishap of mishaps)
+    for (const simpler of simplerMishaps(mishap))
+      yield compose(mishaps.map(each => (each === mishap ? simpler : each)));
+}
+
+/** One thing of a scenario that differs from fair weather. */
+type Mishap =
+  | { readonly of: 'prerequisite'; readonly name: string; readonly course: Course }
+  | { readonly of: 'service'; readonly unit: string; readonly course: ServiceCourse }
+  | { readonly of: 'node'; readonly what: Partial<Scenario> };
+
+function mishapsOf({ prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed }: Scenario): Mishap[] {
+  const node: Partial<Scenario>[] = [
+    ...(cluster === fairWeather.cluster ? [] : [{ cluster }]),
+    ...(shutdownAt === undefined ? [] : [{ shutdownAt }]),
+    ...(interruptAt === undefined ? [] : [{ interruptAt }]),
+    ...(bus ? [{ bus }] : []),
+    ...(seed === fairWeather.seed ? [] : [{ seed }]),
+  ];
+  return [
+    ...[...prerequisites].map(([name, course]): Mishap => ({ of: 'prerequisite', name, course })),
+    ...[...services].map(([unit, course]): Mishap => ({ of: 'service', unit, course })),
+    ...node.map((what): Mishap => ({ of: 'node', what })),
+  ];
+}
+
+function compose(mishaps: readonly Mishap[]): Scenario {
+  const scenario = Object.assign(
+    {},
+    fairWeather,
+    ...mishaps.map(each => (each.of === 'node' ? each.what : {})),
+  ) as Scenario;
+  return {
+    ...scenario,
+    prerequisites: new Map(mishaps.flatMap(each => (each.of === 'prerequisite' ? [[each.name, each.course]] : []))),
+    services: new Map(mishaps.flatMap(each => (each.of === 'service' ? [[each.unit, each.course]] : []))),
+  };
+}
+
+function* simplerMishaps(mishap: Mishap): Generator<Mishap> {
+  if (mishap.of === 'prerequisite') for (const course of simplerCourses(mishap.course)) yield { ...mishap, course };
+  else if (mishap.of === 'service') for (const course of simplerServices(mishap.course)) yield { ...mishap, course };
+  else
+    for (const key of ['shutdownAt', 'interruptAt'] as const)
+      for (const at of rounderTimes(mishap.what[key] ?? 0)) yield { of: 'node', what: { [key]: at } };
+}
+
+function* simplerCourses(course: Course): Generator<Course> {
+  if (course.length > 0) yield [];
+  if (course.length > 2) yield course.slice(course[course.length - 2]?.met === true ? -2 : -1);
+  if (course.length > 1) yield course.slice(0, -1);
+  for (const [index, turn] of course.entries())
+    for (const at of rounderTimes(turn.at))
+      if (at > (course[index - 1]?.at ?? -1)) yield course.with(index, { ...turn, at });
+}
+
+function* simplerServices(course: ServiceCourse): Generator<ServiceCourse> {
+  for (const key of ['takes', 'ready', 'dies'] as const)
+    if (course[key] !== undefined) yield { ...course, [key]: undefined };
+  if (course.fails > 0) yield { ...course, fails: 0 };
+  if (course.fails > 1 && course.fails !== Infinity) yield { ...course, fails: course.fails - 1 };
+  for (const key of ['takes', 'ready', 'dies'] as const)
+    for (const at of rounderTimes(course[key] ?? 0)) yield { ...course, [key]: at };
+}
+
+/** In whole minutes, or else in whole seconds. */
+function rounderTimes(time: Milliseconds): Milliseconds[] {
+  if (time === Infinity || time === 0) return [];
+  const units = [60_000, 10_000, 1000].filter(unit => time % unit !== 0 && time > unit);
+  return units.map(unit => Math.floor(time / unit) * unit);
 }

@@ -1,14 +1,14 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
-import type { ConditionSpec } from '../conditions/registry.ts';
-import { bytesOf } from '../conditions/space.ts';
+import type { ConditionSpec } from '../kinds/registry.ts';
+import { bytesOf } from '../kinds/space.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { FileType } from '../ports.ts';
-import type { Cluster } from '../simulation/virtual-cluster.ts';
-import type { VirtualHost } from '../simulation/virtual-host.ts';
-import type { VirtualSystemd } from '../simulation/virtual-systemd.ts';
-import type { StartScript, VirtualUnit } from '../simulation/virtual-unit.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
 import type { Course } from './scenario.ts';
-import type { Milliseconds } from '../lib/duration.ts';
+import type { Cluster } from './virtual/cluster.ts';
+import type { VirtualHost } from './virtual/host.ts';
+import type { VirtualSystemd } from './virtual/systemd.ts';
+import type { StartScript, VirtualUnit } from './virtual/unit.ts';
 
 export interface Stage {
   readonly host: VirtualHost;

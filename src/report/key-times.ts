@@ -1,6 +1,6 @@
 /** What one wants to know of a run first: how long it took, and what for. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { criticalChain, longestOf } from './chain/critical-chain.ts';
+import { criticalChain, longestOf } from './critical-chain.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
 
 /** When the last of the services that work was proved to; null when the run did not end well. */

@@ -1,7 +1,7 @@
 /** The report: a stable contract with programs that read it. Keys may be added, never renamed or removed. */
-import type { Diagnosis } from '../diagnose/evidence.ts';
-import type { ObservationStatus } from '../conditions/condition.ts';
+import type { Diagnosis } from '../cluster/evidence.ts';
 import type { Attempt, Finding, Outcome, RunEvent, Trigger } from '../engine/event.ts';
+import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 /** All times are since the start of the run. */

@@ -1,7 +1,6 @@
 /** What is known of a node when somebody asks how it is. */
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Obstacle } from '../plan/finding.ts';
-import type { LiveDaemon } from './live-daemon.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import type { Report, ReportedCluster } from './report.ts';
 
 export interface StatusView {
@@ -71,3 +70,15 @@ export type FileView =
   | { readonly is: 'missing'; readonly path: string }
   /** `problem`: how many there are, and the first with its place. */
   | { readonly is: 'invalid'; readonly problem: string };
+
+/** A daemon as systemd has it now. */
+export interface LiveDaemon {
+  readonly unit: string;
+  /** systemd's ActiveState: `active`, `inactive`, `failed`, ... */
+  readonly active: string;
+  /** systemd's UnitFileState: `enabled`, `disabled`, `masked`, ... */
+  readonly enabled: string;
+  /** Undefined when it could not be checked, or when it is not active. */
+  readonly ready: boolean | undefined;
+  readonly detail: string;
+}

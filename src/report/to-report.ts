@@ -1,15 +1,18 @@
 import { corosync } from '../cluster/units.ts';
-import { eventsOf } from '../engine/state.ts';
-import { describeNow } from './words/now.ts';
-import { detailOf } from './words/prerequisite.ts';
-import { leftToRunWords } from './words/service.ts';
 import type { ClusterView, RunEvent } from '../engine/event.ts';
-import type { PrerequisiteState } from '../engine/prerequisite-state.ts';
-import type { Attempt, ServiceState } from '../engine/service-state.ts';
-import type { Defect, RunState } from '../engine/state.ts';
-import type { PrerequisiteStatus, ServiceStatus } from '../engine/transitions.ts';
+import { eventsOf, type Defect, type RunState } from '../engine/state.ts';
+import type {
+  Attempt,
+  PrerequisiteState,
+  PrerequisiteStatus,
+  ServiceState,
+  ServiceStatus,
+} from '../engine/transitions.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedAttempt, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
+import { detailOf } from './words/prerequisite.ts';
+import { describeNow } from './words/run.ts';
+import { leftToRunWords } from './words/service.ts';
 
 /** The report of a run that has ended, or of one in progress at `now` (on the events' clock). Undefined before it began. */
 export function toReport(state: RunState, now: Milliseconds = state.at): Report | undefined {

@@ -1,10 +1,9 @@
 /** The daemons whose readiness muster can check. */
 import type { Ports } from '../ports.ts';
-import { corosyncReadiness } from './corosync.ts';
+import { corosyncReadiness, qdeviceReadiness } from './corosync.ts';
 import { pacemakerRemoteReadiness } from './pacemaker-remote.ts';
 import { pacemakerReadiness } from './pacemaker.ts';
 import { pcsdReadiness } from './pcsd.ts';
-import { qdeviceReadiness } from './qdevice.ts';
 import type { Readiness, ReadinessOptions } from './readiness.ts';
 
 type Make = (ports: Ports, options: ReadinessOptions) => Readiness;

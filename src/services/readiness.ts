@@ -2,7 +2,7 @@
  * When the daemons that muster knows are ready. The state active is never enough, because pacemaker is active 0.03 s
  * after its fork.
  */
-import type { Observation } from '../conditions/condition.ts';
+import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 /** Facts about the cluster that one check of one daemon can show. */

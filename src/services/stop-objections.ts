@@ -1,14 +1,11 @@
 /** Finds reasons not to stop the cluster on this node. Every stop without `--force` asks for them first. */
-import { isUp } from '../systemd/unit-state.ts';
-import { shortList } from '../lib/short-list.ts';
+import { activeOn, askCrmMon, askNodeName, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
+import { inOwnTool } from '../cluster/remedies.ts';
+import { shortList } from '../lib/words.ts';
+import type { Coded } from '../messages/entry.ts';
 import type { Ports } from '../ports.ts';
-import type { UnitState } from '../systemd/systemd.ts';
-import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
-import { inOwnTool } from '../cluster/crmsh.ts';
-import { activeOn, type ClusterResource } from '../cluster/crm-resources.ts';
-import { quorumLook } from './corosync.ts';
-import type { objections } from './objection-catalogue.ts';
-import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from './quorum-after.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
+import { losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
 
 export interface Objection {
   readonly code: keyof typeof objections;
@@ -206,3 +203,39 @@ function plural(count: number, what: string): string {
 function firstLine(text: string): string {
   return text.trim().split('\n')[0] ?? '';
 }
+
+/** Every reason why `muster down` and `muster up --recover` refuse to stop this node. */
+export const objections = {
+  unmanaged: {
+    words: 'resources that pacemaker does not manage are active here',
+    cause:
+      'They are unmanaged or in maintenance. A stopped pacemaker leaves them running unwatched, and another node may start them a second time.',
+    remedy:
+      'Let the cluster manage them again with `pcs resource manage`, or stop them by hand. To end a maintenance, run `pcs node unmaintenance`. For that of the whole cluster, run `pcs property set maintenance-mode=false`. For that of one resource, run `crm_resource --resource NAME --meta --delete-parameter maintenance`.',
+  },
+  quorum: {
+    words: 'the rest of the cluster would lose quorum',
+    cause:
+      'Without the votes of this node, `corosync-quorumtool -s` shows too few. The other nodes then follow `no-quorum-policy`.',
+    remedy: 'Bring back another node first, or stop all nodes with `pcs cluster stop --all`.',
+  },
+  locks: {
+    words: 'dlm or lvmlockd hold locks here',
+    cause:
+      'A user of these locks that is not a resource, such as a GFS2 mounted by hand, keeps them from stopping. A node that fails to stop is fenced.',
+    remedy: 'Run `pcs node standby`, and wait until `crm_mon` shows no resources on this node.',
+  },
+  fencing: {
+    words: 'another node is waiting to be fenced',
+    cause:
+      'Until that is done, pacemaker does not stop on this node, and no node recovers the resources of the other one.',
+    remedy:
+      'Wait until `stonith_admin --history "*"` shows it. If fencing can never succeed, first make sure that the other node is powered off.',
+  },
+  unseen: {
+    words: 'muster cannot tell what a stop would do',
+    cause: 'crm_mon or corosync does not answer, or corosync is down under a running pacemaker.',
+    remedy:
+      'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
+  },
+} as const satisfies Readonly<Record<string, Coded>>;

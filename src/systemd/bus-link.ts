@@ -1,9 +1,6 @@
-import type { Milliseconds } from '../lib/duration.ts';
-import { formatDuration } from '../lib/duration.ts';
-import { systemBusSocket } from './bus-address.ts';
-import { BusConnection } from './dbus-connection.ts';
-import type { BusAnswer, BusCall, BusSignal } from './dbus-connection.ts';
-import { isBooted } from './is-booted.ts';
+import { existsSync } from 'node:fs';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { BusConnection, type BusAnswer, type BusCall, type BusSignal } from './dbus-connection.ts';
 import { SystemdError } from './systemd.ts';
 
 /** `lost`: sent, and the connection or systemd went away before the answer: it may have been carried out or not. */
@@ -208,4 +205,48 @@ export class BusLink {
 
 function isAbsence(error: string): boolean {
   return /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/.test(error);
+}
+
+export type Bus = 'system' | 'user';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+export const systemBusSocket = '/run/dbus/system_bus_socket';
+
+/**
+ * The socket of the bus: what `address` or the environment says (as `unix:path=/…`), else where systemd puts it. Throws
+ * SystemdError when there is none or it is of a kind that a systemd bus never has.
+ */
+export function busSocket(bus: Bus, address: string | undefined, environment: Environment): string {
+  const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
+  const given = address ?? environment[variable];
+  if (given) return pathOf(given, address === undefined ? `$${variable}` : 'the bus address');
+  if (bus === 'system') return systemBusSocket;
+  const runtimeDirectory = environment['XDG_RUNTIME_DIR'];
+  if (runtimeDirectory) return `${runtimeDirectory}/bus`;
+  throw new SystemdError('bus-unknown');
+}
+
+/** An address is a list with `;`, each `transport:key=value,…` with %-escapes; the first unix path is taken. */
+function pathOf(address: string, source: string): string {
+  for (const one of address.split(';')) {
+    const path = /^unix:(?:.*,)?path=([^,]+)/.exec(one)?.[1];
+    if (path) return checked(unescape(path), source);
+  }
+  throw new SystemdError('bus-address', { source, address });
+}
+
+function unescape(text: string): string {
+  return text.replace(/%([0-9a-fA-F]{2})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+}
+
+/** dbus-next splits an address at these without a way to escape them: better no connection than one to another path. */
+function checked(path: string, source: string): string {
+  if (!/[;:,]/.test(path)) return path;
+  throw new SystemdError('bus-path', { source, path });
+}
+
+/** Whether systemd runs here, as sd_booted(3) has it: it does not in a chroot, in most containers and in a rescue shell. */
+export function isBooted(): boolean {
+  return existsSync('/run/systemd/system');
 }

@@ -1,7 +1,6 @@
-import { Message, MessageType, sessionBus } from 'dbus-next';
 import type { Duplex } from 'node:stream';
-import { contain } from './contain.ts';
-import { messageOf } from '../lib/message-of.ts';
+import { Message, MessageType, sessionBus } from 'dbus-next';
+import { messageOf } from '../lib/words.ts';
 
 export interface BusCall {
   readonly destination: string;
@@ -152,4 +151,18 @@ function answerOf(message: Message): BusAnswer {
   if (message.type !== MessageType.ERROR) return { kind: 'reply', sender, body };
   const text = typeof body[0] === 'string' ? body[0] : message.errorName;
   return { kind: 'error', sender, name: message.errorName, message: text };
+}
+
+/**
+ * Runs `work` so that an exception in it cannot stop the caller's loop: it is thrown again by itself, as the bug it is.
+ * Needed under dbus-next, which answers an exception in a message listener with an error message to the sender.
+ */
+export function contain(work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
 }

@@ -1,35 +1,37 @@
-import { busSocket, systemBusSocket } from './bus-address.ts';
-import type { Bus } from './bus-address.ts';
-import type { Patience } from './bus-link.ts';
-import { isBooted } from './is-booted.ts';
+import { busSocket, isBooted, systemBusSocket, type Bus, type Patience } from './bus-link.ts';
 import { Jobs } from './jobs.ts';
-import { NameWatch } from './name-watch.ts';
 import {
   busObject,
+  decodeDetails,
+  decodeRow,
+  decodeSettings,
+  decodeUnit,
+  impossibleUnit,
   ManagerClient,
   managerInterface,
   managerPath,
   propertiesInterface,
+  readFacts,
+  readUnit,
   refusal,
+  serviceInterface,
+  settingNames,
   unitInterface,
-} from './manager-client.ts';
-import { decodeDetails, decodeRow, decodeSettings, decodeUnit, impossibleUnit, settingNames } from './properties.ts';
-import { SystemdError } from './systemd.ts';
-import type {
-  Job,
-  JobRequest,
-  NameState,
-  ServiceSettings,
-  Systemd,
-  UnitDetails,
-  UnitFacts,
-  UnitFile,
-  UnitState,
+} from './manager.ts';
+import {
+  SystemdError,
+  type Job,
+  type JobRequest,
+  type NameState,
+  type ServiceSettings,
+  type Systemd,
+  type UnitDetails,
+  type UnitFacts,
+  type UnitFile,
+  type UnitState,
 } from './systemd.ts';
-import { isUnitName, unitType } from './unit-name.ts';
-import { unitPath } from './unit-path.ts';
-import { readFacts, readUnit, serviceInterface } from './unit-reader.ts';
-import { UnitWatch } from './unit-watch.ts';
+import { isUnitName, unitPath, unitType } from './unit-name.ts';
+import { NameWatch, UnitWatch } from './watch.ts';
 
 export interface ConnectOptions {
   readonly bus: Bus;

@@ -1,13 +1,20 @@
-import { errorWord, failure, managerPath, propertiesInterface, unitInterface } from './manager-client.ts';
-import type { ManagerClient } from './manager-client.ts';
-import { decodeDetails, decodeJob, time } from './properties.ts';
-import type { Properties } from './properties.ts';
-import { SystemdError } from './systemd.ts';
-import type { Job, JobEnd, JobRequest } from './systemd.ts';
-import { isUnitName } from './unit-name.ts';
-import { unitPath } from './unit-path.ts';
-import { readUnit, serviceInterface } from './unit-reader.ts';
-import type { UnitProperties } from './unit-reader.ts';
+import {
+  decodeDetails,
+  decodeJob,
+  errorWord,
+  failure,
+  managerPath,
+  propertiesInterface,
+  readUnit,
+  serviceInterface,
+  time,
+  unitInterface,
+  type ManagerClient,
+  type Properties,
+  type UnitProperties,
+} from './manager.ts';
+import { SystemdError, type Job, type JobEnd, type JobRequest } from './systemd.ts';
+import { isUnitName, unitPath } from './unit-name.ts';
 
 const heldCall = { onLost: 'tell', urgent: true } as const;
 

@@ -1,6 +1,7 @@
-import { ToldError } from '../messages/told-error.ts';
+import { ToldError } from '../messages/catalogue.ts';
+
 /**
- * The one interface to systemd: real over D-Bus (dbus-systemd.ts), virtual in simulation/. One contract suite keeps the
+ * The one interface to systemd: real over D-Bus (dbus-systemd.ts), virtual in rehearsal/virtual/. One contract suite keeps the
  * two in step.
  */
 
@@ -212,4 +213,23 @@ export interface Systemd {
   disable(units: readonly string[]): Promise<void>;
   reload(): Promise<void>;
   close(): void;
+}
+
+/** As `systemctl is-active` counts it. Undefined: nothing is known of it yet. */
+export function isUp(state: { readonly activeState: string } | undefined): boolean {
+  return state?.activeState === 'active' || state?.activeState === 'reloading' || state?.activeState === 'refreshing';
+}
+
+export function isDevice({ name }: UnitState): boolean {
+  return name.endsWith('.device');
+}
+
+/** In the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart` and similar states on the way. */
+export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean {
+  return subState.startsWith('auto-restart') || subState.endsWith('-before-auto-restart');
+}
+
+/** A signal names a job without its type. A unit that is down has nothing to stop, so such a job is a start. */
+export function startIsQueued({ job }: UnitState): boolean {
+  return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
 }

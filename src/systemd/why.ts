@@ -2,9 +2,16 @@
  * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere else. Pure.
  * A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
  */
-import type { FailedCommand, JobEnd, Refusal, UnitCondition, UnitDetails, UnitFacts } from './systemd.ts';
+import {
+  isUp,
+  type FailedCommand,
+  type JobEnd,
+  type Refusal,
+  type UnitCondition,
+  type UnitDetails,
+  type UnitFacts,
+} from './systemd.ts';
 import { typed } from './unit-name.ts';
-import { isUp } from './unit-state.ts';
 
 export interface WhyDown<Code = DownCode> {
   readonly code: Code;
@@ -16,7 +23,7 @@ export type DownCode = keyof typeof downs;
 
 const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
 
-/** Some codes are also those of a finding (src/plan) or of a cause (src/diagnose). */
+/** Some codes are also those of a finding (src/findings) or of a cause (src/diagnose). */
 export const downs = {
   'unit-masked': { fact: 'is masked', remedy: 'find out who masked it and why; to unmask it: systemctl unmask {unit}' },
   'unit-missing': {
@@ -292,4 +299,21 @@ function down<Code extends DownCode>(code: Code, unit: string): WhyDown<Code> {
 /** Adds what systemd itself says. */
 function withWords<Code>(why: WhyDown<Code>, words: string): WhyDown<Code> {
   return words === '' ? why : { ...why, fact: `${why.fact}: ${words}` };
+}
+
+/** A job of somebody else's that a request would have to override. */
+export interface JobInTheWay {
+  readonly unit: string;
+  /** `stop`, `start`, … */
+  readonly type: string;
+}
+
+/**
+ * Which job a TransactionIsDestructive is about: only systemd's message tells, since 239 in the words of 252 and 257. Undefined: another
+ * refusal, or other words.
+ */
+export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefined {
+  if (error !== 'TransactionIsDestructive') return undefined;
+  const { unit, type } = /\((?<unit>\S+) has '(?<type>[\w-]+)' job queued, but '/.exec(message)?.groups ?? {};
+  return unit === undefined || type === undefined ? undefined : { unit, type };
 }

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { visibleOptions } from '../../src/cli/verb.ts';
-import { verbs } from '../../src/cli/verbs.ts';
+import { verbs, visibleOptions } from '../../src/cli/verbs.ts';
 import { node } from './support/node.ts';
 import { startShells, type Shells } from './support/shells.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { findings } from '../../src/plan/findings-catalogue.ts';
-import { catalogue } from '../../src/diagnose/causes/catalogue.ts';
+import { codeGroups } from '../../src/cli/explain.ts';
+import { catalogue } from '../../src/diagnose/diagnosis.ts';
 import { messages } from '../../src/messages/catalogue.ts';
-import { codeGroups } from '../../src/report/code-entries.ts';
+import { findings } from '../../src/messages/findings.ts';
 import { node } from './support/node.ts';
 
 interface Document {

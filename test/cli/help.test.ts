@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CliContext } from '../../src/cli/context.ts';
-import { exitStatuses } from '../../src/cli/exit-statuses.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import { commonOptions, type VerbDefinition } from '../../src/cli/verb.ts';
-import { verbs as allVerbs } from '../../src/cli/verbs.ts';
+import { verbs as allVerbs, commonOptions, exitStatuses, type VerbDefinition } from '../../src/cli/verbs.ts';
 import { node } from './support/node.ts';
 
 const verbs = allVerbs.map(({ name }) => name);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { example } from '../../src/install/embedded.ts';
+import { example } from '../../src/setup/embedded.ts';
 import { memoryTree } from '../install/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from './support/node.ts';
 

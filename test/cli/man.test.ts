@@ -1,11 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { filePage } from '../../src/cli/man/file-page.ts';
-import { musterPage } from '../../src/cli/man/muster-page.ts';
-import { bold, escaped, prose, verbatim } from '../../src/cli/man/roff.ts';
-import { visibleOptions, type VerbDefinition } from '../../src/cli/verb.ts';
-import { verbs } from '../../src/cli/verbs.ts';
-import { kinds } from '../../src/conditions/registry.ts';
+import { bold, escaped, filePage, musterPage, prose, verbatim } from '../../src/cli/man.ts';
+import { verbs, visibleOptions, type VerbDefinition } from '../../src/cli/verbs.ts';
 import { fileSchema, type JsonSchema } from '../../src/config/json-schema.ts';
+import { kinds } from '../../src/kinds/registry.ts';
 
 describe('words in a man page', () => {
   test.each([

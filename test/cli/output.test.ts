@@ -3,7 +3,7 @@ import type { CliContext } from '../../src/cli/context.ts';
 import { node, type NodeOptions } from './support/node.ts';
 
 /** A terminal has it loaded, and the clock of these tests does not wait for a file that is read. */
-beforeAll(() => import('../../src/report/live/screen.ts').then(() => import('log-update')));
+beforeAll(() => import('../../src/report/live/live.ts').then(() => import('log-update')));
 
 const escape = '\u001b';
 const unmet: NodeOptions = { file: 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 5s } }\n' };

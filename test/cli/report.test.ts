@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { BootRecord } from '../../src/report/kept/history.ts';
+import type { BootRecord } from '../../src/report/history.ts';
+import { inBoot, record } from '../report/support/boots.ts';
 import { readExposition } from '../report/support/exposition.ts';
 import { readJunit } from '../report/support/junit-rules.ts';
-import { inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';
 import { reportOf } from '../report/support/stream.ts';
 import { bootId, node, type NodeOptions } from './support/node.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readCrmMon } from '../../src/cluster/crm-mon.ts';
-import { judgeResource } from '../../src/conditions/resource-judge.ts';
+import { judgeResource } from '../../src/kinds/resource.ts';
 import { judgeNode } from '../../src/services/pacemaker.ts';
 import { ended } from '../services/fixtures.ts';
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readCrmMon } from '../../src/cluster/crm-mon.ts';
-import { activeOn } from '../../src/cluster/crm-resources.ts';
+import { activeOn, readCrmMon } from '../../src/cluster/crm-mon.ts';
 import { ended, fixture, notInstalled, pacemakers, timedOut } from '../services/fixtures.ts';
 
 function view(version: string, name: string) {

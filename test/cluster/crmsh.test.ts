@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { hasOnlyCrmsh, inBothTools, inOwnTool } from '../../src/cluster/crmsh.ts';
-import { conditionOf } from '../../src/conditions/condition-of.ts';
-import type { Explanation } from '../conditions/support/explain.ts';
-import { createWorld, polling } from '../conditions/support/world.ts';
+import { codeGroups } from '../../src/cli/explain.ts';
+import { hasOnlyCrmsh, inBothTools, inOwnTool } from '../../src/cluster/remedies.ts';
+import { conditionOf } from '../../src/kinds/registry.ts';
+import type { Explanation } from '../kinds/support/explain.ts';
+import { createWorld, polling } from '../kinds/support/world.ts';
 import { textsOfSources } from '../docs/support/texts.ts';
-import { codeGroups } from '../../src/report/code-entries.ts';
 import { onlyCrmsh } from '../support/only-crmsh.ts';
 
 const withPrograms = (...programs: readonly string[]) => ({
@@ -52,9 +52,9 @@ describe('no text of the product', () => {
   });
 
   test('names a command of crmsh by itself', () => {
-    expect(texts.filter(({ place, text }) => ofCrmsh.test(text) && !place.startsWith('src/cluster/crmsh.ts'))).toEqual(
-      [],
-    );
+    expect(
+      texts.filter(({ place, text }) => ofCrmsh.test(text) && !place.startsWith('src/cluster/remedies.ts')),
+    ).toEqual([]);
   });
 
   test('explains a code for users of pcs alone', () => {
@@ -66,7 +66,7 @@ describe('no text of the product', () => {
 });
 
 test('no hint of a prerequisite names pcs where only crmsh is', async () => {
-  const folder = `${import.meta.dirname}/../conditions/explanations`;
+  const folder = `${import.meta.dirname}/../kinds/explanations`;
   const modules = await Promise.all(
     readdirSync(folder).map(async name => (await import(`${folder}/${name}`)) as Record<string, unknown>),
   );

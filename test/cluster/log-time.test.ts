@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSince } from '../../src/cluster/log-time.ts';
+import { isSince } from '../../src/cluster/logs.ts';
 
 test.each([
   ['2026-12-21T09:14:03.900', 'Dec 21 09:14:03 n1 corosync', true],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mayYetSpeak, ownWords } from '../../src/cluster/own-words.ts';
+import { mayYetSpeak, ownWords } from '../../src/cluster/logs.ts';
 
 const corosyncLog = [
   'Starting corosync.service - Corosync Cluster Engine...',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/logs.ts';
 import type { CommandResult } from '../../src/ports.ts';
-import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/unit-log.ts';
 import { plainService, plainUnit } from '../support/unit-details.ts';
 
 /** Local time, as in the file. */

@@ -5,7 +5,7 @@ import { mostPrerequisites } from '../../src/config/fields.ts';
 import { defaultFile, dropInFolder } from '../../src/config/load-config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { largestFile } from '../../src/config/source-text.ts';
-import { longestDuration } from '../../src/lib/duration-schema.ts';
+import { longestDuration } from '../../src/lib/schema.ts';
 
 const root = `${import.meta.dirname}/../..`;
 const page = readFileSync(`${root}/docs/file.md`, 'utf8');

@@ -1,11 +1,11 @@
-import Ajv from 'ajv';
 import { readdirSync, readFileSync } from 'node:fs';
+import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import * as z from 'zod/mini';
-import { kinds } from '../../src/conditions/registry.ts';
 import { fileSchema, type JsonSchema } from '../../src/config/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import { kinds } from '../../src/kinds/registry.ts';
 import { parseDuration } from '../../src/lib/duration.ts';
 
 const project = `${import.meta.dirname}/../..`;

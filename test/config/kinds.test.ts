@@ -1,8 +1,8 @@
-import * as z from 'zod/mini';
 import { describe, expect, it } from 'vitest';
+import * as z from 'zod/mini';
 import { readConfig } from '../../src/config/read-config.ts';
-import type { KindTable } from '../../src/config/read-kind.ts';
-import { duration } from '../../src/lib/duration-schema.ts';
+import type { KindTable } from '../../src/config/read-entries.ts';
+import { duration } from '../../src/lib/schema.ts';
 
 const kinds: KindTable = {
   ping: {

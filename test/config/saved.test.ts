@@ -1,7 +1,7 @@
 /** The prerequisites file as people, Windows and editors save it. */
 import { describe, expect, it } from 'vitest';
-import { decodeText } from '../../src/config/decode-text.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import { decodeText } from '../../src/config/source-text.ts';
 
 const text =
   'version: 1\n# für später\nprerequisites:\n  ring0: { address: 10.77.0.11 }\n  data: { mount: /srv/daten }\n';

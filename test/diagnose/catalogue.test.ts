@@ -1,5 +1,5 @@
 import { expect, it, test } from 'vitest';
-import { catalogue } from '../../src/diagnose/causes/catalogue.ts';
+import { catalogue } from '../../src/diagnose/diagnosis.ts';
 import { notInTheLab, rows } from '../full-tier/support/trials.ts';
 
 it('knows at least 25 causes, each by a code of its own', () => {

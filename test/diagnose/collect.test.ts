@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { collect, toolLimit } from '../../src/diagnose/collect.ts';
-import { digest } from '../../src/diagnose/digest.ts';
+import { collect, digest, toolLimit } from '../../src/diagnose/collect.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
-import { createVirtualHost } from '../../src/simulation/virtual-host.ts';
-import { createVirtualSystemd } from '../../src/simulation/virtual-systemd.ts';
+import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 
 const services = ['corosync.service', 'pacemaker.service'];
 const question = { reason: 'why', culprit: 'corosync.service', services, since: new Date(0) };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { recognise } from '../../src/diagnose/recognise.ts';
-import { evidence, output, type Story, unit } from './simulated.ts';
+import { recognise } from '../../src/diagnose/diagnosis.ts';
+import { evidence, output, unit, type Story } from './simulated.ts';
 
 const joining = { why: 'pending' } as const;
 const notScheduled =

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recognise } from '../../src/diagnose/recognise.ts';
+import { recognise } from '../../src/diagnose/diagnosis.ts';
 import { evidence, unit } from './simulated.ts';
 
 const cib = '/var/lib/pacemaker/cib';

@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { catalogue } from '../../src/diagnose/causes/catalogue.ts';
-import type { Case } from '../../src/diagnose/evidence.ts';
-import { recognise } from '../../src/diagnose/recognise.ts';
+import type { Case } from '../../src/cluster/evidence.ts';
+import { catalogue, recognise } from '../../src/diagnose/diagnosis.ts';
 import { evidence, output, simulated, unit } from './simulated.ts';
 
 /** What real nodes of Debian 12 and 13 showed when they were brought into this state. */

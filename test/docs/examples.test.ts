@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { leavesOf } from '../../src/conditions/condition-of.ts';
 import type { Config } from '../../src/config/config.ts';
+import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/plan/prerequisite-units.ts';
+import { leavesOf } from '../../src/kinds/registry.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;

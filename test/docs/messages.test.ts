@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { messagesPage } from '../../scripts/messages-page.ts';
 import { messages, type MessageCode } from '../../src/messages/catalogue.ts';
-import { findings } from '../../src/plan/findings-catalogue.ts';
+import { findings } from '../../src/messages/findings.ts';
 import { read, root } from './support/pages.ts';
 
 test('docs/messages.md is up to date: node scripts/messages-page.ts writes it', () => {

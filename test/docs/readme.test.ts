@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CliContext } from '../../src/cli/context.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import { kinds } from '../../src/conditions/registry.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import { kinds } from '../../src/kinds/registry.ts';
 import { blocks, pages, read, root, section } from './support/pages.ts';
 
 const readme = read('README.md');

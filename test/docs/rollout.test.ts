@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readConfig } from '../../src/config/read-config.ts';
-import { packaged } from '../../src/install/layout.ts';
+import { packaged } from '../../src/setup/layout.ts';
 import { read, root, rows } from './support/pages.ts';
 
 const role = 'deploy/ansible/roles/muster';

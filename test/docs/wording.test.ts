@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { catalogue } from '../../src/diagnose/causes/catalogue.ts';
+import { codeGroups } from '../../src/cli/explain.ts';
+import { catalogue } from '../../src/diagnose/diagnosis.ts';
 import { messages } from '../../src/messages/catalogue.ts';
-import { codeGroups } from '../../src/report/code-entries.ts';
 import { outcomeMeaning } from '../../src/report/words/outcome.ts';
 import { pages, read, sentences } from './support/pages.ts';
 import { textsOfSources } from './support/texts.ts';

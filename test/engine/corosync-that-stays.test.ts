@@ -1,11 +1,10 @@
 /** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/engine/context.ts';
-import { stopLoneCorosync } from '../../src/engine/lone-corosync.ts';
+import { Wakeup, type RunContext } from '../../src/engine/context.ts';
+import { stopLoneCorosync } from '../../src/engine/stop-in-order.ts';
 import { Stop } from '../../src/engine/stop.ts';
-import { Wakeup } from '../../src/engine/wakeup.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualFiles } from '../../src/simulation/virtual-files.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';
 

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { conditionPath, linksOf } from '../../src/plan/by-muster.ts';
+import { conditionPath, linksOf } from '../../src/cluster/enabled.ts';
 import { event } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

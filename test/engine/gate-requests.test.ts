@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/engine/context.ts';
+import { Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { openGate } from '../../src/engine/gate.ts';
 import { Stop } from '../../src/engine/stop.ts';
-import { Wakeup } from '../../src/engine/wakeup.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import type { JobEnd, UnitDetails } from '../../src/systemd/systemd.ts';
 
 test('a target that was asked for counts as queued before systemd has told of its job, until the job has ended', async () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { describeFall, hasFallen } from '../../src/engine/fall.ts';
-import { judgeJobEnd, judgeRefusal } from '../../src/engine/job-verdict.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualSystemd } from '../../src/simulation/virtual-systemd.ts';
+import { judgeJobEnd, judgeRefusal } from '../../src/engine/job.ts';
+import { describeFall, hasFallen } from '../../src/engine/verify-service.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 import type { ServiceDetails, UnitCondition, UnitDetails } from '../../src/systemd/systemd.ts';
 
 const systemd = createVirtualSystemd(createVirtualClock(), [

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ObservationStatus } from '../../src/conditions/condition.ts';
 import { mostPrerequisites } from '../../src/config/fields.ts';
 import { judge, type Standing } from '../../src/engine/judge.ts';
+import type { ObservationStatus } from '../../src/kinds/condition.ts';
 
 const deadline = 100;
 

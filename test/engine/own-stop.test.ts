@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { RunContext } from '../../src/engine/context.ts';
-import { outlastStops } from '../../src/engine/outlast-stops.ts';
+import { outlastStops } from '../../src/engine/job.ts';
 import { Stop } from '../../src/engine/stop.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualFiles } from '../../src/simulation/virtual-files.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
 import type { Job, JobRequest } from '../../src/systemd/systemd.ts';
 
 const message =

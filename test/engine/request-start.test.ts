@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { RunContext } from '../../src/engine/context.ts';
-import { requestStart } from '../../src/engine/request-start.ts';
+import { requestStart } from '../../src/engine/job.ts';
 import { Stop, Stopped } from '../../src/engine/stop.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualSystemd } from '../../src/simulation/virtual-systemd.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 
 test('nothing is requested once the order to stop has taken effect, wherever the request comes from', async () => {
   const systemd = createVirtualSystemd(createVirtualClock(), [{ name: 'store.service' }]);

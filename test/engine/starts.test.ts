@@ -1,8 +1,8 @@
 import { describe } from 'vitest';
-import type { VirtualClock } from '../../src/simulation/virtual-clock.ts';
-import type { VirtualSystemd } from '../../src/simulation/virtual-systemd.ts';
+import type { VirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
-import type { VirtualUnit } from '../../src/simulation/virtual-unit.ts';
 import { event, type Need } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

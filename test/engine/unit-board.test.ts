@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { createUnitBoard } from '../../src/engine/unit-board.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
+import { createUnitBoard } from '../../src/engine/context.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import type { Systemd, UnitState } from '../../src/systemd/systemd.ts';
 
 test('a unit is followed only once systemd has told its state', async () => {

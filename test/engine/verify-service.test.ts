@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Service } from '../../src/config/config.ts';
 import type { RunContext } from '../../src/engine/context.ts';
 import { verifyService } from '../../src/engine/verify-service.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { plainUnit } from '../support/unit-details.ts';
 
 test('a daemon that has answered and is down since is ready only once it is up again', async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { Wakeup } from '../../src/engine/context.ts';
 import { exitCodeOf } from '../../src/engine/ending.ts';
-import { timedOut, within } from '../../src/lib/race.ts';
 import { backoffDelay } from '../../src/engine/start-service.ts';
-import { Wakeup } from '../../src/engine/wakeup.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
+import { timedOut, within } from '../../src/lib/async.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 
 const stopped = new Error('stopped');
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Condition, Observation } from '../../src/conditions/condition.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
 import { createWatchlist } from '../../src/engine/watchlist.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
+import type { Condition, Observation } from '../../src/kinds/condition.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { event, prerequisiteOf, type NeedOptions } from './support/needs.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };

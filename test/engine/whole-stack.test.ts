@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { defaultService } from '../../src/config/read-service.ts';
+import { defaultService } from '../../src/config/read-entries.ts';
 import { resource } from './support/crm-elements.ts';
 import { event } from './support/needs.ts';
 import { play, schedules, type Schedule } from './support/schedule.ts';

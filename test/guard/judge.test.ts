@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Rejoin } from '../../src/config/config.ts';
-import { judge } from '../../src/guard/judge.ts';
+import { judge } from '../../src/engine/guard.ts';
 import { crash, history, minute } from './support/history.ts';
 
 const start: Rejoin = { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 };

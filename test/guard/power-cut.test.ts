@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Rejoin } from '../../src/config/config.ts';
-import { createRejoinGuard } from '../../src/guard/rejoin-guard.ts';
-import { emptyRecord, parseRecord, printRecord } from '../../src/guard/record.ts';
-import { createVolatileFolder, createVolatileStore, type FolderContent } from '../../src/simulation/volatile-folder.ts';
+import { createRejoinGuard, emptyRecord, parseRecord, printRecord } from '../../src/engine/guard.ts';
+import { createVolatileFolder, createVolatileStore, type FolderContent } from './support/volatile-folder.ts';
 
 const clock = { wallTime: () => new Date('2026-03-01T00:00:00Z') };
 const hold: Rejoin = { afterUncleanShutdown: 'hold', maxUncleanBoots: 2, within: undefined, pause: 0 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { emptyRecord, parseRecord, printRecord } from '../../src/guard/record.ts';
+import { emptyRecord, parseRecord, printRecord } from '../../src/engine/guard.ts';
 
 test('a record of a later version keeps what this one does not know of', () => {
   const text = JSON.stringify({ ...emptyRecord, more: 1 });

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { writeAtomic } from '../../src/host/atomic-write.ts';
+import { writeAtomic } from '../../src/host/writing.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 describe('writing atomically', () => {

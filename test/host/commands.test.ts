@@ -3,11 +3,10 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { hostCommands } from '../../src/host/commands.ts';
-import { createLineSplitter } from '../../src/host/line-splitter.ts';
+import { createLineSplitter, hostCommands } from '../../src/host/commands.ts';
+import type { CommandOptions, CommandResult } from '../../src/ports.ts';
 import { duringTest } from './support/signals.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
-import type { CommandOptions, CommandResult } from '../../src/ports.ts';
 
 const whole: CommandResult = {
   exitCode: 0,

@@ -15,11 +15,10 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { hostCommands } from '../../src/host/commands.ts';
 import { hostFiles } from '../../src/host/files.ts';
-import { createMountWatcher } from '../../src/host/mount-watcher.ts';
-import { createPathWatcher } from '../../src/host/path-watcher.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { temporaryFolder } from './support/temporary-folder.ts';
+import { createMountWatcher, createPathWatcher } from '../../src/host/watchers.ts';
 import type { Commands, Files } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { temporaryFolder } from './support/temporary-folder.ts';
 
 describe('looking at files', () => {
   it('reads text, no more than the limit', async () => {

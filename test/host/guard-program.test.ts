@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createVolatileFolder, type FolderContent, type VolatileFolder } from '../../src/simulation/volatile-folder.ts';
+import { createVolatileFolder, type FolderContent, type VolatileFolder } from '../guard/support/volatile-folder.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 const program = join(import.meta.dirname, '../../units/muster-guard');

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { hostTree } from '../../src/host/install-tree.ts';
+import { hostTree } from '../../src/host/writing.ts';
 
 let folder = '';
 const at = (name: string) => join(folder, name);

@@ -5,7 +5,7 @@ vi.mock(import('node:dns/promises'), async original => ({ ...(await original()),
 
 // Files share what they have loaded: this one needs its own, and leaves none of it to others.
 vi.resetModules();
-const { lookUp } = await import('../../src/host/resolve.ts');
+const { lookUp } = await import('../../src/host/network.ts');
 afterAll(() => {
   vi.doUnmock('node:dns/promises');
   vi.resetModules();

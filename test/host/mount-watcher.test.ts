@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { createMountWatcher } from '../../src/host/mount-watcher.ts';
-import { createVirtualHost } from '../../src/simulation/virtual-host.ts';
+import { createMountWatcher } from '../../src/host/watchers.ts';
+import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
 
 const findmnt = ['findmnt', '--poll', '--noheadings', '--raw', '--output', 'TARGET'];
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outsideArgv, resultOutside, startProblem } from '../../src/host/outside.ts';
+import { outsideArgv, resultOutside, startProblem } from '../../src/host/commands.ts';
 import type { CommandResult } from '../../src/ports.ts';
 
 const unit = 'muster-look-7-1.service';

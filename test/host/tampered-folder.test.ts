@@ -3,7 +3,7 @@ import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { acquireLock } from '../../src/host/lock.ts';
-import { folderStore } from '../../src/host/store.ts';
+import { folderStore } from '../../src/host/writing.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 function folderWithVictim() {

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { propose, type Starter } from '../../src/init/propose.ts';
-import { cib, primitive } from '../plan/support/cib.ts';
+import { propose, type Starter } from '../../src/setup/init/propose.ts';
+import { cib, primitive } from '../findings/support/cib.ts';
 import { look } from './support/look.ts';
 import type { Site } from './support/sites.ts';
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { planRun } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { example, guardProgram, guardUnit, unit } from '../../src/install/embedded.ts';
-import { byHand, packaged, starterFile } from '../../src/install/layout.ts';
-import { planRun } from '../../src/plan/plan.ts';
-import { config } from '../plan/support/node.ts';
+import { example, guardProgram, guardUnit, unit } from '../../src/setup/embedded.ts';
+import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
+import { config } from '../findings/support/node.ts';
 
 const project = new URL('../../', import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, project), 'utf8');

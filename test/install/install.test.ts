@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { conditionPath } from '../../src/plan/by-muster.ts';
-import { config } from '../plan/support/node.ts';
+import { conditionPath } from '../../src/cluster/enabled.ts';
+import { config } from '../findings/support/node.ts';
 import { daemonsByMuster, redirections } from './support/lines.ts';
 import { distribution, machine, nextBoot } from './support/machine.ts';
 

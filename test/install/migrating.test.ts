@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { conditionPath, linksOf, startsFolder } from '../../src/plan/by-muster.ts';
-import { config } from '../plan/support/node.ts';
+import { conditionPath, linksOf, startsFolder } from '../../src/cluster/enabled.ts';
+import { config } from '../findings/support/node.ts';
 import { distribution, machine, nextBoot, type Machine } from './support/machine.ts';
 
 const plain = config();

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { byHand, filled, layoutOf, packaged } from '../../src/install/layout.ts';
-import { guardUnit, unit } from '../../src/install/embedded.ts';
-import { config } from '../plan/support/node.ts';
+import { guardUnit, unit } from '../../src/setup/embedded.ts';
+import { byHand, filled, layoutOf, packaged } from '../../src/setup/layout.ts';
+import { config } from '../findings/support/node.ts';
 import { daemonsByMuster, presetAndWatchdog, redirections, takenBack } from './support/lines.ts';
 import { distribution, machine, nextBoot } from './support/machine.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { presetPath } from '../../src/install/redirect.ts';
-import { config } from '../plan/support/node.ts';
+import { presetPath } from '../../src/setup/redirect.ts';
+import { config } from '../findings/support/node.ts';
 import { distribution, machine, nextBoot } from './support/machine.ts';
 
 test('after a preset-all that disables the cluster, enabling it is enough for muster to start it', async () => {

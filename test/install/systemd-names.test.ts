@@ -1,10 +1,10 @@
 /** No test node has systemd 239, 245 or 249. So a table says which names they know. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { outsideArgv } from '../../src/host/outside.ts';
-import { guardUnit, unit } from '../../src/install/embedded.ts';
-import { config } from '../plan/support/node.ts';
+import { outsideArgv } from '../../src/host/commands.ts';
+import { guardUnit, unit } from '../../src/setup/embedded.ts';
 import { read, root } from '../docs/support/pages.ts';
+import { config } from '../findings/support/node.ts';
 import { machine } from './support/machine.ts';
 import { commands, directives, newerDirectives, properties } from './support/systemd-names.ts';
 

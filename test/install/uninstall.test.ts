@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { config } from '../plan/support/node.ts';
+import { config } from '../findings/support/node.ts';
 import { presetAndWatchdog, takenBack } from './support/lines.ts';
 import { distribution, machine, nextBoot, type Machine } from './support/machine.ts';
 

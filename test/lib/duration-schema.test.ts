@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { duration, longestDuration } from '../../src/lib/duration-schema.ts';
+import { duration, longestDuration } from '../../src/lib/schema.ts';
 
 describe('a duration in the file', () => {
   it.each([

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { labelled, wordsOf } from '../../src/messages/catalogue.ts';
-import { ToldError } from '../../src/messages/told-error.ts';
+import { labelled, ToldError, wordsOf } from '../../src/messages/catalogue.ts';
 
 describe('a message', () => {
   test('has its facts in their places, each as it is', () => {

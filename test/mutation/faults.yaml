@@ -2,7 +2,7 @@
 # name: what it would mean, and which code becomes which. `test` is the file of tests that notices it: of all of them, or of one.
 # White space does not count. A test holds that each snippet is in its file exactly once.
 
-src/engine/await-job.ts:
+src/engine/job.ts:
   test: test/engine/stopping.test.ts
   queued-pacemaker-cancelled:
     means: an order to stop takes back the pacemaker that was requested, and corosync votes alone
@@ -37,17 +37,67 @@ src/engine/await-job.ts:
     means: a service that starts slowly is taken for one that is still queued, and cancelled
     code: look(board.get(unit));
     becomes: ''
+  done-counts-as-active:
+    test: test/engine/job-verdict.test.ts
+    means: a service that systemd skipped for an unmet condition counts as started
+    code: (end.result === 'done' && finished(end.unit))
+    becomes: end.result === 'done'
+  cancelled-is-tried-again:
+    test: test/engine/job-verdict.test.ts
+    means: muster starts again what an administrator has just stopped
+    code: "  'start-cancelled',\n"
+    becomes: ''
+  fatal-exit-is-tried-again:
+    test: test/engine/job-verdict.test.ts
+    means: a fenced node whose pacemaker shut itself down for good is started again
+    code: "  'ended-for-good',\n"
+    becomes: ''
+  rival-outlasted:
+    test: test/engine/hopeless.test.ts
+    means: muster waits until somebody's other service is up, to stop it for ours
+    code: "return job?.type === 'stop' ? job.unit : undefined;"
+    becomes: return job?.unit;
+  own-stop-overridden:
+    test: test/engine/own-stop.test.ts
+    means: what an administrator stops while the run starts it comes up again
+    code: if (done.started.has(other))
+    becomes: if (false)
+  outlasted-without-end:
+    test: test/engine/outlast-stops.test.ts
+    means: systemd's refusal is waited for without a limit
+    code: queue.left -= ports.clock.now() - began;
+    becomes: queue.left += 3_600_000;
+  asked-again-unseen:
+    test: test/engine/outlast-stops.test.ts
+    means: corosync is asked for again though a prerequisite was lost while something stopped
+    code: const why = await whyNotAgain();
+    becomes: const why = undefined as string | undefined;
+  no-stop-check:
+    test: test/engine/request-start.test.ts
+    means: a daemon is started after the order to stop
+    code: stop.signal.throwIfAborted(); return ports.systemd.start
+    becomes: return ports.systemd.start
+  shutdown-missed:
+    test: test/engine/shutdown.test.ts
+    means: a run by hand goes on starting services while the system goes down
+    code: "if (goesDown && !stop.shuttingDown) stop.request('shutdown');"
+    becomes: ''
+  shutdown-not-asked-for:
+    test: test/engine/shutdown.test.ts
+    means: the SIGTERM of a shutdown reads as one of an administrator
+    code: "if (goesDown && !over.aborted) stop.request('shutdown');"
+    becomes: ''
 
-src/engine/await-prerequisites.ts:
+src/engine/wait.ts:
   test: test/engine/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue;
-    becomes: if (orders.pending) continue;
+    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; if (isFirstWait)
+    becomes: if (orders.pending) continue; if (isFirstWait)
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue;
-    becomes: await watchlist.refresh(stop.signal, wokenAt, awaited); if (orders.pending) continue;
+    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; if (isFirstWait)
+    becomes: await watchlist.refresh(stop.signal, wokenAt, awaited); if (orders.pending) continue; if (isFirstWait)
   blocked-beyond-deadline:
     test: test/engine/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
@@ -72,13 +122,64 @@ src/engine/await-prerequisites.ts:
     means: a timeout or a `stable` that ends is noticed only at the deadline
     code: "verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt"
     becomes: deadlineAt
+  own-wait-skipped:
+    test: test/engine/requires.test.ts
+    means: a service is started without what it requires
+    code: "await awaitRequired(context, watchlist, service, hasFailed).finally(() => context.orders.accept('none'))"
+    becomes: "({ is: 'go', missing: [] })"
+  own-wait-without-fresh-look:
+    test: test/engine/requires.test.ts
+    means: a service is started on the word of an old poll
+    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; return
+    becomes: if (orders.pending) continue; return
+  waits-on-after-failure:
+    test: test/engine/requires.test.ts
+    means: the verdict on a dead pacemaker waits for what pcsd requires
+    code: "if (await hasFailed()) return { is: 'given-up' };"
+    becomes: ''
 
-src/engine/emitter.ts:
+src/engine/context.ts:
   test: test/engine/ending.test.ts
   throwing-sink-ends-run:
     means: a full disk under the state file ends the run
     code: live.delete(sink);
     becomes: throw new Error('sink');
+  order-kept-for-later:
+    test: test/engine/reload.test.ts
+    means: an order that came too late takes effect in another wait, of which nobody spoke
+    code: |-
+      if (!this.#accepts(order)) {
+        this.#refused(order);
+        return;
+      }
+    becomes: ''
+  order-wakes-nobody:
+    test: test/engine/reload.test.ts
+    means: muster skip is obeyed when something else happens
+    code: |-
+      this.#queue.push(order);
+      this.#given();
+    becomes: this.#queue.push(order);
+  changes-not-told:
+    test: test/engine/proved-again.test.ts
+    means: a fall is noticed at the next look instead of at once
+    code: for (const listener of listeners) listener(state);
+    becomes: ''
+  known-before-state:
+    test: test/engine/unit-board.test.ts
+    means: a unit counts as known before its first state has come
+    code: const { promise, resolve, reject } = Promise.withResolvers<undefined>(); signal.addEventListener('abort', () => reject(
+    becomes: const { promise, resolve, reject } = Promise.withResolvers<undefined>(); resolve(undefined); signal.addEventListener('abort', () => reject(
+  change-lost:
+    test: test/engine/waits.test.ts
+    means: what changes while the judge works is not seen until something else changes
+    code: if (!this.#changed) await
+    becomes: await
+  wakeup-timer-not-cleared:
+    test: test/engine/waits.test.ts
+    means: each wait leaves a timer behind
+    code: timer.abort(new Error('woken'));
+    becomes: ''
 
 src/engine/ending.ts:
   test: test/engine/waits.test.ts
@@ -91,7 +192,7 @@ src/engine/ending.ts:
       held: 4,
       broken: 3,
 
-src/engine/fall.ts:
+src/engine/verify-service.ts:
   test: test/engine/fall.test.ts
   restart-counts-as-fall:
     means: a daemon that systemd is about to start again counts as lost
@@ -101,6 +202,21 @@ src/engine/fall.ts:
     means: a daemon between its end and its new start counts as lost
     code: state.activeState === 'inactive' && state.job === undefined
     becomes: state.activeState === 'inactive'
+  ready-though-down:
+    test: test/engine/verify-service.test.ts
+    means: a daemon that answered and is gone counts as working
+    code: looked.status === 'met' && isUp(board.get(unit))
+    becomes: looked.status === 'met'
+  looks-on-after-fall:
+    test: test/engine/lone-corosync.test.ts
+    means: a daemon that went down is looked at until its time is up
+    code: "if (hasFallen(details)) return { is: 'failed', ...describeFall(details) };"
+    becomes: ''
+  ready-timeout-ignored:
+    test: test/engine/diagnosing.test.ts
+    means: a pacemaker that never joins is waited for without end
+    code: if (clock.now() >= giveUpAt) {
+    becomes: if (false) {
 
 src/engine/gate.ts:
   test: test/engine/gate.test.ts
@@ -133,21 +249,6 @@ src/engine/gate.ts:
     test: test/engine/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
     code: '...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),'
-    becomes: ''
-
-src/engine/job-verdict.ts:
-  test: test/engine/job-verdict.test.ts
-  done-counts-as-active:
-    means: a service that systemd skipped for an unmet condition counts as started
-    code: (end.result === 'done' && finished(end.unit))
-    becomes: end.result === 'done'
-  cancelled-is-tried-again:
-    means: muster starts again what an administrator has just stopped
-    code: "  'start-cancelled',\n"
-    becomes: ''
-  fatal-exit-is-tried-again:
-    means: a fenced node whose pacemaker shut itself down for good is started again
-    code: "  'ended-for-good',\n"
     becomes: ''
 
 src/systemd/why.ts:
@@ -211,7 +312,7 @@ src/engine/judge.ts:
     code: standings.filter(({ awaited }) => awaited !== false)
     becomes: standings
 
-src/engine/lone-corosync.ts:
+src/engine/stop-in-order.ts:
   test: test/engine/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
@@ -247,44 +348,6 @@ src/engine/lone-corosync.ts:
     code: const leftAlone = config.stack.stopLoneCorosync
     becomes: const leftAlone = true
 
-src/engine/orders.ts:
-  test: test/engine/reload.test.ts
-  order-kept-for-later:
-    means: an order that came too late takes effect in another wait, of which nobody spoke
-    code: |-
-      if (!this.#accepts(order)) {
-        this.#refused(order);
-        return;
-      }
-    becomes: ''
-  order-wakes-nobody:
-    means: muster skip is obeyed when something else happens
-    code: |-
-      this.#queue.push(order);
-      this.#given();
-    becomes: this.#queue.push(order);
-
-src/engine/outlast-stops.ts:
-  test: test/engine/outlast-stops.test.ts
-  rival-outlasted:
-    test: test/engine/hopeless.test.ts
-    means: muster waits until somebody's other service is up, to stop it for ours
-    code: "return job?.type === 'stop' ? job.unit : undefined;"
-    becomes: return job?.unit;
-  own-stop-overridden:
-    test: test/engine/own-stop.test.ts
-    means: what an administrator stops while the run starts it comes up again
-    code: if (done.started.has(other))
-    becomes: if (false)
-  outlasted-without-end:
-    means: systemd's refusal is waited for without a limit
-    code: queue.left -= ports.clock.now() - began;
-    becomes: queue.left += 3_600_000;
-  asked-again-unseen:
-    means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const why = await whyNotAgain();
-    becomes: const why = undefined as string | undefined;
-
 src/engine/preflight.ts:
   test: test/engine/found-stack.test.ts
   kernel-condition-not-read:
@@ -316,8 +379,13 @@ src/engine/proceed.ts:
     means: every poll goes on while the run ends
     code: watchlist.abandon();
     becomes: ''
+  half-a-file:
+    test: test/engine/reload.test.ts
+    means: a reload takes over the prerequisites of a file whose services it cannot take over
+    code: if (keys.length > 0) {
+    becomes: if (false) {
 
-src/lib/race.ts:
+src/lib/async.ts:
   test: test/engine/waits.test.ts
   timer-not-cleared:
     means: the program lives on until the last timeout, long after its report
@@ -328,7 +396,7 @@ src/lib/race.ts:
     code: return await Promise.race([promise, aborted.promise,
     becomes: return await Promise.race([promise,
 
-src/engine/prove-again.ts:
+src/engine/verify.ts:
   test: test/engine/proved-again.test.ts
   proof-outlives-restart:
     means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
@@ -342,13 +410,26 @@ src/engine/prove-again.ts:
     means: what goes down while another one is proved again counts as ready
     code: if (again.size === 0) return all;
     becomes: if (again.size === 0 || all !== proved) return all;
-
-src/engine/request-start.ts:
-  test: test/engine/request-start.test.ts
-  no-stop-check:
-    means: a daemon is started after the order to stop
-    code: stop.signal.throwIfAborted();
-    becomes: ''
+  optional-ends-waits:
+    test: test/engine/requires.test.ts
+    means: a service that is not required and does not work keeps later ones from being started
+    code: if (is === 'ready' || !service.required) return;
+    becomes: if (is === 'ready') return;
+  fall-after-ready-ignored:
+    test: test/engine/lone-corosync.test.ts
+    means: the run ends ready with a daemon that died a second before
+    code: const result = await recheck(context, service.unit, proof);
+    becomes: const result = proof;
+  lost-corosync-unheard:
+    test: test/engine/lone-corosync.test.ts
+    means: pacemaker is looked at for minutes although corosync is gone
+    code: '[abandoned.signal, corosyncLost.signal]'
+    becomes: '[abandoned.signal]'
+  verification-not-abandoned:
+    test: test/engine/verifying.test.ts
+    means: looks at the daemons go on after the verdict
+    code: "abandon: () => abandoned.abort(new Error('abandoned')),"
+    becomes: 'abandon: () => undefined,'
 
 src/engine/run.ts:
   test: test/engine/outlast-stops.test.ts
@@ -371,32 +452,6 @@ src/engine/run.ts:
     means: the report comes without its findings
     code: await Promise.all([told.begin(), publisher.end(context, ending)]);
     becomes: await publisher.end(context, ending);
-
-src/engine/service-waits.ts:
-  test: test/engine/requires.test.ts
-  own-wait-skipped:
-    means: a service is started without what it requires
-    code: "await awaitRequired(context, watchlist, service, hasFailed).finally(() => context.orders.accept('none'))"
-    becomes: "({ is: 'go', missing: [] })"
-  own-wait-without-fresh-look:
-    means: a service is started on the word of an old poll
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue;
-    becomes: if (orders.pending) continue;
-  waits-on-after-failure:
-    means: the verdict on a dead pacemaker waits for what pcsd requires
-    code: "if (await hasFailed()) return { is: 'given-up' };"
-    becomes: ''
-
-src/engine/shutdown.ts:
-  test: test/engine/shutdown.test.ts
-  shutdown-missed:
-    means: a run by hand goes on starting services while the system goes down
-    code: "if (goesDown && !stop.shuttingDown) stop.request('shutdown');"
-    becomes: ''
-  shutdown-not-asked-for:
-    means: the SIGTERM of a shutdown reads as one of an administrator
-    code: "if (goesDown && !over.aborted) stop.request('shutdown');"
-    becomes: ''
 
 src/engine/start-in-order.ts:
   test: test/engine/lone-corosync.test.ts
@@ -493,10 +548,8 @@ src/engine/start-service.ts:
     means: what is up already is asked for, and told as started by this run
     code: if (isUp(board.get(unit)) && together?.holds(unit) !== true) {
     becomes: if (false) {
-
-src/engine/start-together.ts:
-  test: test/engine/hopeless.test.ts
   pacemaker-without-corosync:
+    test: test/engine/hopeless.test.ts
     means: pacemaker runs above a corosync that systemd skipped
     code: if (ended === timedOut || !isUp(ended.unit)) return undefined;
     becomes: return undefined;
@@ -523,13 +576,6 @@ src/engine/stop.ts:
     means: a shutdown that follows another order to stop reads as that of an administrator
     code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
     becomes: ''
-
-src/engine/take-over.ts:
-  test: test/engine/reload.test.ts
-  half-a-file:
-    means: a reload takes over the prerequisites of a file whose services it cannot take over
-    code: if (keys.length > 0) {
-    becomes: if (false) {
 
 src/engine/transitions.ts:
   test: test/engine/state.test.ts
@@ -561,67 +607,6 @@ src/engine/transitions.ts:
     means: a service that waits for its next attempt is told as given up
     code: "'service-retry': 'retrying',"
     becomes: "'service-retry': 'ended',"
-
-src/engine/unit-board.ts:
-  test: test/engine/proved-again.test.ts
-  changes-not-told:
-    means: a fall is noticed at the next look instead of at once
-    code: for (const listener of listeners) listener(state);
-    becomes: ''
-  known-before-state:
-    test: test/engine/unit-board.test.ts
-    means: a unit counts as known before its first state has come
-    code: const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    becomes: const { promise, resolve, reject } = Promise.withResolvers<undefined>(); resolve(undefined);
-
-src/engine/verify-service.ts:
-  test: test/engine/verify-service.test.ts
-  ready-though-down:
-    means: a daemon that answered and is gone counts as working
-    code: looked.status === 'met' && isUp(board.get(unit))
-    becomes: looked.status === 'met'
-  looks-on-after-fall:
-    test: test/engine/lone-corosync.test.ts
-    means: a daemon that went down is looked at until its time is up
-    code: "if (hasFallen(details)) return { is: 'failed', ...describeFall(details) };"
-    becomes: ''
-  ready-timeout-ignored:
-    test: test/engine/diagnosing.test.ts
-    means: a pacemaker that never joins is waited for without end
-    code: if (clock.now() >= giveUpAt) {
-    becomes: if (false) {
-
-src/engine/verify.ts:
-  test: test/engine/lone-corosync.test.ts
-  optional-ends-waits:
-    test: test/engine/requires.test.ts
-    means: a service that is not required and does not work keeps later ones from being started
-    code: if (is === 'ready' || !service.required) return;
-    becomes: if (is === 'ready') return;
-  fall-after-ready-ignored:
-    means: the run ends ready with a daemon that died a second before
-    code: const result = await recheck(context, service.unit, proof);
-    becomes: const result = proof;
-  lost-corosync-unheard:
-    means: pacemaker is looked at for minutes although corosync is gone
-    code: '[abandoned.signal, corosyncLost.signal]'
-    becomes: '[abandoned.signal]'
-  verification-not-abandoned:
-    test: test/engine/verifying.test.ts
-    means: looks at the daemons go on after the verdict
-    code: "abandon: () => abandoned.abort(new Error('abandoned')),"
-    becomes: 'abandon: () => undefined,'
-
-src/engine/wakeup.ts:
-  test: test/engine/waits.test.ts
-  change-lost:
-    means: what changes while the judge works is not seen until something else changes
-    code: if (!this.#changed) await
-    becomes: await
-  wakeup-timer-not-cleared:
-    means: each wait leaves a timer behind
-    code: timer.abort(new Error('woken'));
-    becomes: ''
 
 src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts
@@ -698,7 +683,7 @@ src/systemd/jobs.ts:
     code: else if (tracked.jobId === undefined) this.#removed.set(id, result);
     becomes: ''
 
-src/systemd/properties.ts:
+src/systemd/manager.ts:
   test: test/systemd/properties.test.ts
   unmet-condition-not-seen:
     means: a service that systemd skipped for a condition is told without the condition that has to be made true
@@ -723,6 +708,16 @@ src/services/corosync.ts:
     means: '`requireQuorum: true` is not heard, and a run without quorum ends ready'
     code: "requireQuorum ? 'unmet' : 'met'"
     becomes: "'met'"
+  disconnected-device-votes:
+    test: test/services/qdevice.test.ts
+    means: a quorum device without its server counts as working, and its vote is missing when a node dies
+    code: if (!/^Connected\b/.test(state))
+    becomes: if (false)
+  loss-of-quorum-not-told:
+    test: test/services/quorum-after.test.ts
+    means: muster down stops a node without a word though all others lose their quorum and stop their resources
+    code: remainingVotes >= quorum) return false;
+    becomes: remainingVotes > 0) return false;
 
 src/services/pacemaker.ts:
   test: test/services/pacemaker.test.ts
@@ -750,57 +745,40 @@ src/services/pcsd.ts:
     code: if (answer.status >= 500)
     becomes: if (false)
 
-src/services/qdevice.ts:
-  test: test/services/qdevice.test.ts
-  disconnected-device-votes:
-    means: a quorum device without its server counts as working, and its vote is missing when a node dies
-    code: if (!/^Connected\b/.test(state))
-    becomes: if (false)
-
-src/services/quorum-after.ts:
-  test: test/services/quorum-after.test.ts
-  loss-of-quorum-not-told:
-    means: muster down stops a node without a word though all others lose their quorum and stop their resources
-    code: remainingVotes >= quorum) return false;
-    becomes: remainingVotes > 0) return false;
-
 src/cluster/crm-mon.ts:
   test: test/cluster/crm-resources.test.ts
   fencing-not-seen:
     means: muster down stops a node while its peer is to be fenced, and nobody recovers what ran there
     code: 'toBeFenced: [...new Set([...wanted, ...pending])]'
     becomes: 'toBeFenced: []'
-
-src/cluster/crm-resources.ts:
-  test: test/cluster/crm-resources.test.ts
   unmanaged-not-seen:
     means: muster down leaves resources behind that run unwatched, and start a second time elsewhere
     code: "managed: each.managed !== 'false'"
     becomes: 'managed: true'
 
-src/conditions/combine.ts:
-  test: test/conditions/combinations.test.ts
+src/kinds/combinations.ts:
+  test: test/kinds/combinations.test.ts
   one-is-enough:
     means: the cluster starts though only one of several things that it needs is there
     code: if (met.length >= needed) return
     becomes: if (met.length > 0) return
 
-src/conditions/command.ts:
-  test: test/conditions/command.test.ts
+src/kinds/command.ts:
+  test: test/kinds/command.test.ts
   failed-command-is-met:
     means: the cluster starts though the command that checks its storage has failed
     code: if (!settings.exit.includes(result.exitCode)) {
     becomes: if (false) {
 
-src/conditions/mount-judge.ts:
-  test: test/conditions/mount.test.ts
+src/kinds/mount.ts:
+  test: test/kinds/mount.test.ts
   mounting-is-mounted:
     means: the cluster starts on an empty folder while its file system is still being mounted
     code: "if (isUp(state)) return { status: 'met'"
     becomes: "if (state.activeState !== 'inactive') return { status: 'met'"
 
-src/conditions/unit-judge.ts:
-  test: test/conditions/unit.test.ts
+src/kinds/unit.ts:
+  test: test/kinds/unit.test.ts
   skipped-is-finished:
     means: a unit that failed or was skipped counts as one that has done its work
     code: "unit.activeState !== 'inactive' || service.result !== 'success'"
@@ -810,7 +788,7 @@ src/conditions/unit-judge.ts:
     code: 'if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);'
     becomes: ''
 
-src/install/enabling.ts:
+src/setup/install.ts:
   test: test/install/install.test.ts
   disabled-is-enabled-again:
     means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
@@ -820,21 +798,6 @@ src/install/enabling.ts:
     means: the boot starts pacemaker past muster, before its prerequisites hold
     code: 'for (const other of others(wantedBy)) await tree.remove(`${unitFolder}/${other}.wants/${unit}`);'
     becomes: ''
-
-src/install/file-steps.ts:
-  test: test/install/install.test.ts
-  file-of-others-lost:
-    means: a file that an administrator had is overwritten, and cannot be put back
-    code: if (toSetAside) await tree.copy(desired.path, toSetAside.backup, toSetAside.mode);
-    becomes: ''
-  changed-file-removed:
-    means: muster uninstall removes what an administrator has changed
-    code: 'if (there && !isOurs(known, there.sha256)) return { step: undefined, kept: true };'
-    becomes: ''
-    test: test/install/uninstall.test.ts
-
-src/install/install.ts:
-  test: test/install/install.test.ts
   cluster-disable-ignored:
     means: muster starts the cluster at boot after pcs cluster disable, since its condition was never written
     code: '...(last?.step ? [linksOnDisk(context), last.step] : []),'
@@ -849,14 +812,26 @@ src/install/install.ts:
     becomes: continue;
     test: test/install/refused.test.ts
 
-src/install/migrate.ts:
+src/setup/steps.ts:
+  test: test/install/install.test.ts
+  file-of-others-lost:
+    means: a file that an administrator had is overwritten, and cannot be put back
+    code: if (toSetAside) await tree.copy(desired.path, toSetAside.backup, toSetAside.mode);
+    becomes: ''
+  changed-file-removed:
+    means: muster uninstall removes what an administrator has changed
+    code: 'if (there && !isOurs(known, there.sha256)) return { step: undefined, kept: true };'
+    becomes: ''
+    test: test/install/uninstall.test.ts
+
+src/setup/migrate.ts:
   test: test/install/migrating.test.ts
   upgrade-enables-disabled:
     means: an upgrade of the package enables the cluster that somebody had disabled
     code: if ((await files.type(conditionPath)) !== undefined) {
     becomes: if (false) {
 
-src/install/redirect.ts:
+src/setup/redirect.ts:
   test: test/install/install.test.ts
   drop-in-not-written:
     means: systemctl enable of a daemon means the boot again, which starts it before its prerequisites hold
@@ -867,14 +842,14 @@ src/install/redirect.ts:
       ...[].map(unit =>
         file(dropInOf(unit),
 
-src/install/stop-order.ts:
+src/setup/files.ts:
   test: test/install/install.test.ts
   stop-order-turned-round:
     means: at power-off the storage goes away below the resources that use it, and the node is fenced
     code: '`After=${name}`'
     becomes: '`Before=${name}`'
 
-src/install/uninstall.ts:
+src/setup/uninstall.ts:
   test: test/install/uninstall.test.ts
   daemons-left-disabled:
     means: after muster uninstall nothing starts the cluster at boot

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../../src/plan/finding.ts';
-import { Lab, placeCib } from '../lab/lab.ts';
-import type { LabNode } from '../lab/lab-node.ts';
-import { cib, primitive } from '../plan/support/cib.ts';
+import type { Finding } from '../../src/messages/findings.ts';
 import { deploy } from '../lab-tier/support/site.ts';
+import type { LabNode } from '../lab/lab-node.ts';
+import { Lab, placeCib } from '../lab/lab.ts';
+import { cib, primitive } from '../findings/support/cib.ts';
 
 const config = `version: 1
 prerequisites:

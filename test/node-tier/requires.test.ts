@@ -3,7 +3,7 @@ import { placeCib } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { HandRun } from '../lab-tier/support/hand-run.ts';
 import { findingsOf, readReport, serviceOf } from '../lab-tier/support/site.ts';
-import { cib, primitive } from '../plan/support/cib.ts';
+import { cib, primitive } from '../findings/support/cib.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../../src/plan/finding.ts';
-import { Lab } from '../lab/lab.ts';
-import type { LabNode } from '../lab/lab-node.ts';
+import type { Finding } from '../../src/messages/findings.ts';
 import { deploy, dropIn, upByHand, type ByHand } from '../lab-tier/support/site.ts';
+import type { LabNode } from '../lab/lab-node.ts';
+import { Lab } from '../lab/lab.ts';
 
 const daemons = 'services: [corosync, pacemaker]\n';
 

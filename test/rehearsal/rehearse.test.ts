@@ -1,12 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { kinds } from '../../src/conditions/registry.ts';
 import type { Config } from '../../src/config/config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import type { kinds } from '../../src/kinds/registry.ts';
 import { explore } from '../../src/rehearsal/explore.ts';
-import { readScenario } from '../../src/rehearsal/read-scenario.ts';
 import { rehearse, type Rehearsal } from '../../src/rehearsal/rehearse.ts';
-import { writeScenario } from '../../src/rehearsal/write-scenario.ts';
+import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 
 const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;

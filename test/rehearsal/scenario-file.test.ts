@@ -1,15 +1,12 @@
 import Ajv from 'ajv';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { readConfig } from '../../src/config/read-config.ts';
 import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
-import { randomScenario } from '../../src/rehearsal/random-scenario.ts';
-import { readScenario } from '../../src/rehearsal/read-scenario.ts';
-import { scenarioSchema } from '../../src/rehearsal/scenario-fields.ts';
+import { readConfig } from '../../src/config/read-config.ts';
+import { randomScenario, simplerScenarios } from '../../src/rehearsal/explore.ts';
+import { seededRandom } from '../../src/rehearsal/rehearse.ts';
+import { readScenario, scenarioSchema, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { fairWeather } from '../../src/rehearsal/scenario.ts';
-import { seededRandom } from '../../src/rehearsal/seeded-random.ts';
-import { simplerScenarios } from '../../src/rehearsal/simpler-scenarios.ts';
-import { writeScenario } from '../../src/rehearsal/write-scenario.ts';
 
 const text = 'version: 1\nprerequisites:\n  data: { mount: /srv/data }\n  ring0: { address: 10.77.0.11 }\n';
 const { config } = readConfig([{ file: 'muster.yaml', text }]);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { timelineOf } from '../../src/pictures/timeline.ts';
 import { gateWait, gateWaitOf, type Settled } from '../../src/report/gate-wait.ts';
 import { createNarrator } from '../../src/report/live/narrate.ts';
+import { renderPrometheus } from '../../src/report/prometheus.ts';
+import { renderText } from '../../src/report/text/report.ts';
 import { gateWords } from '../../src/report/words/run.ts';
-import { renderPrometheus } from '../../src/report/render-prometheus.ts';
-import { renderText } from '../../src/report/text/render-text.ts';
-import { timelineOf } from '../../src/report/timeline/timeline.ts';
 import { withoutNas } from './support/run-without-nas.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';

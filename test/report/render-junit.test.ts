@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { renderJunit } from '../../src/report/render-junit.ts';
+import { renderJunit } from '../../src/report/junit.ts';
 import type { Report } from '../../src/report/report.ts';
-import { neverReached } from './support/pictures.ts';
 import { readJunit, type Element } from './support/junit-rules.ts';
+import { neverReached } from './support/pictures.ts';
 import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { apply, initialState } from '../../src/engine/state.ts';
-import { describeNow } from '../../src/report/words/now.ts';
 import { createNarrator } from '../../src/report/live/narrate.ts';
 import { toReport } from '../../src/report/to-report.ts';
+import { describeNow } from '../../src/report/words/run.ts';
 import { play } from '../engine/support/schedule.ts';
 
 /** Put off, not ready, stopped, started again, ready, settled. */

@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { initialState } from '../../src/engine/state.ts';
-import { describeNow } from '../../src/report/words/now.ts';
-import { renderJson } from '../../src/report/render-json.ts';
-import { reportSchema } from '../../src/report/report-schema.ts';
-import { outcomeMeaning } from '../../src/report/words/outcome.ts';
+import { renderJson, reportSchema } from '../../src/report/json.ts';
 import { toReport } from '../../src/report/to-report.ts';
+import { outcomeMeaning } from '../../src/report/words/outcome.ts';
+import { describeNow } from '../../src/report/words/run.ts';
 import { diagnosis } from './support/diagnosis.ts';
 import * as runs from './support/runs.ts';
 import { corosync, fold, pacemaker, pcsd, prerequisite, reportOf, stream } from './support/stream.ts';

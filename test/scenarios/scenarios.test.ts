@@ -3,9 +3,8 @@ import Ajv from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readConfig } from '../../src/config/read-config.ts';
-import { readScenario } from '../../src/rehearsal/read-scenario.ts';
 import { rehearse } from '../../src/rehearsal/rehearse.ts';
-import { scenarioSchema } from '../../src/rehearsal/scenario-fields.ts';
+import { readScenario, scenarioSchema } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
 
 /** What a real case comes to: see README.md beside this file. */

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { CommandResult, Ports } from '../../src/ports.ts';
 import { askCrmMon, crmMonCommand, readCrmMon } from '../../src/cluster/crm-mon.ts';
+import type { CommandResult, Ports } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
 import { judgeNode, pacemakerReadiness } from '../../src/services/pacemaker.ts';
 import type { ReadinessLook } from '../../src/services/readiness.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualCommands } from '../../src/simulation/virtual-commands.ts';
-import { createVirtualFiles } from '../../src/simulation/virtual-files.ts';
 import { ended, fixture, notInstalled, pacemakers, timedOut } from './fixtures.ts';
 
 const signal = new AbortController().signal;

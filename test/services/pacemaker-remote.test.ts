@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
+import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
 import { pacemakerRemoteReadiness } from '../../src/services/pacemaker-remote.ts';
-import { createVirtualFiles } from '../../src/simulation/virtual-files.ts';
 
 /** As Linux 6 prints them. */
 const head = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n';

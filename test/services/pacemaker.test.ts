@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { CommandResult, Ports } from '../../src/ports.ts';
 import { crmMonCommand, readCrmMon } from '../../src/cluster/crm-mon.ts';
+import type { CommandResult, Ports } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
 import { judgeNode, pacemakerReadiness } from '../../src/services/pacemaker.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualCommands } from '../../src/simulation/virtual-commands.ts';
-import { createVirtualFiles } from '../../src/simulation/virtual-files.ts';
 
 function look(inside: string, nodeName: string | undefined = 'n1') {
   const stdout = `<pacemaker-result api-version="2.25">${inside}<status code="0" message="OK"/></pacemaker-result>`;

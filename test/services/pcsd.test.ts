@@ -1,9 +1,13 @@
 import { expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import {
+  createVirtualFiles,
+  createVirtualNetwork,
+  type LocalAnswer,
+  type VirtualFiles,
+} from '../../src/rehearsal/virtual/host.ts';
 import { pcsdReadiness } from '../../src/services/pcsd.ts';
-import { createVirtualFiles, type VirtualFiles } from '../../src/simulation/virtual-files.ts';
-import { createVirtualNetwork, type LocalAnswer } from '../../src/simulation/virtual-network.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
 
 const page = '/remote/check_auth';
 const socket = '/run/pcsd.socket';

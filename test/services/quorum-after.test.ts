@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CommandResult } from '../../src/ports.ts';
-import { quorumLook } from '../../src/services/corosync.ts';
-import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from '../../src/services/quorum-after.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualCommands } from '../../src/simulation/virtual-commands.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import { losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from '../../src/services/corosync.ts';
 import { corosyncs, ended, fixture, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {

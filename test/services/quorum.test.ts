@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
 import { corosyncReadiness, judgeQuorum, quorumLook } from '../../src/services/corosync.ts';
-import { createVirtualClock } from '../../src/simulation/virtual-clock.ts';
-import { createVirtualCommands } from '../../src/simulation/virtual-commands.ts';
 import { corosyncs, ended, fixture, notInstalled, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {

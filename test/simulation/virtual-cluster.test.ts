@@ -1,6 +1,6 @@
-import { answerForCluster, clusterTargets, daemons, healthy } from '../../src/simulation/virtual-cluster.ts';
-import { createVirtualHost } from '../../src/simulation/virtual-host.ts';
-import { createVirtualSystemd } from '../../src/simulation/virtual-systemd.ts';
+import { answerForCluster, clusterTargets, daemons, healthy } from '../../src/rehearsal/virtual/cluster.ts';
+import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 import { describeCluster, type ClusterNode } from '../services/cluster-contract.ts';
 
 function openVirtualNode(): Promise<ClusterNode> {

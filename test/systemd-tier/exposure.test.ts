@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
-import { guardUnit as guardName } from '../../src/guard/places.ts';
-import { guardUnit, unit as bootUnit } from '../../src/install/embedded.ts';
-import { filled, packaged } from '../../src/install/layout.ts';
-import { unitName } from '../../src/install/places.ts';
+import { guardUnit as guardName } from '../../src/engine/guard.ts';
+import { unit as bootUnit, guardUnit } from '../../src/setup/embedded.ts';
+import { filled, packaged, unitName } from '../../src/setup/layout.ts';
 import { suites } from '../lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { guardFolder, guardUnit as guardName } from '../../src/guard/places.ts';
-import { guardProgram, guardUnit, unit as bootUnit } from '../../src/install/embedded.ts';
-import { filled, packaged } from '../../src/install/layout.ts';
+import { guardFolder, guardUnit as guardName } from '../../src/engine/guard.ts';
+import { unit as bootUnit, guardProgram, guardUnit } from '../../src/setup/embedded.ts';
+import { filled, packaged } from '../../src/setup/layout.ts';
 import { contractSuites } from '../lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
 

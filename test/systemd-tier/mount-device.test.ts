@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { judgeMount } from '../../src/conditions/mount-judge.ts';
-import { unitCondition } from '../../src/conditions/unit-condition.ts';
-import type { Observation } from '../../src/conditions/condition.ts';
+import type { Observation } from '../../src/kinds/condition.ts';
+import { judgeMount } from '../../src/kinds/mount.ts';
+import { unitCondition } from '../../src/kinds/unit.ts';
 import type { Ports } from '../../src/ports.ts';
 import { connectSystemd } from '../../src/systemd/dbus-systemd.ts';
 import { suites } from '../lab/debian-tree.ts';

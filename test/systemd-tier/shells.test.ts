@@ -2,8 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { visibleOptions } from '../../src/cli/verb.ts';
-import { verbs } from '../../src/cli/verbs.ts';
+import { verbs, visibleOptions } from '../../src/cli/verbs.ts';
 import { hostileNames, startShells, type Shells } from '../cli/support/shells.ts';
 
 let shells: Shells;

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { busSocket } from '../../src/systemd/bus-address.ts';
-import type { Bus } from '../../src/systemd/bus-address.ts';
+import { busSocket, type Bus } from '../../src/systemd/bus-link.ts';
 import type { SystemdError } from '../../src/systemd/systemd.ts';
 
 type Environment = Readonly<Record<string, string>>;

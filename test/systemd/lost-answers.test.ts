@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { CallEnd } from '../../src/systemd/bus-link.ts';
 import { Jobs } from '../../src/systemd/jobs.ts';
-import type { ManagerClient } from '../../src/systemd/manager-client.ts';
+import type { ManagerClient } from '../../src/systemd/manager.ts';
 
 const unit = 'store.service';
 const accepted: CallEnd = { kind: 'reply', sender: ':1.0', body: ['/org/freedesktop/systemd1/job/7'] };

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { applyChange, decodeDetails, decodeRow, impossibleUnit, time } from '../../src/systemd/properties.ts';
+import { applyChange, decodeDetails, decodeRow, errorWord, impossibleUnit, time } from '../../src/systemd/manager.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
-import { errorWord } from '../../src/systemd/manager-client.ts';
-import { unitPath } from '../../src/systemd/unit-path.ts';
+import { unitPath } from '../../src/systemd/unit-name.ts';
 import { whyServiceDown } from '../../src/systemd/why.ts';
 
 const inactive: UnitState = { ...impossibleUnit('a.service'), loadState: 'loaded' };

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { CallEnd } from '../../src/systemd/bus-link.ts';
 import { Jobs } from '../../src/systemd/jobs.ts';
-import type { ManagerClient } from '../../src/systemd/manager-client.ts';
+import type { ManagerClient } from '../../src/systemd/manager.ts';
 
 /** One connection at a time. Jobs run until they are ended. */
 function createManager() {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { VirtualUnit } from '../../src/simulation/virtual-unit.ts';
-import { jobInTheWay, type JobInTheWay } from '../../src/systemd/job-in-the-way.ts';
+import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import { jobInTheWay, type JobInTheWay } from '../../src/systemd/why.ts';
 import { ended, watch } from './steps.ts';
 import type { World } from './world.ts';
 

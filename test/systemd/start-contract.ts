@@ -1,10 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
 import type { Refusal } from '../../src/systemd/systemd.ts';
-import type { VirtualUnit } from '../../src/simulation/virtual-unit.ts';
-import type { World } from './world.ts';
-import { ended, jobOf } from './steps.ts';
-
 import { ends, expectEnd, oneshot } from './start-ends.ts';
+import { ended, jobOf } from './steps.ts';
+import type { World } from './world.ts';
 
 interface RefusalCase {
   readonly title: string;

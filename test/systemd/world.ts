@@ -1,5 +1,5 @@
+import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
 import type { Systemd } from '../../src/systemd/systemd.ts';
-import type { VirtualUnit } from '../../src/simulation/virtual-unit.ts';
 
 /** A systemd with units of the test's choice, virtual or real, and what happens to it from outside. */
 export interface World {

@@ -1,10 +1,8 @@
 /** Failures of sbd, corosync-qdevice and dlm, which pacemaker may need. */
-import { factOf } from '../../systemd/why.ts';
+import type { UnitEvidence } from '../../cluster/evidence.ts';
 import { addQuorumDevice } from '../../cluster/remedies.ts';
-import type { Cause } from '../cause.ts';
-import type { UnitEvidence } from '../evidence.ts';
-import { fixErrorIn } from './remedies.ts';
-import { allOf, anyOf, isCulprit, isUp, logged, unless, withoutQuorum } from '../signs.ts';
+import { factOf } from '../../systemd/why.ts';
+import { allOf, anyOf, fixErrorIn, isCulprit, isUp, logged, unless, withoutQuorum, type Cause } from '../cause.ts';
 
 /** The second one is that of a remote node. */
 const sbds = ['sbd.service', 'sbd_remote.service'];

@@ -1,9 +1,17 @@
 /** Why corosync does not start or does not answer. */
 import { addQuorumProvider, correctHosts, getCorosyncConf } from '../../cluster/remedies.ts';
 import { corosync } from '../../cluster/units.ts';
-import type { Cause } from '../cause.ts';
-import { allOf, anyOf, corosyncSays, endsFor, logged, outputOf, printed } from '../signs.ts';
-import { resumeOrFindLoad } from './remedies.ts';
+import {
+  allOf,
+  anyOf,
+  corosyncSays,
+  endsFor,
+  logged,
+  outputOf,
+  printed,
+  resumeOrFindLoad,
+  type Cause,
+} from '../cause.ts';
 
 const noStart = 'corosync does not start, so this node cannot join the cluster';
 

@@ -1,8 +1,18 @@
 /** Why this node and its peers do not form one cluster. */
+import type { Evidence } from '../../cluster/evidence.ts';
 import { corosync } from '../../cluster/units.ts';
-import type { Cause } from '../cause.ts';
-import type { Evidence } from '../evidence.ts';
-import { allOf, anyOf, endsFor, isCulprit, logged, notTogether, outputOf, printed, withoutQuorum } from '../signs.ts';
+import {
+  allOf,
+  anyOf,
+  endsFor,
+  isCulprit,
+  logged,
+  notTogether,
+  outputOf,
+  printed,
+  withoutQuorum,
+  type Cause,
+} from '../cause.ts';
 
 /** corosync logs every pause. A pause explains the failure only if corosync failed or the nodes are not together. */
 const starved = allOf(

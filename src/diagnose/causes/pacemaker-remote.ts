@@ -1,8 +1,16 @@
 /** Why pacemaker_remote does not start, or why the cluster cannot connect to it. */
 import { pacemaker, pacemakerRemote as remote } from '../../cluster/units.ts';
-import type { Cause } from '../cause.ts';
-import { allOf, anyOf, culpritIs, endsFor, isCulprit, logged } from '../signs.ts';
-import { addListenAddress, fixPacemakerError } from './remedies.ts';
+import {
+  addListenAddress,
+  allOf,
+  anyOf,
+  culpritIs,
+  endsFor,
+  fixPacemakerError,
+  isCulprit,
+  logged,
+  type Cause,
+} from '../cause.ts';
 
 const staysDown = 'pacemaker_remote shuts down for good, so the cluster cannot run resources on this node';
 const settings = '/etc/default/pacemaker /etc/sysconfig/pacemaker';

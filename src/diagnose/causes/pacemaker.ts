@@ -1,8 +1,19 @@
 /** Why pacemaker does not start, does not stay, or does not join. */
 import { pacemaker } from '../../cluster/units.ts';
-import type { Cause } from '../cause.ts';
-import { anyOf, culpritIs, endsFor, isUp, logged, printed, unless, withoutQuorum } from '../signs.ts';
-import { fixErrorIn, fixPacemakerError, resumeOrFindLoad } from './remedies.ts';
+import {
+  anyOf,
+  culpritIs,
+  endsFor,
+  fixErrorIn,
+  fixPacemakerError,
+  isUp,
+  logged,
+  printed,
+  resumeOrFindLoad,
+  unless,
+  withoutQuorum,
+  type Cause,
+} from '../cause.ts';
 
 const notOnline = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
 const cib = '/var/lib/pacemaker/cib';

@@ -1,8 +1,6 @@
 /** Why pcsd does not start. */
 import { factOf } from '../../systemd/why.ts';
-import type { Cause } from '../cause.ts';
-import { anyOf, culpritSays, logged, unitOf } from '../signs.ts';
-import { addListenAddress, fixErrorIn } from './remedies.ts';
+import { addListenAddress, anyOf, culpritSays, fixErrorIn, logged, unitOf, type Cause } from '../cause.ts';
 
 const pcsd = 'pcsd.service';
 const why =

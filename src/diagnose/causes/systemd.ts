@@ -1,8 +1,7 @@
 /** Failures that any service can have. */
-import type { Cause } from '../cause.ts';
-import { isUp } from '../../systemd/unit-state.ts';
+import { isUp } from '../../systemd/systemd.ts';
 import { downs, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
-import { anyOf, culpritIs, hitStartLimit, kernelSays } from '../signs.ts';
+import { anyOf, culpritIs, hitStartLimit, kernelSays, type Cause } from '../cause.ts';
 
 const notUp = 'the service is down, and anything that needs it cannot work';
 

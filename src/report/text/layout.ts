@@ -1,5 +1,8 @@
 /** Fitting text into columns of a terminal. */
+import type { Outcome } from '../../engine/event.ts';
 import { columnsOf } from '../../lib/terminal-text.ts';
+import type { Verdict } from '../lane.ts';
+import { verdictOf } from '../words/outcome.ts';
 
 // Control characters and marks that change the direction of text: a log line must not be able to steer the terminal.
 const unprintable = /[\p{Cc}\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
@@ -81,4 +84,92 @@ function fill(first: string, text: string, columns: number): string[] {
     empty = false;
   }
   return [...lines, line.trimEnd()];
+}
+
+/** How a text may look where it is shown. The caller knows the terminal; the renderers do not. */
+export interface Style {
+  readonly columns: number;
+  readonly colour: boolean;
+  readonly utf8: boolean;
+}
+
+export type Paint = 'bold' | 'dim' | 'red' | 'green' | 'yellow';
+
+const codes: Readonly<Record<Paint, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
+
+export function paint(text: string, how: Paint, { colour }: Pick<Style, 'colour'>): string {
+  return colour && text !== '' ? `\u001b[${codes[how]}m${text}\u001b[0m` : text;
+}
+
+export const verdictPaint: Readonly<Record<Verdict, Paint>> = {
+  good: 'green',
+  doubtful: 'yellow',
+  bad: 'red',
+  none: 'dim',
+};
+
+export function paintOutcome(outcome: Outcome | null): Paint {
+  return outcome === null ? 'yellow' : verdictPaint[verdictOf(outcome)];
+}
+
+// Remedies on several lines, so that the commands in them can be copied and pasted.
+
+/** They stand for a blank at which no line may end, and for one at which a shell needs a backslash. Each is as wide as a blank. */
+const [tied, inCommand] = ['\ue000', '\ue001'];
+const programs = [
+  String.raw`muster|systemctl|journalctl|coredumpctl|timedatectl|systemd-\S+|udevadm|dmesg`,
+  String.raw`pcs|crm\w*|corosync(?:-\S+)?|stonith_admin|pacemakerd|sbd|chronyc|ntpq`,
+  String.raw`ls|df|du|mv|cp|rm|install(?= -)|groupadd|mkdir|touch|chmod|chown|sed|grep|find|ldd|man|iconv|ps|pgrep|pkill|kill|fuser|vmstat|getent|ip|ss|nc|ping|mount|findmnt`,
+].join('|');
+/** From a colon to the next semicolon that is not in quotes. */
+const command = new RegExp(`(?<=: )(?:${programs}) (?:"[^"]*"|'[^']*'|[^;"'])+`, 'g');
+
+/** As `wrap`. A command stays on one line; where it is longer than that, its lines end with a backslash, as in a shell. */
+export function wrapRemedy(first: string, remedy: string, columns: number): string[] {
+  const room = columns - widthOf(first);
+  const text = remedy.replaceAll(command, words =>
+    words.replaceAll(' ', widthOf(words) <= room ? tied : `${inCommand} `),
+  );
+  // The backslash needs two columns.
+  return wrap(first, text, text.includes(inCommand) ? columns - 1 : columns).map(line =>
+    line
+      .replace(new RegExp(`${inCommand}$`), ' \\')
+      .replaceAll(inCommand, '')
+      .replaceAll(tied, ' '),
+  );
+}
+
+// For texts whose end matters, such as the path of a disk.
+
+/** A script that is given to a shell need not be shown to its end. */
+const mostLines = 12;
+
+/** Breaks `text` at blanks, and a word that is longer than a line too. `columns` is at least 2. */
+export function wrapWhole(text: string, columns: number, style: { readonly utf8: boolean }): string[] {
+  const lines = wrap('', text, columns).flatMap(line => breakWord(line, columns));
+  if (lines.length <= mostLines) return lines;
+  return [...lines.slice(0, mostLines - 1), cut(lines.slice(mostLines - 1).join(' '), columns, style)];
+}
+
+/** After a mark that parts it, where one is near. */
+function breakWord(word: string, columns: number): string[] {
+  const lines: string[] = [];
+  let left = word;
+  while (widthOf(left) > columns) {
+    const fitting = beginning(left, columns);
+    const [parted = ''] = /^.*[/,:;=]/u.exec(fitting) ?? [];
+    const line = parted.length > fitting.length / 2 ? parted : fitting;
+    lines.push(line);
+    left = left.slice(line.length);
+  }
+  return [...lines, left];
+}
+
+function beginning(word: string, columns: number): string {
+  let text = '';
+  for (const character of word) {
+    if (widthOf(text + character) > columns) break;
+    text += character;
+  }
+  return text;
 }

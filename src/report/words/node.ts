@@ -1,14 +1,11 @@
 /** How a node is at this moment, in one line, and what to do: by its daemons, its boot unit and, where that still holds, its last run. */
-import { attentionOf } from './cluster.ts';
-import { meaningOf, obstacleWords, outcomeMeaning, verdictOf } from './outcome.ts';
-import { joinNames } from '../../lib/join-names.ts';
-import { shortList } from '../../lib/short-list.ts';
-import type { Report } from '../report.ts';
 import type { Outcome } from '../../engine/event.ts';
-import type { LiveDaemon } from '../live-daemon.ts';
-import type { BootFailure, BootUnit, FileView, SecondLook, StatusView } from '../status-view.ts';
-import type { Verdict } from '../timeline/lane.ts';
+import { joinNames, shortList } from '../../lib/words.ts';
 import { typed } from '../../systemd/unit-name.ts';
+import type { Verdict } from '../lane.ts';
+import type { Report } from '../report.ts';
+import type { BootFailure, BootUnit, FileView, LiveDaemon, SecondLook, StatusView } from '../status-view.ts';
+import { attentionOf, meaningOf, obstacleWords, outcomeMeaning, verdictOf } from './outcome.ts';
 
 export interface Headline {
   /** In capitals what is so now: `READY`, `NO RUN`, `NOT WORKING`. */

@@ -1,15 +1,18 @@
 /** Everything that muster says about one prerequisite: live, in the journal, in reports and in pictures. */
-import { isToldByAnother, toldAtOnce } from '../../engine/prerequisite-state.ts';
-import { withinDeadline } from '../../engine/unmet-ending.ts';
-import { count, times } from '../../lib/count.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { joinNames } from '../../lib/join-names.ts';
-import { stages } from './stage.ts';
-import type { PrerequisiteEvent, PrerequisiteState } from '../../engine/prerequisite-state.ts';
 import { deadlineOf, type RunState } from '../../engine/state.ts';
+import {
+  isToldByAnother,
+  toldAtOnce,
+  type PrerequisiteEvent,
+  type PrerequisiteState,
+} from '../../engine/transitions.ts';
+import { withinDeadline } from '../../engine/wait.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { count, joinNames, times } from '../../lib/words.ts';
+import type { Verdict } from '../lane.ts';
 import type { Line, Step } from '../live/narration.ts';
 import type { ReportedPrerequisite } from '../report.ts';
-import type { Verdict } from '../timeline/lane.ts';
+import { stages } from './stage.ts';
 
 interface Marked {
   readonly required: boolean;

@@ -1,15 +1,14 @@
 /** Everything that muster says about one service: live, in the journal, in reports and in pictures. */
-import { count } from '../../lib/count.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { joinNames } from '../../lib/join-names.ts';
-import { whatIsMissing } from './prerequisite.ts';
-import { stages } from './stage.ts';
 import type { SkipCause } from '../../engine/event.ts';
-import type { ServiceEvent, ServiceState } from '../../engine/service-state.ts';
 import type { RunState } from '../../engine/state.ts';
+import type { ServiceEvent, ServiceState } from '../../engine/transitions.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { count, joinNames } from '../../lib/words.ts';
+import type { Verdict } from '../lane.ts';
 import type { Level, Line, Step } from '../live/narration.ts';
 import type { ReportedAttempt, ReportedService } from '../report.ts';
-import type { Verdict } from '../timeline/lane.ts';
+import { whatIsMissing } from './prerequisite.ts';
+import { stages } from './stage.ts';
 
 export const skipMeaning: Readonly<Record<SkipCause, string>> = {
   'earlier-service': 'a service before it did not start',

@@ -1,8 +1,7 @@
 /** The name of each stage of a run: live, in the list of what the run waited for, in pictures and their legend. */
-import { joinNames } from '../../lib/join-names.ts';
-import type { ChainKind, ChainSegment } from '../chain/chain-segment.ts';
-import type { Span } from '../chain/span.ts';
-import type { Look } from '../timeline/lane.ts';
+import { joinNames } from '../../lib/words.ts';
+import type { Look } from '../lane.ts';
+import type { ChainKind, ChainSegment, Span } from '../spans.ts';
 
 export const stages: Readonly<Record<ChainKind, string>> = {
   prepare: 'before the first check',

@@ -3,9 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bashCompletion } from '../../../src/cli/completion-bash.ts';
-import { fishCompletion } from '../../../src/cli/completion-fish.ts';
-import { zshCompletion } from '../../../src/cli/completion-zsh.ts';
+import { bashCompletion, fishCompletion, zshCompletion } from '../../../src/cli/completion-scripts.ts';
 
 export interface Shells extends Disposable {
   readonly folder: string;

@@ -14,7 +14,7 @@ export interface Text {
 export function textsOfSources(): Text[] {
   const files = readdirSync(`${root}src`, { recursive: true, encoding: 'utf8' });
   return files
-    .filter(file => file.endsWith('.ts') && !/^simulation\/|embedded\.ts$|completion-|-style\.ts$/.test(file))
+    .filter(file => file.endsWith('.ts') && !/^rehearsal\/virtual\/|embedded\.ts$|completion-|styles\.ts$/.test(file))
     .flatMap(file => textsOf(`src/${file}`));
 }
 

@@ -1,10 +1,10 @@
 /** The prerequisites of a schedule: what becomes of each, and when. */
 import type { Prerequisite } from '../../../src/config/config.ts';
+import type { ConditionSpec } from '../../../src/kinds/registry.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { ConditionSpec } from '../../../src/conditions/registry.ts';
-import type { VirtualHost } from '../../../src/simulation/virtual-host.ts';
-import type { VirtualSystemd } from '../../../src/simulation/virtual-systemd.ts';
-import type { VirtualUnit } from '../../../src/simulation/virtual-unit.ts';
+import type { VirtualHost } from '../../../src/rehearsal/virtual/host.ts';
+import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
+import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import { ms } from './times.ts';
 
 type Step = (name: string, host: VirtualHost, systemd: VirtualSystemd) => void;

@@ -1,16 +1,16 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
-import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/diagnose/obstacles.ts';
 import { expect, test } from 'vitest';
 import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
-import { defaultService } from '../../../src/config/read-service.ts';
+import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/plan.ts';
+import { defaultService } from '../../../src/config/read-entries.ts';
+import { diagnose } from '../../../src/diagnose/diagnosis.ts';
+import { findObstacles } from '../../../src/diagnose/obstacles.ts';
 import type { Finding, RunEvent, Trigger } from '../../../src/engine/event.ts';
 import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
-import type { Cluster, Daemon } from '../../../src/simulation/virtual-cluster.ts';
-import { behindTheGate, servicesBehindTheCluster } from '../../../src/plan/behind-the-gate.ts';
-import type { VirtualUnit } from '../../../src/simulation/virtual-unit.ts';
+import type { Cluster, Daemon } from '../../../src/rehearsal/virtual/cluster.ts';
+import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import { isMetAt, prerequisiteOf, type Need } from './needs.ts';
 import { ms, seconds } from './times.ts';
 import { watchPorts, type Request, type WatchfulPorts } from './watchful-ports.ts';

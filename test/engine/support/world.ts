@@ -1,11 +1,8 @@
 /** A virtual node with its daemons, and what a schedule does to it. */
+import type { Orders } from '../../../src/engine/context.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
-import type { Orders } from '../../../src/engine/orders.ts';
 import type { Stop } from '../../../src/engine/stop.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
-import { createVirtualHost, type VirtualHost } from '../../../src/simulation/virtual-host.ts';
-import { createVirtualSystemd, type VirtualSystemd } from '../../../src/simulation/virtual-systemd.ts';
-import type { VirtualUnit } from '../../../src/simulation/virtual-unit.ts';
 import {
   answerForCluster,
   clusterTargets,
@@ -13,7 +10,10 @@ import {
   healthy,
   type Cluster,
   type Daemon,
-} from '../../../src/simulation/virtual-cluster.ts';
+} from '../../../src/rehearsal/virtual/cluster.ts';
+import { createVirtualHost, type VirtualHost } from '../../../src/rehearsal/virtual/host.ts';
+import { createVirtualSystemd, type VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
+import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import type { Need } from './needs.ts';
 
 export interface WorldOptions {

@@ -1,6 +1,13 @@
 import type { Rejoin } from '../../../src/config/config.ts';
-import { judge, release, type LastRun } from '../../../src/guard/judge.ts';
-import { emptyRecord, parseRecord, printRecord, type GuardRecord } from '../../../src/guard/record.ts';
+import {
+  emptyRecord,
+  judge,
+  parseRecord,
+  printRecord,
+  release,
+  type GuardRecord,
+  type LastRun,
+} from '../../../src/engine/guard.ts';
 
 export const minute = 60_000;
 

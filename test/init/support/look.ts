@@ -1,5 +1,5 @@
-import { gather, type Evidence } from '../../../src/init/evidence.ts';
 import type { Ports } from '../../../src/ports.ts';
+import { gather, type Evidence } from '../../../src/setup/init/evidence.ts';
 import type { Site } from './sites.ts';
 
 /** All that `muster init` sees on such a node. */

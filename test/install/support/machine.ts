@@ -1,13 +1,13 @@
 /** A node with an in-memory disk and a systemd that stands still, on which muster can be installed and killed. */
 import type { Config } from '../../../src/config/config.ts';
-import { install } from '../../../src/install/install.ts';
-import { migrate } from '../../../src/install/migrate.ts';
-import type { InstallContext } from '../../../src/install/step.ts';
-import { applyStopOrder } from '../../../src/install/stop-order.ts';
-import { uninstall } from '../../../src/install/uninstall.ts';
 import type { CommandResult, Program } from '../../../src/ports.ts';
-import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../plan/support/fake-systemd.ts';
-import { node } from '../../plan/support/node.ts';
+import { applyStopOrder } from '../../../src/setup/files.ts';
+import { install } from '../../../src/setup/install.ts';
+import { migrate } from '../../../src/setup/migrate.ts';
+import type { InstallContext } from '../../../src/setup/steps.ts';
+import { uninstall } from '../../../src/setup/uninstall.ts';
+import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';
+import { node } from '../../findings/support/node.ts';
 import { memoryTree, type MemoryTree } from './memory-tree.ts';
 
 export const distribution = ['corosync.service', 'pacemaker.service', 'pcsd.service'];

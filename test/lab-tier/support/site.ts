@@ -1,9 +1,9 @@
-import { symlink, mkdir } from 'node:fs/promises';
+import { mkdir, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { unit } from '../../../src/install/embedded.ts';
-import { byHand, filled } from '../../../src/install/layout.ts';
-import type { Finding } from '../../../src/plan/finding.ts';
+import type { Finding } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { unit } from '../../../src/setup/embedded.ts';
+import { byHand, filled } from '../../../src/setup/layout.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { poll } from '../../lab/poll.ts';
 

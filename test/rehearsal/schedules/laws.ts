@@ -1,11 +1,11 @@
 /** What must hold of every run, whatever happens. Each law returns what is wrong, or nothing. */
 import type { Config } from '../../../src/config/config.ts';
-import { planRun } from '../../../src/plan/plan.ts';
+import { planRun } from '../../../src/config/plan.ts';
+import type { RunEvent } from '../../../src/engine/event.ts';
 import type { Rehearsal } from '../../../src/rehearsal/rehearse.ts';
 import { metAtOnce, type Course, type Scenario } from '../../../src/rehearsal/scenario.ts';
-import { criticalChain } from '../../../src/report/chain/critical-chain.ts';
-import type { RunEvent } from '../../../src/engine/event.ts';
-import type { VirtualRequest } from '../../../src/simulation/virtual-systemd.ts';
+import type { VirtualRequest } from '../../../src/rehearsal/virtual/systemd.ts';
+import { criticalChain } from '../../../src/report/critical-chain.ts';
 
 export interface Evidence extends Rehearsal {
   readonly config: Config;

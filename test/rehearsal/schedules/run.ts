@@ -6,7 +6,7 @@
 import { argv, exit, stdout } from 'node:process';
 import * as fc from 'fast-check';
 import { rehearse } from '../../../src/rehearsal/rehearse.ts';
-import { writeScenario } from '../../../src/rehearsal/write-scenario.ts';
+import { writeScenario } from '../../../src/rehearsal/scenario-file.ts';
 import { laws } from './laws.ts';
 import { configOf, schedule, type Schedule } from './schedule.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { spansOf } from '../../../src/report/chain/spans.ts';
-import { timelineOf } from '../../../src/report/timeline/timeline.ts';
+import { timelineOf } from '../../../src/pictures/timeline.ts';
+import { spansOf } from '../../../src/report/spans.ts';
 import { event } from '../../engine/support/needs.ts';
 import { play } from '../../engine/support/schedule.ts';
 import { chainOf } from '../support/chain-of.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from 'vitest';
-import { criticalChain, longestOf } from '../../../src/report/chain/critical-chain.ts';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
+import { criticalChain, longestOf } from '../../../src/report/critical-chain.ts';
 import { chainOf } from '../support/chain-of.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, pcsd, prerequisite, reportOf, stream } from '../support/stream.ts';

@@ -1,6 +1,6 @@
-import { labelled, wordsOf } from '../../../src/messages/catalogue.ts';
 import { describe, expect, it } from 'vitest';
-import { addRun, readBoot, readBoots, readLastRun, type History } from '../../../src/report/kept/history.ts';
+import { labelled, wordsOf } from '../../../src/messages/catalogue.ts';
+import { addRun, readBoot, readBoots, readLastRun, type History } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { findBoots, numberBoots, readBootName } from '../../../src/report/kept/kept-runs.ts';
-import { renderRuns, runsDocument } from '../../../src/report/text/render-runs.ts';
-import { runsOf } from '../../../src/report/kept/kept-runs.ts';
+import { findBoots, numberBoots, readBootName, runsOf } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { renderRuns, runsDocument } from '../../../src/report/text/runs.ts';
 import { bootId, inBoot, record } from '../support/boots.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

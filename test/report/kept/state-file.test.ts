@@ -1,9 +1,9 @@
-import { wordsOf } from '../../../src/messages/catalogue.ts';
 import { describe, expect, it } from 'vitest';
-import { createStateFile, parseState } from '../../../src/report/kept/state-file.ts';
-import { createVirtualClock } from '../../../src/simulation/virtual-clock.ts';
-import * as runs from '../support/runs.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
+import { wordsOf } from '../../../src/messages/catalogue.ts';
+import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { createStateFile, parseState } from '../../../src/report/state-file.ts';
+import * as runs from '../support/runs.ts';
 
 function setUp(write?: (text: string) => Promise<void>) {
   const clock = createVirtualClock(new Date('2026-03-01T02:12:09Z'));

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { apply, initialState } from '../../../src/engine/state.ts';
-import { describeNow } from '../../../src/report/words/now.ts';
-import { createJournalLines } from '../../../src/report/live/journal.ts';
-import { liveFrame } from '../../../src/report/live/live-frame.ts';
-import { createProgressLines } from '../../../src/report/live/progress.ts';
+import { liveFrame } from '../../../src/report/live/live.ts';
+import { createJournalLines, createProgressLines } from '../../../src/report/live/narrate.ts';
 import { toReport } from '../../../src/report/to-report.ts';
+import { describeNow } from '../../../src/report/words/run.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, prerequisite, stream } from '../support/stream.ts';
 

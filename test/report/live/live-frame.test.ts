@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { liveFrame, type FrameStyle } from '../../../src/report/live/live-frame.ts';
+import { liveFrame, type FrameStyle } from '../../../src/report/live/live.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, fold, gate, pacemaker, pcsd, prerequisite, stream } from '../support/stream.ts';
 

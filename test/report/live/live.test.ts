@@ -1,11 +1,9 @@
 import { setImmediate as drain } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import type { FrameStyle } from '../../../src/report/live/live-frame.ts';
-import { startLive, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
-import { openScreen } from '../../../src/report/live/screen.ts';
-import { createProgressLines } from '../../../src/report/live/progress.ts';
-import { createVirtualClock } from '../../../src/simulation/virtual-clock.ts';
+import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { openScreen, startLive, type FrameStyle, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
+import { createProgressLines } from '../../../src/report/live/narrate.ts';
 import * as runs from '../support/runs.ts';
 import { createScreen } from '../support/screen.ts';
 import { gate, prerequisite, stream } from '../support/stream.ts';

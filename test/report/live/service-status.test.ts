@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { describeNow } from '../../../src/report/words/now.ts';
-import { createJournalLines } from '../../../src/report/live/journal.ts';
-import { createServiceStatus } from '../../../src/report/live/service-status.ts';
-import { statusLine } from '../../../src/report/live/status-line.ts';
-import { createVirtualClock } from '../../../src/simulation/virtual-clock.ts';
+import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { createJournalLines } from '../../../src/report/live/narrate.ts';
+import { createServiceStatus, statusLine } from '../../../src/report/live/service-status.ts';
+import { describeNow } from '../../../src/report/words/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { criticalChain, describeSegment } from '../../../src/report/chain/critical-chain.ts';
+import { criticalChain, describeSegment } from '../../../src/report/critical-chain.ts';
 import type { Report } from '../../../src/report/report.ts';
 
 /** `0-2100 ring0, 2.1s: why`; asserts that the whole run is covered. */

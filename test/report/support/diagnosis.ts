@@ -1,4 +1,4 @@
-import type { Diagnosis, UnitEvidence } from '../../../src/diagnose/evidence.ts';
+import type { Diagnosis, UnitEvidence } from '../../../src/cluster/evidence.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { gatePassed } from './runs.ts';
 import { corosync, pacemaker, pcsd } from './stream.ts';

@@ -1,9 +1,9 @@
 /** Builds streams of events as the engine emits them. */
-import type { ObservationStatus } from '../../../src/conditions/condition.ts';
 import type { ClusterView, PlannedPrerequisite, RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
-import { toReport } from '../../../src/report/to-report.ts';
+import type { ObservationStatus } from '../../../src/kinds/condition.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { toReport } from '../../../src/report/to-report.ts';
 
 /** `at` sets the clock for all that follow. */
 export interface Stream {

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { renderText } from '../../../src/report/text/render-text.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { renderText } from '../../../src/report/text/report.ts';
 import { withoutNas } from '../support/run-without-nas.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { UnitEvidence } from '../../../src/diagnose/evidence.ts';
+import type { UnitEvidence } from '../../../src/cluster/evidence.ts';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
+import { renderText } from '../../../src/report/text/report.ts';
 import { headingOf } from '../../../src/report/words/outcome.ts';
-import { renderText } from '../../../src/report/text/render-text.ts';
 import { diagnosis, down } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, pacemaker, pcsd, reportOf, stream } from '../support/stream.ts';

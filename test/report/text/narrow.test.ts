@@ -1,13 +1,13 @@
 /** A serial console, a phone, half of a split screen: 40 columns. */
 import { describe, expect, it } from 'vitest';
-import { planRun } from '../../../src/plan/plan.ts';
-import { numberBoots, runsOf } from '../../../src/report/kept/kept-runs.ts';
-import { renderCheck } from '../../../src/report/text/render-check.ts';
-import { renderPlan } from '../../../src/report/text/render-plan.ts';
-import { renderRuns } from '../../../src/report/text/render-runs.ts';
-import { renderText } from '../../../src/report/text/render-text.ts';
-import { config } from '../../plan/support/node.ts';
-import { inBoot, bootId, record } from '../support/boots.ts';
+import { planRun } from '../../../src/config/plan.ts';
+import { numberBoots, runsOf } from '../../../src/report/history.ts';
+import { renderPlan } from '../../../src/report/plan.ts';
+import { renderCheck } from '../../../src/report/text/check.ts';
+import { renderText } from '../../../src/report/text/report.ts';
+import { renderRuns } from '../../../src/report/text/runs.ts';
+import { config } from '../../findings/support/node.ts';
+import { bootId, inBoot, record } from '../support/boots.ts';
 import { longWait, pictured } from '../support/pictures.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

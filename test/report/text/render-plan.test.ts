@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
 import { mostPrerequisites } from '../../../src/config/fields.ts';
-import type { Finding } from '../../../src/plan/finding.ts';
-import { planRun } from '../../../src/plan/plan.ts';
-import { planDocument } from '../../../src/report/plan-document.ts';
-import { renderPlan } from '../../../src/report/text/render-plan.ts';
-import { config } from '../../plan/support/node.ts';
+import { planRun } from '../../../src/config/plan.ts';
+import type { Finding } from '../../../src/messages/findings.ts';
+import { planDocument, renderPlan } from '../../../src/report/plan.ts';
+import { config } from '../../findings/support/node.ts';
 
 const file = `
 prerequisites:

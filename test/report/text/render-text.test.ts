@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { renderText } from '../../../src/report/text/render-text.ts';
-import type { TextOptions } from '../../../src/report/text/render-text.ts';
+import type { RunEvent } from '../../../src/engine/event.ts';
+import { renderText, type TextOptions } from '../../../src/report/text/report.ts';
 import * as runs from '../support/runs.ts';
 import { prerequisite, reportOf, stream } from '../support/stream.ts';
-import type { RunEvent } from '../../../src/engine/event.ts';
 
 const plain: TextOptions = { columns: 80, colour: false, utf8: true, all: false };
 const text = (events: readonly RunEvent[], options: Partial<TextOptions> = {}) =>

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveDaemon } from '../../../src/report/live-daemon.ts';
-import type { BootUnit, StatusView } from '../../../src/report/status-view.ts';
-import { renderStatus } from '../../../src/report/text/render-status.ts';
+import type { BootUnit, LiveDaemon, StatusView } from '../../../src/report/status-view.ts';
+import { renderStatus } from '../../../src/report/text/status.ts';
 import * as runs from '../support/runs.ts';
 import { unknownNode } from '../support/status-view.ts';
 import { reportOf } from '../support/stream.ts';

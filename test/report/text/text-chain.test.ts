@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { chainLines } from '../../../src/report/text/text-chain.ts';
+import { chainLines } from '../../../src/report/text/report.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, prerequisite, reportOf, stream } from '../support/stream.ts';
 

@@ -1,8 +1,8 @@
-import { noCause } from '../../../src/diagnose/evidence.ts';
 import { describe, expect, it } from 'vitest';
-import { createJournalLines } from '../../../src/report/live/journal.ts';
-import { renderText } from '../../../src/report/text/render-text.ts';
-import { reportSchema } from '../../../src/report/report-schema.ts';
+import { noCause } from '../../../src/cluster/evidence.ts';
+import { reportSchema } from '../../../src/report/json.ts';
+import { createJournalLines } from '../../../src/report/live/narrate.ts';
+import { renderText } from '../../../src/report/text/report.ts';
 import { factOf } from '../../../src/systemd/why.ts';
 import { diagnosedBoot, diagnosis, down, todo } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';

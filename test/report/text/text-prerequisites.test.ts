@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { renderText } from '../../../src/report/text/render-text.ts';
-import { timelineOf } from '../../../src/report/timeline/timeline.ts';
+import { timelineOf } from '../../../src/pictures/timeline.ts';
+import { renderText } from '../../../src/report/text/report.ts';
 import * as runs from '../support/runs.ts';
 import { gate, prerequisite, reportOf, stream, watched, type Stream } from '../support/stream.ts';
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { widthOf } from '../../../src/report/text/layout.ts';
-import { wrapRemedy } from '../../../src/report/text/wrap-remedy.ts';
+import { widthOf, wrapRemedy } from '../../../src/report/text/layout.ts';
 
 const first = '  to do:   ';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wrapWhole } from '../../../src/report/text/wrap-whole.ts';
+import { wrapWhole } from '../../../src/report/text/layout.ts';
 
 const style = { utf8: true };
 

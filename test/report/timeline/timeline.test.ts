@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it, test } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { axisOf } from '../../../src/report/timeline/axis.ts';
-import { mostBars } from '../../../src/report/timeline/lane.ts';
-import { escape, markup } from '../../../src/report/timeline/markup.ts';
-import { dark, light, type Palette } from '../../../src/report/timeline/palette.ts';
-import { renderHtml } from '../../../src/report/timeline/render-html.ts';
-import { renderSvg } from '../../../src/report/timeline/render-svg.ts';
-import { timelineOf } from '../../../src/report/timeline/timeline.ts';
+import { axisOf } from '../../../src/pictures/axis.ts';
+import { renderHtml } from '../../../src/pictures/html.ts';
+import { escape, markup } from '../../../src/pictures/markup.ts';
+import { dark, light, type Palette } from '../../../src/pictures/styles.ts';
+import { renderSvg } from '../../../src/pictures/svg.ts';
+import { timelineOf } from '../../../src/pictures/timeline.ts';
+import { mostBars } from '../../../src/report/lane.ts';
 import {
   crowd,
   degraded,

@@ -1,0 +1,223 @@
+/** What the daemons have logged, in the journal and in their own files. */
+import type { Milliseconds } from '../lib/duration.ts';
+import type { CommandOptions, CommandResult, Files, Ports } from '../ports.ts';
+import type { UnitDetails } from '../systemd/systemd.ts';
+import { confSections, readCorosyncConf } from './corosync-conf.ts';
+
+const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
+/** True if a line of a log file, `Dec 21 09:14:03…`, is not older than `since`. It has local time without a year. */
+export function isSince(line: string, since: Date): boolean {
+  const [, month = '', day = '', time = ''] = /^(\w{3}) +(\d+) ([\d:]{8})/.exec(line) ?? [];
+  if (!months.includes(month)) return false;
+  // January comes after December.
+  const monthsLater = (months.indexOf(month) - since.getMonth() + 12) % 12;
+  if (monthsLater > 0) return monthsLater < 6;
+  return `${day.padStart(2, '0')} ${time}` >= since.toLocaleString('sv-SE').slice('2026-12-'.length);
+}
+
+// corosync's own log file. With `to_syslog: no`, only this file has the reason for its exit.
+
+/** Undefined if corosync logs to the journal, as usual. */
+async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | undefined> {
+  const text = await readCorosyncConf(files).catch(() => undefined);
+  const logging = confSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
+  const path = logging?.get('logfile');
+  return logging?.get('to_syslog') === 'no' && path?.startsWith('/') ? path : undefined;
+}
+
+/** `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`, with parts of a second in corosync 3. */
+const form = /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/;
+
+/** The line as the journal would have it. Undefined if it is older than `since`. */
+function corosyncLine(line: string, since: Date): string | undefined {
+  return isSince(line, since) ? form.exec(line)?.[1] : undefined;
+}
+
+export interface LogPorts extends Pick<Ports, 'commands'> {
+  readonly files: Pick<Ports['files'], 'read'>;
+}
+
+interface OwnFile {
+  path(files: LogPorts['files']): Promise<string | undefined>;
+  /** What a line of this run tells. Undefined for any other. */
+  telling(line: string, since: Date): string | undefined;
+}
+
+/** Daemons that log the reason for their exit only in a file of their own. */
+const ownFiles: Readonly<Record<string, OwnFile>> = {
+  'corosync.service': { path: corosyncLogFile, telling: corosyncLine },
+  // Since Pacemaker 2.1.6, this daemon logs nothing to the journal.
+  'pacemaker_remote.service': {
+    path: () => Promise.resolve('/var/log/pacemaker/pacemaker.log'),
+    telling: (line, since) =>
+      isSince(line, since)
+        ? /\bpacemaker-remoted *\[\d+\] .*?\t((?:warning|error|crit): .*)/.exec(line)?.[1]
+        : undefined,
+  },
+  'pcsd.service': {
+    path: () => Promise.resolve('/var/log/pcsd/pcsd.log'),
+    telling(line, since) {
+      const time = /^\w, \[(\S+) #\d+\] +(?:ERROR|FATAL) -- :/.exec(line)?.[1];
+      // Local time without a zone: `2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
+      return time !== undefined && time.replace('T', ' ') >= since.toLocaleString('sv-SE') ? line.trim() : undefined;
+    },
+  },
+};
+
+/** One run of a unit. */
+export interface Invocation {
+  readonly unit: string;
+  /** The invocation id of systemd. Empty if unknown. */
+  readonly id: string;
+  /** The boot in which it ran, as the kernel writes it. Undefined for the current one. */
+  readonly bootId?: string;
+  /** Its main process, which may have exited. 0 if unknown. */
+  readonly pid?: number;
+  /**
+   * Earlier lines in a file of the daemon belong to another run. It also limits the journal if the id is unknown. If
+   * undefined, the file is not read.
+   */
+  readonly since?: Date;
+}
+
+/** The last one of a unit. */
+export function invocationOf({ name, invocationId, service }: UnitDetails, bootId: string): Invocation {
+  return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0 };
+}
+
+export interface LogLimits {
+  readonly timeout: Milliseconds;
+  readonly lines: number;
+}
+
+/** Each read takes about 0.1 s, in which the journal catches up. On a busy node it can be a second late. */
+const mostReadings = 10;
+
+/**
+ * Reads the log of a unit that has just ended, again if needed, because systemd may report the end before the journal
+ * has the last lines. `journalctl --sync` is not used: with a disk that hangs, systemd 257 could then log nothing at
+ * all.
+ */
+export async function lastLog(ports: LogPorts, invocation: Invocation, signal: AbortSignal): Promise<string[]> {
+  let log: string[] = [];
+  for (let reading = 1; reading <= mostReadings; reading++) {
+    const { lines, isWhole } = await tryToRead(ports, invocation, signal, { timeout: 5000, lines: 10 });
+    log = lines;
+    // If the journal cannot be read, waiting does not help.
+    if (!isWhole || !mayYetSpeak(invocation.unit, log)) break;
+  }
+  return log;
+}
+
+/**
+ * The last log lines of one invocation of a unit, those of systemd about it, and then those in a file of the daemon.
+ * Empty if nothing can be read. Bounded in time and size.
+ */
+export async function readLog(
+  ports: LogPorts,
+  invocation: Invocation,
+  signal: AbortSignal,
+  limits: LogLimits,
+): Promise<string[]> {
+  const { lines } = await tryToRead(ports, invocation, signal, limits);
+  return lines;
+}
+
+/** `isWhole`: the journal could be read, even if it is empty. */
+async function tryToRead(
+  ports: LogPorts,
+  { unit, id, bootId, pid, since }: Invocation,
+  signal: AbortSignal,
+  { timeout, lines }: LogLimits,
+): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
+  const options = { timeout, signal, maxOutput: 128 * 1024 };
+  const boot = bootId?.replaceAll('-', '');
+  // In a sandbox inside a container, journalctl takes another boot for the current one.
+  const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
+  const during = since ? `--since=@${Math.floor(since.getTime() / 1000)}` : thisBoot;
+  // On a busy node, the journal cannot tell the unit of a process that exits right after its last line.
+  const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`];
+  const match =
+    id === '' ? ['--unit', unit, during] : [`_SYSTEMD_INVOCATION_ID=${id}`, '+', `INVOCATION_ID=${id}`, ...ofProcess];
+  const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
+  const [inJournal, inFile] = await Promise.all([
+    ports.commands.run(journal, options),
+    since ? linesInOwnFile(unit, ports, since, options) : [],
+  ]);
+  const told = linesOf(inJournal);
+  const more = inFile.filter(line => !told.some(each => each.trim() === line));
+  return { lines: [...told, ...more], isWhole: inJournal.exitCode === 0 };
+}
+
+/** Of the last 50 lines those that the daemon wrote since then. */
+export async function linesInOwnFile(
+  unit: string,
+  { commands, files }: LogPorts,
+  since: Date,
+  options: CommandOptions,
+): Promise<string[]> {
+  const file = ownFiles[unit];
+  const path = await file?.path(files);
+  if (file === undefined || path === undefined) return [];
+  const lines = linesOf(await commands.run(['tail', '--lines=50', path], options));
+  return lines.flatMap(line => file.telling(line, since) ?? []);
+}
+
+function linesOf({ exitCode, stdout }: CommandResult): string[] {
+  if (exitCode !== 0) return [];
+  return stdout.split('\n').filter(line => line.trim() !== '');
+}
+
+/**
+ * The reason that a daemon gives for its exit, from its last log lines. Undefined if it gives none. An exit status
+ * alone sends an administrator to the journal, and pcsd's reason is not even there.
+ */
+export function ownWords(unit: string, log: readonly string[]): string | undefined {
+  return known[unit]?.(log);
+}
+
+/**
+ * True if the daemon usually gives a reason but has not yet, because the journal may be late. A killed daemon gives
+ * none. pacemaker gives one only with exit status 100, which systemd does not count as a failure.
+ */
+export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
+  if (known[unit] === undefined || ownWords(unit, log) !== undefined) return false;
+  const hasNone =
+    unit === 'pacemaker.service' ? /: Main process exited/ : /: Main process exited, code=(?:killed|dumped)/;
+  return !log.some(line => hasNone.test(line));
+}
+
+/** Lines of systemd begin with the name of the unit, or with what systemd does to it. */
+const systemdSays = /^(?:\S+\.service: |St(?:art|opp)(?:ing|ed) |Failed to start )/;
+
+const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
+
+const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
+  // It logs the cause just before the line about its exit. Lines of systemd may be between them.
+  'corosync.service': log => {
+    const own = log.filter(line => !systemdSays.test(line));
+    const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));
+    // Without its ring address or port, it ends without that line.
+    const last = own[exits - 1] ?? own.findLast(line => endsAtOnce.test(line)) ?? '';
+    const ofService = /^\s*\[SERV *\] Service engine \S+ failed to load for reason '(.*)'/.exec(last)?.[1];
+    return ofService ?? /^\s*\[(?:MAIN|TOTEM) *\] (.*)$/.exec(last)?.[1]?.trim();
+  },
+  // Its last line after it has exited. On a busy machine, the journal may have it after systemd's lines about the exit.
+  'corosync-qdevice.service': log => {
+    if (!log.some(line => line.startsWith('corosync-qdevice.service: Main process exited'))) return undefined;
+    const line = log.findLast(each => !systemdSays.test(each));
+    return line?.trim().replace(/\.$/, '');
+  },
+  // Exit status 100 counts as success, and systemd forgets how a successful unit ended if nothing refers to it.
+  'pacemaker.service': log => {
+    const last = log.findLast(line => !/^(?:pacemaker\.service: |Stopp(?:ing|ed) )/.test(line));
+    return /\b(Shutting down and staying down after fatal error)\s*$/.exec(last ?? '')?.[1];
+  },
+  'pcsd.service': log => {
+    const line = log.findLast(text => pcsdSaysWhy.test(text));
+    return pcsdSaysWhy.exec(line ?? '')?.[1]?.trim();
+  },
+};
+
+const pcsdSaysWhy = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;

@@ -1,0 +1,90 @@
+/** Text that a program reads in another way than its author meant. */
+import { usualConf } from '../cluster/corosync-conf.ts';
+import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
+import { misreading } from '../lib/saved-text.ts';
+import type { Finding } from '../messages/findings.ts';
+import type { Check, Sight } from './sight.ts';
+
+/** Comments in an old encoding, such as Latin-1. */
+export function checkComments({ config }: Sight): Finding[] {
+  return (config.foreignComments ?? []).map(({ file, line }) => ({
+    code: 'old-encoding',
+    severity: 'warning',
+    message: `the comment in line ${line} of ${file} is not UTF-8. muster ignores it, but other programs may refuse the file`,
+    remedy: 'save the file as UTF-8, or type the comment again',
+  }));
+}
+
+const settings = ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd', 'sbd'];
+const fixed = [
+  usualConf,
+  '/etc/fstab',
+  '/etc/hosts',
+  ...['default', 'sysconfig'].flatMap(folder => settings.map(name => `/etc/${folder}/${name}`)),
+];
+const drbdFolder = '/etc/drbd.d';
+
+/** Files that were saved in a way that their own program misreads. */
+export async function checkSavedText({ saved }: Pick<Sight, 'saved'>): Promise<Finding[]> {
+  const drbd = ((await saved.list(drbdFolder)) ?? []).map(name => `${drbdFolder}/${name}`);
+  const paths = [...fixed, ...drbd.filter(path => path.endsWith('.res'))];
+  const found = await Promise.all(paths.map(async path => misreading(path, (await saved.read(path)) ?? '') ?? []));
+  return found.flat().map(({ message, remedy, isRefused }) => ({
+    code: 'saved-text',
+    severity: isRefused ? 'error' : 'warning',
+    message,
+    remedy,
+  }));
+}
+
+/**
+ * A `*` that muster takes literally. It is no error of the file, because such a file has always been valid, and a boot
+ * must not refuse it.
+ */
+export function checkStars(severity: Finding['severity']): Check {
+  return async ({ config, files }) => {
+    const owners = [
+      ...config.prerequisites.map(({ name, spec }) => ({ name, subject: `prerequisite ${name}`, spec })),
+      ...config.services.flatMap(({ unit, ready }) =>
+        ready ? { name: undefined, subject: `ready: of ${unit}`, spec: ready } : [],
+      ),
+    ];
+    const found = owners.flatMap(({ name, subject, spec }) =>
+      leavesOf(spec).map(async (leaf): Promise<Finding[]> => {
+        const value = namesIn(leaf).find(text => text.includes('*'));
+        if (value === undefined) return [];
+        // A file may really have such a name.
+        if (value.startsWith('/') && (await files.type(value).catch(() => undefined))) return [];
+        const message = `${subject} has ${value}, where * is no pattern, so muster looks for exactly that name`;
+        return [
+          { code: 'not-a-pattern', severity, message, remedy: remedyFor(leaf), ...(name && { prerequisite: name }) },
+        ];
+      }),
+    );
+    return (await Promise.all(found)).flat();
+  };
+}
+
+/** These take paths, and leave patterns to a shell. */
+const needShell = /(?:^|\/)(?:test|\[|ls|stat|cat|mountpoint|blockdev|lsblk)$/;
+
+/** The values that name something. In a regular expression, a URL or a header, a `*` has a meaning of its own. */
+function namesIn(spec: ConditionSpec): readonly string[] {
+  if (spec.kind === 'http') return [new URL(spec.settings.http).hostname, spec.settings.ca ?? ''];
+  if (spec.kind === 'command') {
+    const [program, ...words] = spec.settings.command;
+    return [program, ...(needShell.test(program) ? words.filter(word => word.startsWith('/')) : [])];
+  }
+  if ('count' in spec.settings) return [];
+  const values = Object.entries<unknown>({ ...spec.settings }).flatMap(([key, value]) =>
+    key === 'contains' ? [] : value,
+  );
+  return values.filter(value => typeof value === 'string');
+}
+
+function remedyFor({ kind, settings }: ConditionSpec): string {
+  if (kind === 'path' && settings.absent) return 'write `not: { path: PATTERN, count: 1 }`';
+  if (kind === 'device' || kind === 'path') return 'add `count:` with the number of matches that must be there';
+  if (kind === 'command') return 'use `path:` with `count:`, or let a shell run the command: [sh, -c, "…"]';
+  return 'write the full name; for several names use `all`, `any` or `atLeast`';
+}

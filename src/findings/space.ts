@@ -1,0 +1,47 @@
+import { corosync, pacemaker } from '../cluster/units.ts';
+import type { Obstacle } from '../messages/findings.ts';
+import type { Files } from '../ports.ts';
+
+/** A full file system often keeps a few blocks. */
+const least = 256 * 1024;
+
+/** Undefined if that is unknown. */
+export async function isFull(path: string, files: Pick<Files, 'space'>): Promise<boolean | undefined> {
+  const space = await files.space(path).catch(() => undefined);
+  return space && (space.free < least || !space.hasInodes);
+}
+
+/** After one failed write, pacemaker saves nothing until it gets this signal, and then only with the next change. */
+export const saveCib =
+  'let pacemaker write again: pkill -PIPE -x pacemaker-based; save the configuration: crm_attribute -n last-lrm-refresh -v $(date +%s)';
+
+const folders = [
+  {
+    unit: pacemaker,
+    path: '/var/lib/pacemaker',
+    // The folder of the CIB may be a file system of its own, but only root can look at it.
+    below: ['/var/lib/pacemaker/cib'],
+    loss: 'pacemaker cannot save changes of the configuration, and this node loses them when it stops',
+    then: `; ${saveCib}`,
+  },
+  {
+    unit: corosync,
+    path: '/var/lib/corosync',
+    below: [],
+    loss: 'corosync may exit when a node joins or leaves, because it cannot save its ring ID',
+    then: '',
+  },
+];
+
+/** Only the first one, because both are usually on one file system. */
+export async function fullDisk(units: readonly string[], files: Pick<Files, 'space'>): Promise<Obstacle[]> {
+  for (const { unit, path, below, loss, then } of folders) {
+    for (const folder of units.includes(unit) ? [path, ...below] : []) {
+      if ((await isFull(folder, files)) !== true) continue;
+      const message = `the file system of ${folder} is full, so ${loss}`;
+      const remedy = `free some space or inodes: df --output=target,avail,iavail ${folder}${then}`;
+      return [{ code: 'disk-full', severity: 'warning', effect: `${folder} is full`, blocks: false, message, remedy }];
+    }
+  }
+  return [];
+}

@@ -1,0 +1,97 @@
+/** Waits that end in time, on abort, or one after the other. */
+import type { Milliseconds } from './duration.ts';
+
+export const timedOut: unique symbol = Symbol('timed out');
+
+/** The part of a clock that is needed here. */
+interface Sleeper {
+  sleep(duration: Milliseconds, signal: AbortSignal): Promise<void>;
+}
+
+/** `promise`, or `timedOut` when `limit` passes first; rejects when `signal` aborts first. Leaves no timer and no listener. */
+export async function within<T>(
+  promise: Promise<T>,
+  limit: Milliseconds,
+  clock: Sleeper,
+  signal: AbortSignal,
+): Promise<T | typeof timedOut> {
+  // Left to nobody when it is too late already: its own failure must not end the process then.
+  promise.catch(() => undefined);
+  signal.throwIfAborted();
+  const timer = new AbortController();
+  const aborted = Promise.withResolvers<never>();
+  const onAbort = () => aborted.reject(signal.reason as Error);
+  signal.addEventListener('abort', onAbort, { once: true });
+  const limits = Number.isFinite(limit)
+    ? [
+        clock.sleep(limit, timer.signal).then(
+          () => timedOut,
+          () => new Promise<never>(() => undefined),
+        ),
+      ]
+    : [];
+  try {
+    return await Promise.race([promise, aborted.promise, ...(limits as Promise<typeof timedOut>[])]);
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+    timer.abort(new Error('settled'));
+  }
+}
+
+export interface OneAtATime {
+  (): void;
+  /** Resolves once nothing runs and nothing is wanted. */
+  idle(): Promise<void>;
+}
+
+/**
+ * Runs `work` on demand, never twice at once. Demands made while it runs are answered by one more run: what it has seen
+ * may be older than they are.
+ */
+export function oneAtATime(work: () => Promise<void>): OneAtATime {
+  const state = { running: false, wanted: false };
+  let current = Promise.resolve();
+  const run = async (): Promise<void> => {
+    state.running = true;
+    try {
+      while (state.wanted) {
+        state.wanted = false;
+        await work();
+      }
+    } finally {
+      state.running = false;
+    }
+  };
+  const demand = () => {
+    state.wanted = true;
+    if (!state.running) current = run();
+  };
+  return Object.assign(demand, { idle: () => current });
+}
+
+/** Has the work done once more, if there is any, and waits for it. */
+export async function lookAgain(work: OneAtATime | undefined): Promise<void> {
+  work?.();
+  await work?.idle();
+}
+
+/**
+ * Settles like `promise`, or rejects with the reason of the signal at once on abort. The result of the promise is then
+ * ignored.
+ */
+export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason as Error);
+    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+    if (signal.aborted) onAbort();
+    else signal.addEventListener('abort', onAbort, { once: true });
+  });
+}
+
+/** For `catch`: an error after the abort is ignored, an earlier one is thrown. */
+export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined {
+  return error => {
+    if (!signal.aborted) throw error;
+    return undefined;
+  };
+}

@@ -1,0 +1,216 @@
+/** The runs of this boot and of earlier ones: one file a boot, `<boot id>.json`, in a folder of muster's own. */
+import * as z from 'zod/mini';
+import { messageOf } from '../lib/words.ts';
+import type { Said } from '../messages/catalogue.ts';
+import type { Store, StoredFile } from '../ports.ts';
+import { parseJson, reportSchema } from './json.ts';
+import type { Report } from './report.ts';
+
+/** The newest runs of a boot, and the newest boots, that are kept. */
+export const mostRuns = 20;
+export const mostBoots = 50;
+
+export interface BootRecord {
+  readonly schema: 'muster.boot/1';
+  readonly bootId: string;
+  /** In the order they ran; never empty. */
+  readonly runs: readonly Report[];
+}
+
+const schema = z.looseObject({
+  schema: z.literal('muster.boot/1'),
+  bootId: z.string(),
+  runs: z.array(z.unknown()).check(z.minLength(1)),
+});
+
+/** A boot id as the kernel writes it. Nothing else becomes a file name, and files of other names are not ours. */
+const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
+
+/** Left behind by a run that was killed while it wrote. */
+const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
+
+export interface History {
+  readonly store: Store;
+  /** Takes a line on whatever is skipped because it cannot be read or written. */
+  readonly notice: (...said: Said) => void;
+}
+
+/** Adds a finished run to its boot and forgets the oldest. False when it could not be kept; the notice says why. */
+export async function addRun(history: History, report: Report): Promise<boolean> {
+  const { store, notice } = history;
+  const { bootId } = report;
+  if (!bootIdPattern.test(bootId)) {
+    notice('report-not-kept', { reason: `${JSON.stringify(bootId)} is not a boot id` });
+    return false;
+  }
+  const name = `${bootId}.json`;
+  // Whether each of them is a report is for who reads it: to check twenty large ones took 100 MB.
+  const earlier = (await readFile(history, name))?.runs ?? [];
+  const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
+  try {
+    await store.writeAtomic(name, `${JSON.stringify(record)}\n`);
+  } catch (error) {
+    notice('report-not-kept', { reason: `${name} cannot be written: ${messageOf(error)}` });
+    return false;
+  }
+  await forgetOldBoots(history, name);
+  return true;
+}
+
+/** The last run of all that are kept. */
+export async function readLastRun(history: History): Promise<Report | undefined> {
+  for (const { name } of newestFirst(await list(history))) {
+    const record = await readRecord(history, name);
+    if (record) return record.runs.at(-1);
+  }
+  return undefined;
+}
+
+/**
+ * The runs of a boot, counted as journalctl counts: 0 is the current one, -1 the one before. Undefined when muster did
+ * not run in it, or when nothing is kept of it.
+ */
+export async function readBoot(
+  history: History,
+  offset: number,
+  currentBootId: string,
+): Promise<BootRecord | undefined> {
+  const current = `${currentBootId}.json`;
+  if (offset === 0) return readRecord(history, current);
+  let left = -offset;
+  for (const { name } of newestFirst(await list(history))) {
+    const record = name === current ? undefined : await readRecord(history, name);
+    if (record && --left === 0) return record;
+  }
+  return undefined;
+}
+
+/** All boots of which something is kept, the newest first. */
+export async function readBoots(history: History): Promise<BootRecord[]> {
+  const files = newestFirst(await list(history));
+  const records = await Promise.all(files.map(({ name }) => readRecord(history, name)));
+  return records.filter(record => record !== undefined);
+}
+
+async function readRecord(history: History, name: string): Promise<BootRecord | undefined> {
+  const file = await readFile(history, name);
+  if (!file) return undefined;
+  const runs = file.runs.flatMap(run => reportSchema.safeParse(run).data ?? []);
+  if (runs.length === 0) {
+    history.notice('record-skipped', { file: name, reason: notOurs });
+    return undefined;
+  }
+  const lost = file.runs.length - runs.length;
+  if (lost > 0) history.notice('runs-skipped', { file: name, lost: String(lost), all: String(file.runs.length) });
+  return { schema: 'muster.boot/1', bootId: file.bootId, runs };
+}
+
+/** Its runs as they are written there: any may be damaged. */
+async function readFile({ store, notice }: History, name: string): Promise<z.output<typeof schema> | undefined> {
+  let text: string | undefined;
+  try {
+    text = await store.read(name);
+  } catch (error) {
+    notice('record-skipped', { file: name, reason: messageOf(error) });
+    return undefined;
+  }
+  if (text === undefined) return undefined;
+  const file = schema.safeParse(parseJson(text));
+  if (!file.success) notice('record-skipped', { file: name, reason: notOurs });
+  return file.data;
+}
+
+const notOurs = "it is not a record of muster's (schema muster.boot/1), or damaged";
+
+async function forgetOldBoots(history: History, justWritten: string): Promise<void> {
+  const files = await list(history);
+  const others = newestFirst(files).filter(({ name }) => name !== justWritten);
+  const halfWritten = files.filter(({ name }) => temporaryPattern.test(name));
+  for (const { name } of [...others.slice(mostBoots - 1), ...halfWritten]) {
+    try {
+      await history.store.remove(name);
+    } catch (error) {
+      history.notice('record-not-removed', { file: name, reason: messageOf(error) });
+    }
+  }
+}
+
+async function list({ store, notice }: History): Promise<readonly StoredFile[]> {
+  try {
+    return await store.list();
+  } catch (error) {
+    notice('records-unlisted', { reason: messageOf(error) });
+    return [];
+  }
+}
+
+function newestFirst(files: readonly StoredFile[]): StoredFile[] {
+  return files.filter(isRecordName).sort((one, other) => other.modifiedMs - one.modifiedMs);
+}
+
+function isRecordName({ name }: StoredFile): boolean {
+  return name.endsWith('.json') && bootIdPattern.test(name.slice(0, -'.json'.length));
+}
+
+// The runs that are kept, by boot, and how a user names one of them.
+
+export interface KeptBoot {
+  /** As journalctl counts, over the boots of which a run is kept: 0 is the current one, -1 the one before. */
+  readonly offset: number;
+  readonly bootId: string;
+  /** In the order they ran; never empty. */
+  readonly runs: readonly Report[];
+}
+
+export interface KeptRun {
+  readonly boot: Pick<KeptBoot, 'offset' | 'bootId'>;
+  /** 1 is the first of its boot. */
+  readonly number: number;
+  readonly report: Report;
+}
+
+/** How a boot is named: by its place, or by how its id begins. */
+export type BootName = { readonly offset: number } | { readonly prefix: string };
+
+/** `records`: the newest first. */
+export function numberBoots(records: readonly BootRecord[], currentBootId: string): KeptBoot[] {
+  const isCurrent = ({ bootId }: BootRecord) => plain(bootId) === plain(currentBootId);
+  const earlier = records.filter(record => !isCurrent(record));
+  return [
+    ...records.filter(isCurrent).map(({ bootId, runs }) => ({ offset: 0, bootId, runs })),
+    ...earlier.map(({ bootId, runs }, index) => ({ offset: -1 - index, bootId, runs })),
+  ];
+}
+
+/** Undefined when it is neither a place nor the beginning of an id. */
+export function readBootName(text: string): BootName | undefined {
+  if (/^(-\d{1,9}|[-+]?0)$/.test(text)) return { offset: Number(text) };
+  const prefix = plain(text);
+  return /^[0-9a-f]{4,32}$/.test(prefix) ? { prefix } : undefined;
+}
+
+/** None when it is not kept, several when the beginning of an id fits more than one. */
+export function findBoots(boots: readonly KeptBoot[], name: BootName): KeptBoot[] {
+  // -0 is 0.
+  if ('offset' in name) return boots.filter(({ offset }) => offset - name.offset === 0);
+  return boots.filter(({ bootId }) => plain(bootId).startsWith(name.prefix));
+}
+
+export function runsOf({ offset, bootId, runs }: KeptBoot): KeptRun[] {
+  return runs.map((report, index) => ({ boot: { offset, bootId }, number: index + 1, report }));
+}
+
+/** `this boot`, `boot -2`. */
+export function describeBoot({ offset }: Pick<KeptBoot, 'offset'>): string {
+  return offset === 0 ? 'this boot' : `boot ${offset}`;
+}
+
+/** As much of an id as tells it from others in practice, and fits a line. */
+export function shortId(bootId: string): string {
+  return bootId.slice(0, 8);
+}
+
+/** Boot ids are written with dashes and without. */
+function plain(bootId: string): string {
+  return bootId.replaceAll('-', '').toLowerCase();
+}

@@ -1,0 +1,56 @@
+/** Says where muster's files are: from a package or from an installation by hand. */
+import type { Program, Tree } from '../ports.ts';
+
+export interface Layout {
+  readonly command: string;
+  /** Contains the files that only the command and the units use. */
+  readonly folder: string;
+  /** The schema of the prerequisites file. The first line of the starter file names it for editors. */
+  readonly schema: string;
+  readonly unitFolder: string;
+}
+
+/** `muster install` copies its own program and writes the units. */
+export const byHand: Layout = {
+  command: '/usr/local/sbin/muster',
+  folder: '/usr/local/lib/muster',
+  schema: '/usr/local/lib/muster/schema.json',
+  unitFolder: '/etc/systemd/system',
+};
+
+/** A .deb or .rpm contains all of this, so `muster install` copies nothing. */
+export const packaged: Layout = {
+  command: '/usr/sbin/muster',
+  folder: '/usr/lib/muster',
+  schema: '/usr/share/muster/schema.json',
+  unitFolder: '/usr/lib/systemd/system',
+};
+
+/** Returns the layout of the running program. Everything but the package's program counts as an installation by hand. */
+export async function layoutOf(tree: Pick<Tree, 'realPath'>, program: Program): Promise<Layout> {
+  const isPackaged = program.form === 'executable' && program.executable === (await tree.realPath(packaged.command));
+  return isPackaged ? packaged : byHand;
+}
+
+/** Fills in a unit of `units/`: each `@field@` becomes that field of the layout. */
+export function filled(unit: string, layout: Layout): string {
+  return unit.replace(/@(command|folder)@/g, (_, field: 'command' | 'folder') => layout[field]);
+}
+
+/**
+ * The starter file, with the schema where this layout has it; the example names that of an installation by hand. Keep its text: dpkg asks
+ * every administrator about a changed conffile, and `muster init` would take the starter file of an earlier version for the administrator's own.
+ */
+export function starterFile(example: string, layout: Layout): string {
+  return example.replace(byHand.schema, layout.schema);
+}
+
+/** Files that `muster install` writes with both layouts. */
+export { defaultFile as configPath } from '../config/load-config.ts';
+
+export const unitName = 'muster.service';
+/** Man pages of an installation by hand. */
+export const manFolder = '/usr/local/share/man';
+export const recordPath = '/var/lib/muster/install.json';
+/** Keeps the files that muster has replaced. */
+export const replacedFolder = '/var/lib/muster/replaced';

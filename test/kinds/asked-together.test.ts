@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import { askedTogether } from '../../src/kinds/ip.ts';
+
+function setUp() {
+  const asked: { readonly signal: AbortSignal; readonly answer: (text: string) => void }[] = [];
+  const ask = askedTogether((_source: object, signal) => {
+    const { promise, resolve } = Promise.withResolvers<string>();
+    asked.push({ signal, answer: resolve });
+    return promise;
+  });
+  return { asked, ask, source: {} };
+}
+
+it('asks once for all who ask in the same tick, and anew for who comes later', async () => {
+  const { asked, ask, source } = setUp();
+  const { signal } = new AbortController();
+  const together = Promise.all([ask(source, signal), ask(source, signal)]);
+  await Promise.resolve();
+  const later = ask(source, signal);
+  expect(asked).toHaveLength(2);
+  asked[0]?.answer('old');
+  asked[1]?.answer('new');
+  expect([await together, await later]).toEqual([['old', 'old'], 'new']);
+});
+
+it('asks each source for itself', () => {
+  const { asked, ask } = setUp();
+  const { signal } = new AbortController();
+  void ask({}, signal);
+  void ask({}, signal);
+  expect(asked).toHaveLength(2);
+});
+
+it('gives up the question when nobody waits for its answer any more', async () => {
+  const { asked, ask, source } = setUp();
+  const [first, second] = [new AbortController(), new AbortController()];
+  const [one, other] = [ask(source, first.signal), ask(source, second.signal)];
+  first.abort(new Error('no time'));
+  await expect(one).rejects.toThrow('no time');
+  expect(asked[0]?.signal.aborted).toBe(false);
+  second.abort(new Error('stopped'));
+  await expect(other).rejects.toThrow('stopped');
+  expect(asked[0]?.signal.aborted).toBe(true);
+});
+
+it('asks nothing for who has given up before', async () => {
+  const { asked, ask, source } = setUp();
+  await expect(ask(source, AbortSignal.abort(new Error('stopped')))).rejects.toThrow('stopped');
+  expect(asked).toEqual([]);
+});

@@ -1,0 +1,31 @@
+/** Tables of explanations. Each row has a state of the node and the words that muster gives for it. */
+import { expect, it } from 'vitest';
+import type { ObservationStatus } from '../../../src/kinds/condition.ts';
+import { conditionOf, type ConditionSpec } from '../../../src/kinds/registry.ts';
+import { createWorld, polling, type World } from './world.ts';
+
+export interface Explanation {
+  readonly title: string;
+  readonly spec: ConditionSpec;
+  readonly world: (world: World) => void;
+  readonly status: ObservationStatus;
+  readonly reason: string;
+  readonly hint?: string;
+}
+
+export function testExplanations(rows: readonly Explanation[]): void {
+  it.each(rows)('$title: $status', async ({ spec, world: arrange, status, reason, hint }) => {
+    const world = createWorld();
+    arrange(world);
+    const seen = await world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
+    expect({ status: seen.status, reason: seen.reason, hint: seen.hint }).toEqual({ status, reason, hint });
+  });
+}
+
+/** Reads a spec as the file would. */
+export function specOf<Key extends ConditionSpec['kind']>(
+  kind: Key,
+  settings: Extract<ConditionSpec, { kind: Key }>['settings'],
+): ConditionSpec {
+  return { kind, settings } as ConditionSpec;
+}
