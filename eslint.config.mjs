@@ -26,7 +26,14 @@ export default tseslint.config(
   },
   {
     files: ['src/**/*.ts'],
-    ignores: ['src/run-process.ts', 'src/host/**', 'src/systemd/**', 'src/rehearsal/virtual/**', 'src/lib/iso-time.ts'],
+    ignores: [
+      'src/run-process.ts',
+      'src/host/**',
+      'src/systemd/**',
+      'src/rehearsal/virtual/**',
+      'src/lib/iso-time.ts',
+      'src/setup/embedded.ts',
+    ],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -1,10 +1,21 @@
 // What both builds of the program have in common: dist/muster.mjs and dist/muster.
 import { mkdir, readFile, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 
 export const root = fileURLToPath(new URL('../', import.meta.url));
+
+/** The program is one file, so it carries the texts that this module reads. */
+const embedding = {
+  name: 'embedding',
+  setup({ onLoad }) {
+    onLoad({ filter: /src\/setup\/embedded\.ts$/ }, async ({ path }) => {
+      const texts = Object.entries(await import(pathToFileURL(path).href));
+      return { contents: texts.map(([name, text]) => `export const ${name} = ${JSON.stringify(text)};`).join('\n') };
+    });
+  },
+};
 
 /** Bundles what `entry` imports to the one file `output`; returns esbuild's list of what is in it. */
 export async function bundle(entry, output, options) {
@@ -19,6 +30,7 @@ export async function bundle(entry, output, options) {
     minifySyntax: true,
     logLevel: 'warning',
     define: { MUSTER_VERSION: JSON.stringify(version) },
+    plugins: [embedding],
     ...options,
   });
   return metafile;

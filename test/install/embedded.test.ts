@@ -1,23 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { example, guardProgram, guardUnit, unit } from '../../src/setup/embedded.ts';
+import { example, unit } from '../../src/setup/embedded.ts';
 import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
 import { config } from '../findings/support/node.ts';
 
-const project = new URL('../../', import.meta.url);
-const read = (path: string) => readFileSync(new URL(path, project), 'utf8');
 const settings = (key: string) => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(match => match[1] ?? '');
-
-test.each([
-  ['units/muster.service', unit],
-  ['units/muster-guard.service', guardUnit],
-  ['units/muster-guard', guardProgram],
-  ['examples/muster.yaml', example],
-])('%s is what the program carries (else: node scripts/embed.mjs)', (path, text) => {
-  expect(text).toBe(read(path));
-});
 
 test('the starter file is valid and holds nothing up: a node that has no other still starts', () => {
   const starter = readConfig([{ file: 'muster.yaml', text: example }]);
