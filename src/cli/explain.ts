@@ -1,3 +1,4 @@
+/** `muster explain`, and the entries of all codes that it and docs/messages.md show. */
 import type { Rerun } from '../cluster/evidence.ts';
 import { inBothTools } from '../cluster/remedies.ts';
 import { catalogue } from '../diagnose/diagnosis.ts';

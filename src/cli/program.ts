@@ -1,3 +1,4 @@
+/** The command line: from its words to a verb and an exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { messageOf } from '../lib/words.ts';
 import { messages, ToldError } from '../messages/catalogue.ts';

@@ -1,3 +1,4 @@
+/** `muster report`: one kept run, the list of all, or a comparison. */
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { count, joinNames, messageOf } from '../lib/words.ts';
 import { ToldError, wordsOf } from '../messages/catalogue.ts';

@@ -1,3 +1,4 @@
+/** `muster status`: once, continuously, for monitoring, or for the whole cluster. */
 import { askCrmMon } from '../cluster/crm-mon.ts';
 import { isClusterDisabled } from '../cluster/enabled.ts';
 import { overviewOf, unseenCluster } from '../cluster/overview.ts';

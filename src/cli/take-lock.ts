@@ -1,3 +1,4 @@
+/** Lets one verb at a time change the node, also beside a run of the boot unit. */
 import * as z from 'zod/mini';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { isDown } from '../engine/stop-in-order.ts';

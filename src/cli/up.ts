@@ -1,3 +1,4 @@
+/** `muster up`: gives a run its lock, its file, its orders and its outputs. */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';

@@ -1,4 +1,4 @@
-/** A run of muster on one screen: look, wait, start in order, verify, report. */
+/** A run of muster: look, wait, start in order, verify, report. */
 import type { Remedy } from '../cluster/evidence.ts';
 import { pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';

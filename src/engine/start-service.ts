@@ -1,3 +1,4 @@
+/** The attempts to start one service, and the one request for corosync and pacemaker together. */
 import pRetry from 'p-retry';
 import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';

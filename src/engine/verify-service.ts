@@ -1,3 +1,4 @@
+/** Waits until one service is ready, or has gone down. */
 import type { Service } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import { conditionOf } from '../kinds/registry.ts';

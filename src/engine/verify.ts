@@ -1,3 +1,4 @@
+/** Proves that all started services work, and that they still do at the end of the run. */
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
 import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
 import { inOwnTool } from '../cluster/remedies.ts';

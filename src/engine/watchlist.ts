@@ -1,3 +1,4 @@
+/** The latest observation of each prerequisite, for the judge. */
 import type { Config, Prerequisite } from '../config/config.ts';
 import { withHint, type Condition, type Observation, type UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';

@@ -1,3 +1,4 @@
+/** The status for programs: as JSON, and as the level and line of a check. */
 import type { Report, ReportedCluster, ReportedPrerequisite } from './report.ts';
 import type { LiveDaemon, StatusView } from './status-view.ts';
 import { cut, safeLine } from './text/layout.ts';

@@ -1,3 +1,4 @@
+/** The bus of the virtual systemd, and the watches of units and names on it. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { SystemdError, type NameState, type UnitState } from '../../systemd/systemd.ts';
 import type { VirtualClock } from './clock.ts';

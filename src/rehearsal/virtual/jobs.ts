@@ -1,3 +1,4 @@
+/** The jobs and transactions of the virtual systemd. */
 import type { Refusal } from '../../systemd/systemd.ts';
 import type { Life } from './life.ts';
 import { dependants, isAfter, type LiveUnit, type World } from './unit.ts';

@@ -1,3 +1,4 @@
+/** A unit of the virtual systemd: its script, its state, and what systemd reports of it. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import type {
   ActiveState,

@@ -1,4 +1,4 @@
-/** The lines of the journal about a run as a whole. */
+/** The lines of the journal about a run as a whole, and what the run is doing now. */
 import { noCause, type Diagnosis } from '../../cluster/evidence.ts';
 import type { ClusterView, PlannedPrerequisite, RunEvent } from '../../engine/event.ts';
 import { deadlineOf, type RunState } from '../../engine/state.ts';
