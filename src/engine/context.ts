@@ -42,6 +42,8 @@ export interface RunContext {
   readonly guard: RejoinGuard | undefined;
   /** The end of the pause after a crash; 0 if there is none. */
   pausedUntil: Milliseconds;
+  /** Found when all services were ready. */
+  obstacles: readonly Obstacle[];
   /** What was read of the services before anything was waited for. */
   readonly facts: Map<string, UnitFacts>;
   /** By the wall clock. */

@@ -59,10 +59,8 @@ export function tellUnproved({ config, emit }: RunContext, watchlist: Pick<Watch
 }
 
 /** Adds what keeps the running cluster from its work. The outcome stays, because this node has done its part. */
-export async function withObstacles(context: RunContext, ending: Ending): Promise<Ending> {
-  const { dryRun, done, ports, stop, over, emit } = context;
-  if (dryRun || (ending.outcome !== 'ready' && ending.outcome !== 'degraded')) return ending;
-  const found = await context.examiner.findObstacles([...done.ready], ports, AbortSignal.any([stop.signal, over]));
+export function withObstacles({ obstacles: found, emit }: RunContext, ending: Ending): Ending {
+  if (ending.outcome !== 'ready' && ending.outcome !== 'degraded') return ending;
   for (const finding of found) emit({ type: 'finding', finding });
   return {
     ...ending,

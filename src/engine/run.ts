@@ -97,6 +97,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     trigger: identity.trigger,
     patience,
     pausedUntil: 0,
+    obstacles: [],
     facts: new Map(),
     recover: request.recover ?? false,
     guard: request.guard,
@@ -117,7 +118,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
   stopAtShutdown(context);
   const told = tellFindings(request.findings, context);
   try {
-    const ending = await withObstacles(context, await runToEnding(context, told.begin));
+    const ending = withObstacles(context, await runToEnding(context, told.begin));
     await watchOver(context).catch(expected);
     await leaveGuard(context);
     const [found] = await Promise.all([told.begin(), publisher.end(context, ending)]);

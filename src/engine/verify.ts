@@ -105,6 +105,8 @@ export function createVerification(context: RunContext): Verification {
     async finish(settle) {
       const first = await Promise.all(begun.map(async ({ service, result }) => ({ service, proof: await result })));
       const lasted = await lasting(context, first, settle);
+      // This may take seconds, so it comes before the last check of the services.
+      context.obstacles = await obstaclesOf(context, lasted);
       await tellQuorumAtEnd(context, lasted, { seenAt: corosyncSeenAt, tellCluster });
       const checked: Verified[] = [];
       // In order, so that what went down first is told first.
@@ -160,6 +162,15 @@ async function lasting(
       return { service, proof: await failed(context, service.unit, { detail, why: look.why }, stop.signal) };
     }),
   );
+}
+
+async function obstaclesOf(
+  { examiner, ports, stop, over }: RunContext,
+  proved: readonly Proved[],
+): Promise<RunContext['obstacles']> {
+  if (proved.some(({ service, proof }) => service.required && proof.is !== 'ready')) return [];
+  const units = proved.flatMap(({ service, proof }) => (proof.is === 'ready' ? service.unit : []));
+  return examiner.findObstacles(units, ports, AbortSignal.any([stop.signal, over]));
 }
 
 /** A single look may fall into the election of another DC, which is over in some seconds. */

@@ -150,3 +150,9 @@ test('the name of a peer leads to this node itself', async () => {
   network.set('127.0.1.1:2224', 'refused');
   expect((await status(one)).obstacles[0]?.message).toContain('the ring address of n2 is 127.0.1.1 here');
 });
+
+test('a corosync that dies while muster looks for the peer fails the run', async () => {
+  const one = among(['silent']);
+  one.world.host.clock.schedule(500, () => one.world.systemd.administrator.stop('corosync.service'));
+  expect((await one.run('up')).out).toMatch(/^FAILED /);
+});
