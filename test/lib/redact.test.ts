@@ -55,9 +55,10 @@ describe('what is secret in a text is hidden', () => {
   it('in no time, whatever the text', () => {
     const texts = ['a'.repeat(5e4), '-p'.repeat(2e4), 'x://'.repeat(2e4), 'password '.repeat(5e3), ':'.repeat(5e4)];
     for (const text of texts) {
-      const start = performance.now();
+      // The time on the clock depends on what else this machine runs.
+      const start = process.cpuUsage();
       redact(text);
-      expect(performance.now() - start).toBeLessThan(500);
+      expect(process.cpuUsage(start).user / 1000).toBeLessThan(500);
     }
   });
 });
