@@ -314,7 +314,12 @@ export class Together {
       return request;
     }
     this.#job = request.job;
-    return { job: await ports.systemd.follow(corosync) };
+    const job = await ports.systemd.follow(corosync);
+    if (job.id !== 0) return { job };
+    // On a busy node, a corosync that exits at once has lost its job before muster asks for it.
+    const ended = job.ended.then(end => (end.unit.activeState === 'failed' ? { ...end, result: 'failed' } : end));
+    ended.catch(() => undefined);
+    return { job: { ...job, ended } };
   }
 }
 

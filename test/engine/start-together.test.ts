@@ -1,5 +1,7 @@
 /** What systemd is really asked for: a schedule shows the one request for both as `start corosync`. */
 import { describe, expect, test } from 'vitest';
+import type { Report } from '../../src/report/report.ts';
+import { node } from '../cli/support/node.ts';
 import { event } from './support/needs.ts';
 import { play, type Schedule } from './support/schedule.ts';
 
@@ -67,4 +69,13 @@ test('pacemaker counts as requested once corosync is active, as its own time beg
     unit => state.services.rows().find(row => row.unit === unit)?.requestedAt,
   );
   expect(requestedAt).toEqual([1000, 1300]);
+});
+
+test('a corosync that has failed before muster asks for its job has the result failed', async () => {
+  const one = node({ daemons: { corosync: { starts: [{ takes: 10, ends: { exitStatus: 8 } }, {}] } } });
+  const { systemd, host } = one.world;
+  const follow = systemd.follow.bind(systemd);
+  systemd.follow = unit => host.clock.sleep(50, new AbortController().signal).then(() => follow(unit));
+  const { services } = JSON.parse((await one.run('up', '--format', 'json')).out) as Report;
+  expect(services[0]?.attempts[0]?.jobResult).toBe('failed');
 });
