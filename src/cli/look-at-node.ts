@@ -16,7 +16,7 @@ import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/re
 import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/status-view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
-import type { ClusterFacts, Readiness, ReadinessLook } from '../services/readiness.ts';
+import { isCalm, type ClusterFacts, type Readiness, type ReadinessLook } from '../services/readiness.ts';
 import { unitName } from '../setup/layout.ts';
 import { isUp, type UnitDetails } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/why.ts';
@@ -57,7 +57,7 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
     ({ daemon, cluster }) => cluster !== undefined || (daemon.active === 'active' && daemon.detail === ''),
   );
   const obstacles = await findObstacles(
-    answering.map(({ daemon }) => daemon.unit),
+    { units: answering.map(({ daemon }) => daemon.unit), calm: looks.some(({ calm }) => calm) },
     looking.ports,
     looking.signal,
   );
@@ -83,6 +83,7 @@ async function lookAtBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<Boot
 interface DaemonLook {
   readonly daemon: LiveDaemon;
   readonly isFinished?: boolean;
+  readonly calm?: boolean;
   readonly cluster?: ClusterFacts | undefined;
 }
 
@@ -100,7 +101,8 @@ async function lookAtDaemon(unit: string, config: Config | undefined, looking: L
   const readiness = isUp(details) && !hasOwn ? readinessOf(unit, ports, { requireQuorum }) : undefined;
   if (readiness === undefined) return { daemon: { ...daemon, ready: undefined, detail: '' } };
   const look = await lookWithin(readiness, looking);
-  if (look.status === 'met') return { daemon: { ...daemon, ready: true, detail: look.reason }, cluster: look.cluster };
+  if (look.status === 'met')
+    return { daemon: { ...daemon, ready: true, detail: look.reason }, cluster: look.cluster, calm: isCalm(look) };
   // The daemons answer root: to others they seem not to be there.
   const isSeen = look.status !== 'unknown' && (context.system.userId === 0 || options.user === true);
   const detail = isSeen ? look.reason : `cannot be told${withoutRoot(options, context)}: ${look.reason}`;

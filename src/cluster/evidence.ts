@@ -85,3 +85,10 @@ export interface Remedy {
  * does not restart it. `none`: the node recovers by itself, if its services run.
  */
 export type Rerun = 'up' | 'restart' | 'none';
+
+/** What is known of a node whose services run. */
+export interface Running {
+  readonly units: readonly string[];
+  /** pacemaker has just said that it wants to fence no node. */
+  readonly calm: boolean;
+}

@@ -2,6 +2,7 @@
 import { cibPath, readCib } from '../cluster/cib.ts';
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
+import type { Running } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, writtenStopOrder } from '../cluster/units.ts';
 import { clusterProvides } from '../findings/cluster-provides.ts';
@@ -19,15 +20,16 @@ import { diagnose } from './diagnosis.ts';
 
 const timeout: Milliseconds = 2000;
 
-/** `units`: the services that run. Bounded in time, and never rejects: what cannot be checked is left out. */
-export async function findObstacles(units: readonly string[], ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+/** Bounded in time, and never rejects: what cannot be checked is left out. */
+export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+  const { units } = running;
   const ofDisk = async () => {
     const full = await fullDisk(units, ports.files);
     if (!units.includes(pacemaker)) return full;
     return [...(full.length > 0 ? full : await unsavedCib(ports, signal)), ...(await resourcesInStopOrder(ports))];
   };
   const looks = [
-    ...(units.includes(corosync) ? [missingPeers(units.includes(pacemaker), ports, signal)] : []),
+    ...(units.includes(corosync) ? [missingPeers(running, ports, signal)] : []),
     within(ofDisk(), 2 * timeout, ports.clock, signal).then(found => (found === timedOut ? [] : found)),
   ];
   const found = (await Promise.all(looks.map(look => look.catch(() => [])))).flat();
@@ -101,17 +103,18 @@ const proofLasts: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
-/** A healthy cluster costs one question to each daemon. */
+/** A healthy cluster costs one question to corosync, because crm_mon takes ten times as long. */
 async function missingPeers(
-  hasPacemaker: boolean,
+  running: Running,
   ports: Ports,
   signal: AbortSignal,
   mayRepeat = true,
 ): Promise<Obstacle[]> {
   const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
-  const [votes, told] = await Promise.all([askVotes(), hasPacemaker ? askCrmMon(ports, signal, 3000) : undefined]);
+  const votes = await askVotes();
+  if (!votes || (running.calm && votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes)) return [];
+  const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
   const view = told && 'reason' in told ? undefined : told;
-  if (votes === undefined) return [];
   if (votes.isQuorateNow && unclean(view).length > 0) return [unfenced(unclean(view))];
   if (votes.isQuorateNow && !(await mayBeSplit(votes, view, ports, signal))) return [];
   const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
@@ -121,7 +124,7 @@ async function missingPeers(
   const found = await withCause(obstacle, ports, signal);
   // The search takes seconds, in which a node that boots at the same time often joins.
   return mayRepeat && (await askVotes())?.totalVotes !== votes.totalVotes
-    ? missingPeers(hasPacemaker, ports, signal, false)
+    ? missingPeers(running, ports, signal, false)
     : [found];
 }
 

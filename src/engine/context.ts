@@ -1,5 +1,5 @@
 /** What the parts of a run share: its events, its orders, the states of units, and a way to wake each other. */
-import type { Diagnosis, Question, Remedy } from '../cluster/evidence.ts';
+import type { Diagnosis, Question, Remedy, Running } from '../cluster/evidence.ts';
 import type { Config } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
@@ -81,8 +81,8 @@ export interface Examiner {
     question: Question,
     signal: AbortSignal,
   ): Promise<{ readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined }>;
-  /** What keeps the running `units` from their work. Never rejects. */
-  findObstacles(units: readonly string[], ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
+  /** What keeps the running services from their work. Never rejects. */
+  findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }
 
 /** Stamps events with the time since the run began and passes them on. */

@@ -6,7 +6,7 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import type { ReadinessLook } from '../services/readiness.ts';
+import { isCalm, type ReadinessLook } from '../services/readiness.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { stateOf } from '../systemd/why.ts';
 import type { RunContext } from './context.ts';
@@ -51,12 +51,14 @@ export function createVerification(context: RunContext): Verification {
   };
   const falls = watchForFalls(context, abandoned.signal);
   let corosyncSeenAt: Milliseconds = -Infinity;
+  let calm = false;
 
   const verify = async (service: Service): Promise<Verified> => {
     const givenUp = service.unit === pacemaker ? [abandoned.signal, corosyncLost.signal] : [abandoned.signal];
     const signal = AbortSignal.any([context.stop.signal, context.over, ...givenUp]);
     const onLook = (look: ReadinessLook) => {
       if (service.unit === corosync) corosyncSeenAt = context.ports.clock.now();
+      if (service.unit === pacemaker) calm = isCalm(look);
       tellCluster(look);
     };
     try {
@@ -106,7 +108,7 @@ export function createVerification(context: RunContext): Verification {
       const first = await Promise.all(begun.map(async ({ service, result }) => ({ service, proof: await result })));
       const lasted = await lasting(context, first, settle);
       // This may take seconds, so it comes before the last check of the services.
-      context.obstacles = await obstaclesOf(context, lasted);
+      context.obstacles = await obstaclesOf(context, lasted, calm && settle === 0);
       await tellQuorumAtEnd(context, lasted, { seenAt: corosyncSeenAt, tellCluster });
       const checked: Verified[] = [];
       // In order, so that what went down first is told first.
@@ -167,10 +169,11 @@ async function lasting(
 async function obstaclesOf(
   { examiner, ports, stop, over }: RunContext,
   proved: readonly Proved[],
+  calm: boolean,
 ): Promise<RunContext['obstacles']> {
   if (proved.some(({ service, proof }) => service.required && proof.is !== 'ready')) return [];
   const units = proved.flatMap(({ service, proof }) => (proof.is === 'ready' ? service.unit : []));
-  return examiner.findObstacles(units, ports, AbortSignal.any([stop.signal, over]));
+  return examiner.findObstacles({ units, calm }, ports, AbortSignal.any([stop.signal, over]));
 }
 
 /** A single look may fall into the election of another DC, which is over in some seconds. */

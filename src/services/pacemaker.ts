@@ -24,7 +24,7 @@ export function pacemakerReadiness(ports: Ports): Readiness {
     if ('reason' in view) return view;
     nodes = view.nodes.length;
     if (view.nodes.length > 0) nodeName ??= await askNodeName(ports, signal);
-    return judgeNode(view, nodeName);
+    return { ...judgeNode(view, nodeName), ...(view.toBeFenced.length > 0 && { fences: true }) };
   };
   return {
     /**

@@ -16,6 +16,13 @@ export interface ClusterFacts {
 
 export interface ReadinessLook extends Observation {
   readonly cluster?: ClusterFacts;
+  /** Some node is to be fenced. */
+  readonly fences?: true;
+}
+
+/** True if pacemaker has answered, and wants to fence no node. */
+export function isCalm({ cluster, fences }: ReadinessLook): boolean {
+  return cluster?.dc !== undefined && fences === undefined;
 }
 
 export interface Readiness {

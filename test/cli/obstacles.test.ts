@@ -156,3 +156,9 @@ test('a corosync that dies while muster looks for the peer fails the run', async
   one.world.host.clock.schedule(500, () => one.world.systemd.administrator.stop('corosync.service'));
   expect((await one.run('up')).out).toMatch(/^FAILED /);
 });
+
+test.each(['up', 'status'])('%s runs crm_mon once on a healthy cluster', async verb => {
+  const one = among(['refused'], { members: 2 });
+  await one.run(verb);
+  expect(one.world.host.commands.calls.filter(call => call.startsWith('crm_mon'))).toHaveLength(1);
+});
