@@ -1,4 +1,4 @@
-// Runs the tests that each fault of test/mutation/faults.yaml names, with this fault in the source: they have to notice it. All faults
+// Runs the tests that each fault of test/mutation/faults names, with this fault in the source: they have to notice it. All faults
 // are in one copy of the source, each behind a switch. A NAME is one alone, --from NAME goes on where a run ended.
 //
 //   node scripts/mutation-check.ts [NAME... | --from NAME]
@@ -60,7 +60,7 @@ function choose(all: readonly Fault[], [first, ...more]: readonly string[]): rea
   if (first === undefined) return all;
   const names = first === '--from' ? more : [first, ...more];
   const unknown = names.find(name => !all.some(fault => fault.name === name));
-  if (unknown !== undefined) throw new Error(`there is no fault ${unknown} in test/mutation/faults.yaml`);
+  if (unknown !== undefined) throw new Error(`there is no fault ${unknown} in test/mutation/faults`);
   if (first === '--from') return all.slice(all.findIndex(({ name }) => name === names[0]));
   return all.filter(({ name }) => names.includes(name));
 }

@@ -1,5 +1,8 @@
-/** The faults of faults.yaml, and how one is put into the source. */
-import { readFileSync } from 'node:fs';
+/**
+ * The faults that tests must notice, and how one is put into the source. faults/ lists them by file of the source, then
+ * by name. `test` stands at a file for all its faults, or at one fault.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 
 export interface Fault {
@@ -19,8 +22,9 @@ interface Written extends Omit<Fault, 'name' | 'file' | 'test'> {
 }
 
 export function readFaults(): readonly Fault[] {
-  const text = readFileSync(`${import.meta.dirname}/faults.yaml`, 'utf8');
-  const files = parse(text) as Record<string, { readonly test: string } & Record<string, Written>>;
+  const folder = `${import.meta.dirname}/faults`;
+  const texts = readdirSync(folder).map(name => readFileSync(`${folder}/${name}`, 'utf8'));
+  const files = parse(texts.join('\n')) as Record<string, { readonly test: string } & Record<string, Written>>;
   return Object.entries(files).flatMap(([file, { test, ...faults }]) =>
     Object.entries(faults).map(([name, fault]) => ({ name, file, test, ...fault })),
   );
