@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 
 export const root = fileURLToPath(new URL('../', import.meta.url));
 
-/** The program is one file, so it carries the texts that this module reads. */
+/** The program is one file, so it carries the texts that this module reads or generates, and no generator. */
 const embedding = {
   name: 'embedding',
   setup({ onLoad }) {

@@ -2,7 +2,7 @@
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { commonFields, pollingFields } from '../src/config/fields.ts';
-import { fileSchema, type JsonSchema } from '../src/config/json-schema.ts';
+import { fileSchema, type JsonSchema } from './json-schema.ts';
 import { kinds } from '../src/kinds/registry.ts';
 
 export const pages = ['docs/file.md', 'docs/prerequisites.md'] as const;

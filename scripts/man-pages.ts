@@ -1,6 +1,6 @@
 // Writes the man pages, from the definitions of the program: node scripts/man-pages.ts [FOLDER] (default: dist/man)
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { filePage, musterPage } from '../src/cli/man.ts';
+import { filePage, musterPage } from './man.ts';
 
 const root = new URL('../', import.meta.url);
 const folder = process.argv[2] ?? new URL('dist/man', root).pathname;

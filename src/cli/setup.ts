@@ -6,22 +6,15 @@ import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { example } from '../setup/embedded.ts';
+import { example, manPages } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
 import { propose } from '../setup/init/propose.ts';
 import { install as putInPlace } from '../setup/install.ts';
 import { configPath, layoutOf, starterFile } from '../setup/layout.ts';
 import { migrate } from '../setup/migrate.ts';
-import type { InstallContext, ManPages } from '../setup/steps.ts';
+import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
-import {
-  interruptible,
-  withPorts,
-  withPortsToLook,
-  type CliContext,
-  type CommonOptions,
-  type System,
-} from './context.ts';
+import { interruptible, withPorts, withPortsToLook, type CliContext, type CommonOptions } from './context.ts';
 import { load, loadOrExplain } from './load.ts';
 import { tryLock } from './take-lock.ts';
 
@@ -168,14 +161,16 @@ export function installContext(
 ): InstallContext {
   const { systemd, files, commands } = ports;
   const { tree } = system;
-  return { systemd, files, commands, tree, program: system.program(), manPages: () => manPages(system), dryRun, say };
-}
-
-/** The pages have no date, so that the same program always writes the same pages. */
-async function manPages({ identity }: Pick<System, 'identity'>): Promise<ManPages> {
-  const { musterPage, filePage } = await import('./man.ts');
-  const { version } = identity();
-  return { command: musterPage(version, ''), file: filePage(version, '') };
+  return {
+    systemd,
+    files,
+    commands,
+    tree,
+    program: system.program(),
+    manPages: () => Promise.resolve(manPages),
+    dryRun,
+    say,
+  };
 }
 
 /** Two installations at the same time could lose what the other one recorded. */

@@ -1,9 +1,15 @@
 /** The files that `muster install` writes. The build puts their texts in the place of this module (scripts/bundling.mjs). */
 import { readFileSync } from 'node:fs';
+import { fileSchema } from '../../scripts/json-schema.ts';
+import { filePage, musterPage } from '../../scripts/man.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const { version } = JSON.parse(read('package.json')) as { version: string };
 
 export const unit = read('units/muster.service');
 export const guardUnit = read('units/muster-guard.service');
 export const guardProgram = read('units/muster-guard');
 export const example = read('examples/muster.yaml');
+export const schemas = { file: `${JSON.stringify(fileSchema(), null, 2)}\n` };
+/** The pages have no date, so that the same program always writes the same pages. */
+export const manPages = { command: musterPage(version, ''), file: filePage(version, '') };

@@ -3,7 +3,7 @@ import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import * as z from 'zod/mini';
-import { fileSchema, type JsonSchema } from '../../src/config/json-schema.ts';
+import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { kinds } from '../../src/kinds/registry.ts';
 import { parseDuration } from '../../src/lib/duration.ts';

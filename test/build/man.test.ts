@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { bold, escaped, filePage, musterPage, prose, verbatim } from '../../src/cli/man.ts';
+import { bold, escaped, filePage, musterPage, prose, verbatim } from '../../scripts/man.ts';
 import { verbs, visibleOptions, type VerbDefinition } from '../../src/cli/verbs.ts';
-import { fileSchema, type JsonSchema } from '../../src/config/json-schema.ts';
+import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
 import { kinds } from '../../src/kinds/registry.ts';
 
 describe('words in a man page', () => {

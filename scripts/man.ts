@@ -1,9 +1,16 @@
-/** The man pages. */
-import { fileSchema, type JsonSchema } from '../config/json-schema.ts';
-import { kinds } from '../kinds/registry.ts';
-import { durationPattern } from '../lib/duration.ts';
-import { example } from '../setup/embedded.ts';
-import { commonOptions, exitStatuses, flagParts, verbs, type OptionDefinition, type VerbDefinition } from './verbs.ts';
+/** Makes the man pages. The program carries only the finished texts (src/setup/embedded.ts). */
+import { readFileSync } from 'node:fs';
+import {
+  commonOptions,
+  exitStatuses,
+  flagParts,
+  verbs,
+  type OptionDefinition,
+  type VerbDefinition,
+} from '../src/cli/verbs.ts';
+import { kinds } from '../src/kinds/registry.ts';
+import { durationPattern } from '../src/lib/duration.ts';
+import { fileSchema, type JsonSchema } from './json-schema.ts';
 
 // Makes muster(8) from the definitions of the verbs.
 
@@ -85,12 +92,12 @@ export function musterPage(version: string, date: string): string {
   );
 }
 
-export function reference(name: string): string {
+function reference(name: string): string {
   const [title = '', number = ''] = name.split(/[()]/);
   return `${bold(title)}(${number})`;
 }
 
-export function paragraphs(texts: readonly string[]): string[] {
+function paragraphs(texts: readonly string[]): string[] {
   return texts.flatMap(text => ['.PP', prose(text)]).slice(1);
 }
 
@@ -166,7 +173,7 @@ export function filePage(version: string, date: string): string {
     ...section(
       'EXAMPLES',
       prose('This is the file that `muster install` writes if there is none:'),
-      ...verbatim(example),
+      ...verbatim(readFileSync(new URL('../examples/muster.yaml', import.meta.url), 'utf8')),
     ),
     ...section('SEE ALSO', ['muster(8)', 'corosync.conf(5)', 'systemd.unit(5)'].toSorted().map(reference).join(',\n')),
   );
