@@ -7,6 +7,7 @@ import type { Clock, Ports } from '../ports.ts';
 import type { Systemd, UnitFacts, UnitState } from '../systemd/systemd.ts';
 import type { EventSink, RunEventBody, Trigger } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
+import type { Probes } from './probes.ts';
 import type { Stop } from './stop.ts';
 
 /** Why a run does not wait for a prerequisite, and who asked for that. */
@@ -29,6 +30,7 @@ export interface RunContext {
   /** Replaced when the file is read again before the gate; its services and stack stay the same. */
   config: Config;
   readonly ports: Ports;
+  readonly probes: Probes;
   readonly examiner: Examiner;
   readonly emit: Emit;
   readonly stop: Stop;

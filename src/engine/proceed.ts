@@ -3,7 +3,7 @@ import { isClusterDisabled, startsTarget } from '../cluster/enabled.ts';
 import { corosync } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { behindTheGate } from '../config/plan.ts';
-import { conditionOf, describeSpec } from '../kinds/registry.ts';
+import { describeSpec } from '../kinds/registry.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { SystemdError, type UnitFacts } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
@@ -47,7 +47,7 @@ async function attempt(context: RunContext, details: Preflight['details'], onWat
   const watchlist = createWatchlist({
     prerequisites: config.prerequisites,
     conditionOf: ({ spec, polling, required }) => {
-      const condition = conditionOf(spec, polling, ports);
+      const condition = context.probes.condition(spec, polling);
       return required ? untilMended(condition, context) : condition;
     },
     clock: ports.clock,

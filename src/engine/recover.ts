@@ -11,6 +11,7 @@ import { isStalled } from '../services/pacemaker-remote.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { Finding } from './event.ts';
+import { probesOf } from './probes.ts';
 import { readinessFor } from './verify-service.ts';
 
 /** Longer than dc-deadtime's 20 s: a pacemaker that only waits for its first election is not to be called broken. */
@@ -44,7 +45,7 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
     config.services.map(async (service): Promise<Trouble | undefined> => {
       const { unit } = service;
       if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return undefined;
-      const readiness = readinessFor({ config: withoutQuorum, ports }, service);
+      const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
       const giveUpAt = ports.clock.now() + patience;
       for (;;) {
         const look = await readiness.look(signal);

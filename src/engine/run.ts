@@ -20,6 +20,7 @@ import { wayOut, type Attempt, type EventSink, type Trigger } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { goesOn, patienceOf, withoutHaste } from './patience.ts';
+import { probesOf, type Probes } from './probes.ts';
 import { describePlan, proceed, tooLate, type OnWatching } from './proceed.ts';
 import { createPublisher, publishesNothing } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
@@ -31,6 +32,8 @@ import { Stop, Stopped } from './stop.ts';
 export interface RunRequest {
   readonly config: Config;
   readonly ports: Ports;
+  /** Default: those of the ports. */
+  readonly probes?: Probes;
   readonly examiner: Examiner;
   readonly identity: {
     readonly host: string;
@@ -101,6 +104,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     facts: new Map(),
     recover: request.recover ?? false,
     guard: request.guard,
+    probes: request.probes ?? probesOf(ports),
     examiner: request.examiner,
     over: over.signal,
   };

@@ -1,10 +1,8 @@
 /** Waits until one service is ready, or has gone down. */
 import type { Service } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
-import { conditionOf } from '../kinds/registry.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
-import { readinessOf } from '../services/known-services.ts';
 import type { Readiness, ReadinessLook } from '../services/readiness.ts';
 import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { stateOf, whyServiceDown } from '../systemd/why.ts';
@@ -104,12 +102,12 @@ function createTeller({ emit }: RunContext, unit: string): (look: Observation) =
 }
 
 /** What ready means for it: what the file says, else what muster knows, else active. */
-export function readinessFor({ ports, config }: Pick<RunContext, 'ports' | 'config'>, service: Service): Readiness {
+export function readinessFor({ probes, config }: Pick<RunContext, 'probes' | 'config'>, service: Service): Readiness {
   if (service.ready) {
-    const condition = conditionOf(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false }, ports);
+    const condition = probes.condition(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false });
     return { every: condition.freshFor ?? 250, look: signal => condition.look(signal) };
   }
-  const known = readinessOf(service.unit, ports, { requireQuorum: config.stack.requireQuorum });
+  const known = probes.readiness(service.unit, { requireQuorum: config.stack.requireQuorum });
   return known ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
 }
 

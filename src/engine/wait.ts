@@ -2,7 +2,6 @@
 import { corosync } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
 import { servicesBehindTheCluster } from '../config/plan.ts';
-import { conditionOf } from '../kinds/registry.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed, shortList } from '../lib/words.ts';
@@ -238,7 +237,7 @@ async function awaitRequired(
 
 /** One look at what a service requires, for one that is started however the run ends: what is missing, or undefined. */
 export async function whatIsMissing(
-  { config, ports, stop, leftOut }: RunContext,
+  { config, probes, stop, leftOut }: RunContext,
   { requires }: Service,
 ): Promise<string | undefined> {
   const required = config.prerequisites.filter(
@@ -246,7 +245,7 @@ export async function whatIsMissing(
   );
   const looks = await Promise.all(
     required.map(async ({ name, spec, polling }) => {
-      const { status, reason } = await conditionOf(spec, polling, ports).look(stop.signal);
+      const { status, reason } = await probes.condition(spec, polling).look(stop.signal);
       return status === 'met' ? [] : [`${name} (${reason})`];
     }),
   );

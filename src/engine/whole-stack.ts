@@ -1,7 +1,5 @@
 /** Attempts of the stack as a whole: stopped in reverse and started again, where that can do no harm. */
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { hasWaitForAll, notQuorate, quorumLook } from '../services/corosync.ts';
-import { lookAtResources, objectionsToStop } from '../services/stop-objections.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -66,10 +64,8 @@ function isOurs({ done, board }: RunContext, unit: string): boolean {
 
 /** What makes another attempt pointless, or somebody else's business. Undefined: it may help. */
 async function whyNotAgain(context: RunContext, { hopeless = false }: Ending): Promise<string | undefined> {
-  const { ports, stop } = context;
   if (hopeless) return 'another attempt would not help';
-  const quorum = await quorumLook(ports, stop.signal);
-  if (quorum.exitCode === notQuorate && hasWaitForAll(quorum))
+  if (await context.probes.waitsForAll(context.stop.signal))
     return 'without quorum it only waits for its peers (wait_for_all, which two_node implies)';
   return undefined;
 }
@@ -99,18 +95,11 @@ async function takeBack(context: RunContext): Promise<{ readonly stuck?: string;
   return { stopped: true, ...(stuck && { stuck: `${stuck.unit} did not stop: ${stuck.detail}` }) };
 }
 
-/** As `down` looks at it, and more: not even resources that Pacemaker would stop itself are touched. */
-async function whyNotStop({ ports, stop, config }: RunContext): Promise<string | undefined> {
+async function whyNotStop({ ports, probes, stop, config }: RunContext): Promise<string | undefined> {
   const [state] = await ports.systemd.list([managerOf(config)]);
   // Then corosync votes alone, and that is what has to end.
   if (state === undefined || isDown(state)) return undefined;
-  const [objections, look] = await Promise.all([
-    objectionsToStop(ports, stop.signal),
-    lookAtResources(ports, stop.signal),
-  ]);
-  const running = 'here' in look ? look.here.filter(({ agent }) => !agent.startsWith('stonith:')) : [];
-  if (running.length > 0) return `resources run here: ${running.map(({ id }) => id).join(', ')}`;
-  return objections[0]?.message;
+  return probes.objectionToStop(stop.signal);
 }
 
 /** What is down counts as never touched by this run; what is up, pcsd, stays known. */

@@ -1,0 +1,78 @@
+/** What a run asks of other programs than systemd. A rehearsal answers from its scenario instead. */
+import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
+import type { Condition, Polling } from '../kinds/condition.ts';
+import { conditionOf, type ConditionSpec } from '../kinds/registry.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { hasWaitForAll, notQuorate, quorumLook } from '../services/corosync.ts';
+import { readinessOf } from '../services/known-services.ts';
+import type { Readiness, ReadinessOptions } from '../services/readiness.ts';
+import { lookAtResources, objectionsToStop } from '../services/stop-objections.ts';
+
+export interface Probes {
+  condition(spec: ConditionSpec, polling: Polling): Condition;
+  /** Undefined if it is enough that the unit is active. */
+  readiness(unit: string, options: ReadinessOptions): Readiness | undefined;
+  /** True if corosync has no quorum, and gets none until it has seen all nodes. */
+  waitsForAll(signal: AbortSignal): Promise<boolean>;
+  /** Stricter than `down`: even resources that pacemaker would stop by itself are an objection. */
+  objectionToStop(signal: AbortSignal): Promise<string | undefined>;
+  /** Undefined if this node is not in standby. */
+  leaveStandby(signal: AbortSignal): Promise<Left | undefined>;
+}
+
+export function probesOf(ports: Ports): Probes {
+  return {
+    condition: (spec, polling) => conditionOf(spec, polling, ports),
+    readiness: (unit, options) => readinessOf(unit, ports, options),
+    async waitsForAll(signal) {
+      const quorum = await quorumLook(ports, signal);
+      return quorum.exitCode === notQuorate && hasWaitForAll(quorum);
+    },
+    async objectionToStop(signal) {
+      const [objections, look] = await Promise.all([objectionsToStop(ports, signal), lookAtResources(ports, signal)]);
+      const running = 'here' in look ? look.here.filter(({ agent }) => !agent.startsWith('stonith:')) : [];
+      if (running.length > 0) return `resources run here: ${running.map(({ id }) => id).join(', ')}`;
+      return objections[0]?.message;
+    },
+    leaveStandby: signal => tryToLeave(ports, signal),
+  };
+}
+
+const timeout: Milliseconds = 10_000;
+const interval: Milliseconds = 250;
+const looks = 20;
+
+type Left = { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
+
+async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<Left | undefined> {
+  const node = await askNodeName(ports, signal);
+  if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
+  const before = await standbyOf(node, ports, signal);
+  if (before === false) return undefined;
+  if (before !== true) return { is: 'failed', reason: before };
+  for (const lifetime of ['forever', 'reboot']) {
+    const argv = ['crm_attribute', '--node', node, '--name', 'standby', '--lifetime', lifetime, '--delete'];
+    const { exitCode, spawnError, timedOut, stderr } = await ports.commands.run(argv, { timeout, signal });
+    if (exitCode === 0) continue;
+    const why = spawnError ?? (timedOut ? 'no answer within 10s' : stderr.trim().split('\n')[0]);
+    return {
+      is: 'failed',
+      reason: `crm_attribute: ${why === undefined || why === '' ? `exit status ${exitCode ?? '?'}` : why}`,
+    };
+  }
+  for (let look = 1; ; look += 1) {
+    const now = await standbyOf(node, ports, signal);
+    if (now === false) return { is: 'left', node };
+    if (look === looks) return { is: 'failed', reason: now === true ? 'crm_mon still shows it there 5s later' : now };
+    await ports.clock.sleep(interval, signal);
+  }
+}
+
+/** Or why it cannot be known. */
+async function standbyOf(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
+  const view = await askCrmMon(ports, signal);
+  if ('reason' in view) return view.reason;
+  const node = view.nodes.find(each => each.name === name);
+  return node?.standby ?? `crm_mon does not list ${name}`;
+}
