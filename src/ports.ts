@@ -1,4 +1,4 @@
-/** Everything of the real world that muster touches. Real ports are in host/ and systemd/, virtual ones in simulation/. */
+/** Everything of the real world that muster touches. The real ports are in host/ and systemd/. */
 import type { Milliseconds } from './lib/duration.ts';
 import type { NetworkWhy } from './lib/why.ts';
 import type { Systemd } from './systemd/systemd.ts';
@@ -76,28 +76,43 @@ export interface Space {
   readonly hasInodes: boolean;
 }
 
+/** Paths are absolute. A missing path gives undefined, and any other error of the system is thrown. */
 export interface Files {
-  /**
-   * The text of a file, undefined when it does not exist; throws for any other reason. At most `limit` bytes (default 1 MiB), read as UTF-8
-   * unless `decode` knows better.
-   */
+  /** At most `limit` bytes (default 1 MiB), read as UTF-8 unless `decode` knows better. */
   read(path: string, limit?: number, decode?: (bytes: Buffer) => string): Promise<string | undefined>;
-  /** What is there, following links; undefined when nothing is. Throws for any other reason (permissions, I/O error). */
+  /** Follows links. */
   type(path: string): Promise<FileType | undefined>;
-  /** The names in a folder, unsorted; undefined when it does not exist. Throws for any other reason. */
+  /** The names in a folder, unsorted. */
   list(path: string): Promise<readonly string[] | undefined>;
-  /** What is at `path` itself, a link not followed; undefined when nothing is. Throws for any other reason. */
+  /** What is at `path` itself: a link is not followed. */
   entry(path: string): Promise<FileEntry | undefined>;
-  /** Of the file system that holds `path`; undefined when nothing is there. Throws for any other reason. */
+  /** Of the file system that holds `path`. */
   space(path: string): Promise<Space | undefined>;
+  /** The SHA-256 of a plain file in hex, and its permission bits. Throws for any other type. */
+  digest(path: string): Promise<{ readonly sha256: string; readonly mode: number } | undefined>;
+  /** The path without any symbolic link. */
+  realPath(path: string): Promise<string | undefined>;
   /**
-   * Calls back whenever something at `path` may have changed (created, removed, replaced, written, permissions), until
-   * abort. Works when the parent folders do not exist yet or are replaced. May call too often, never too seldom on a
-   * file system that reports its events. A last name `*` stands for all names in its folder.
+   * Calls back at first, and whenever `path` may have been created, removed, replaced, written or given other
+   * permissions, until abort. The folders above may be missing or replaced. It may call too often, but never too seldom
+   * on a file system that reports its events. A last name `*` stands for all names in its folder. `mounts: false` is
+   * for muster's own folders: nothing is mounted over them, and it takes a process to hear of mounts.
    */
-  watch(path: string, changed: () => void, signal: AbortSignal): void;
+  watch(path: string, changed: () => void, signal: AbortSignal, options?: { readonly mounts: false }): void;
   /** Calls back whenever something may have been mounted, remounted or unmounted anywhere, until abort. */
   watchMounts(changed: () => void, signal: AbortSignal): void;
+  /**
+   * Replaces a file as a whole: a reader, a crash and a power cut meet the old content or the new one. It is on the
+   * disk when this resolves. Creates the folders above. Default mode: 0644.
+   */
+  write(path: string, text: string, mode?: number): Promise<void>;
+  /** The same with the content of another file. */
+  copy(from: string, to: string, mode: number): Promise<void>;
+  remove(path: string): Promise<void>;
+  /** Leaves a folder that is not empty. */
+  removeFolder(path: string): Promise<void>;
+  /** What others have linked into it is on the disk when this resolves. */
+  syncFolder(path: string): Promise<void>;
 }
 
 export interface NetworkFailure {
@@ -170,25 +185,6 @@ export interface Network {
   resolve(query: NameQuery, timeout: Milliseconds, signal: AbortSignal): Promise<NameAnswer>;
 }
 
-/** One folder of muster's own, such as /var/lib/muster/boots. Names are plain file names. */
-export interface Store {
-  /** All files in it, with the time of the last change (ms, wall clock). Empty when there is no folder; throws for any other reason. */
-  list(): Promise<readonly StoredFile[]>;
-  /** Undefined when it does not exist; throws for any other reason. */
-  read(name: string): Promise<string | undefined>;
-  /** Replaces it as a whole, so that a reader or a crash meets the old text or the new one; creates the folder. */
-  writeAtomic(name: string, text: string): Promise<void>;
-  /** No error when it is gone already. */
-  remove(name: string): Promise<void>;
-  /** Calls back at first and after each change of a file, which may not be there, until abort. */
-  watch(name: string, changed: () => void, signal: AbortSignal): void;
-}
-
-export interface StoredFile {
-  readonly name: string;
-  readonly modifiedMs: number;
-}
-
 /** What this process runs from, and so what an installation of it consists of. */
 export type Program =
   /** One file that needs nothing else. */
@@ -197,25 +193,3 @@ export type Program =
   | { readonly form: 'bundle'; readonly bundle: string; readonly runtime: string }
   /** The source, which is not installed. */
   | { readonly form: 'source' };
-
-/** The part of the file system that `muster install` changes. Paths are absolute. All but `read` and `look` throw what the system says. */
-export interface Tree {
-  /** A plain file's content, as its SHA-256 in hex, and its permission bits; undefined when nothing is there. Throws for anything else. */
-  look(path: string): Promise<{ readonly sha256: string; readonly mode: number } | undefined>;
-  read(path: string): Promise<string | undefined>;
-  /** The path without any symbolic link; undefined when it leads nowhere. */
-  realPath(path: string): Promise<string | undefined>;
-  /**
-   * Replaces it as a whole, on the disk when this resolves: a reader, a crash and a power cut meet the old content or
-   * the new one. Folders above it are made.
-   */
-  write(path: string, text: string, mode: number): Promise<void>;
-  /** The same with the content of another file. */
-  copy(from: string, to: string, mode: number): Promise<void>;
-  /** No error when it is gone already. */
-  remove(path: string): Promise<void>;
-  /** Only when it is empty: no error when it is not, or is gone. */
-  removeFolder(path: string): Promise<void>;
-  /** What others have linked into it is on the disk when this resolves. No error when it is not there. */
-  syncFolder(path: string): Promise<void>;
-}

@@ -51,8 +51,8 @@ async function codes(): Promise<readonly string[]> {
 
 /** As `--boot` takes them: `0`, `-1`. */
 async function keptBoots(options: CommonOptions, { system }: CliContext): Promise<readonly string[]> {
-  const store = system.store(system.folders(busOf(options)).boots);
-  const records = await readBoots({ store, notice: () => undefined });
+  const folder = system.folders(busOf(options)).boots;
+  const records = await readBoots({ files: system.host.files, folder, notice: () => undefined });
   return numberBoots(records, system.identity().bootId).map(({ offset }) => String(offset));
 }
 

@@ -5,7 +5,7 @@ import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printable, printableLines } from '../lib/terminal-text.ts';
 import { labelled, type Said } from '../messages/catalogue.ts';
-import type { Ports, Program, Store, Tree } from '../ports.ts';
+import type { Ports, Program } from '../ports.ts';
 import type { Patience } from '../systemd/bus-link.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 
@@ -45,14 +45,11 @@ export interface System {
   absolute(path: string): string;
   /** The live run and the lock are in `runtime` (/run/muster), the history is in `boots` (/var/lib/muster/boots). */
   folders(bus: 'system' | 'user'): { readonly runtime: string; readonly boots: string };
-  store(folder: string): Store;
   lock(path: string, holder: string): Promise<Lock>;
   /** One line on the machine's console. Whatever becomes of it, it never fails and never waits. */
   tellConsole(line: string): Promise<void>;
   /** sd_notify(3), when this is a service that systemd listens to. Never rejects. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
-  /** For install and uninstall. */
-  readonly tree: Tree;
   program(): Program;
   /** SIGINT and SIGTERM go to `stop` from here on; SIGHUP goes to `onHangup`, without which it, a lost terminal, counts as SIGTERM. */
   stopOnSignals(stop: Stop, onHangup?: () => void): void;

@@ -21,9 +21,8 @@ export async function readLiveRun(
   const { system } = context;
   const { runtime } = system.folders(busOf(options));
   const notice = noticeTo(context);
-  const text = await system
-    .store(runtime)
-    .read(stateFileName)
+  const text = await system.host.files
+    .read(`${runtime}/${stateFileName}`, Infinity)
     .catch((error: unknown) => notice('run-unseen', { reason: messageOf(error) }));
   const state = text === undefined ? undefined : parseState(text);
   if (text !== undefined && state === undefined) {

@@ -5,7 +5,7 @@ import { lastValidPath, loadConfig, readLastValid, type LoadResult } from '../co
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import type { SourceText } from '../config/source-text.ts';
 import type { Finding } from '../engine/event.ts';
-import { createRejoinGuard, guardFolder, type RejoinGuard } from '../engine/guard.ts';
+import { createRejoinGuard, type RejoinGuard } from '../engine/guard.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { nearest } from '../lib/nearest.ts';
@@ -43,7 +43,7 @@ export async function loadToRun(context: CliContext, options: CommonOptions): Pr
     return { config: loaded.config, toKeep: isOfBoot ? loaded.sources : undefined, finding: undefined };
   if (!isOfBoot || system.identity().trigger !== 'boot') return refuse(loaded, context);
   const { clock, files } = system.host;
-  const reading = readLastValid(files, system.tree);
+  const reading = readLastValid(files);
   const config = await within(reading, diskLimit, clock, new AbortController().signal);
   if (config === timedOut || config === undefined) return refuse(loaded, context);
   const problems = summarise(loaded.diagnostics);
@@ -101,5 +101,5 @@ export function guardOf(
 ): RejoinGuard | undefined {
   if (options.user === true) return undefined;
   const { bootId } = system.identity();
-  return createRejoinGuard({ store: system.store(guardFolder), clock: system.host.clock, bootId, rejoin });
+  return createRejoinGuard({ files: system.host.files, clock: system.host.clock, bootId, rejoin });
 }

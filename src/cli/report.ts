@@ -120,14 +120,13 @@ interface KeptRuns {
 async function readKept(options: Pick<CommonOptions, 'user'>, context: CliContext): Promise<KeptRuns> {
   const { system } = context;
   const folder = system.folders(busOf(options)).boots;
-  const store = system.store(folder);
   const notice = noticeTo(context);
   const live = await readLiveRun(options, context);
-  const unreadable = await store.list().then(
+  const unreadable = await system.host.files.list(folder).then(
     () => undefined,
     (error: unknown) => messageOf(error),
   );
-  const records = unreadable === undefined ? await readBoots({ store, notice }) : [];
+  const records = unreadable === undefined ? await readBoots({ files: system.host.files, folder, notice }) : [];
   const withLive = live?.report.outcome ? addIfNotKept(records, live.report) : records;
   if (live?.report.outcome === null) notice('report-older', tellUnfinished(live));
   if (unreadable !== undefined) {

@@ -30,7 +30,7 @@ export async function init(options: InitOptions, context: CliContext): Promise<n
   if (options.stdout !== true) await refuseToReplace(file, options, context);
   return await interruptible(context, signal =>
     withPortsToLook(context, options, async ports => {
-      const { schema } = await layoutOf(system.tree, system.program());
+      const { schema } = await layoutOf(system.host.files, system.program());
       const { text, taken } = propose(await gather(ports, signal), schema);
       const source = { file, text };
       const { diagnostics } = readConfig([source]);
@@ -41,7 +41,7 @@ export async function init(options: InitOptions, context: CliContext): Promise<n
       if (json) console.out(`${JSON.stringify({ schema: 'muster.init/1', file, taken, text }, null, 2)}\n`);
       else if (options.stdout === true) console.out(text);
       if (options.stdout !== true) {
-        await system.tree.write(file, text, 0o644).catch((error: unknown) => {
+        await system.host.files.write(file, text, 0o644).catch((error: unknown) => {
           throw inWords(error);
         });
         if (options.quiet !== true)
@@ -58,7 +58,7 @@ async function refuseToReplace(file: string, { config, force }: InitOptions, { s
     throw new ToldError('needs-root', { what: `muster init writes ${file}`, look: 'muster init --stdout' });
   if (force === true || (await system.host.files.entry(file)) === undefined) return;
   // The starter file of a package, or of `muster install`, that nobody has touched: nothing is lost.
-  const starter = starterFile(example, await layoutOf(system.tree, system.program()));
+  const starter = starterFile(example, await layoutOf(system.host.files, system.program()));
   if (file !== configPath || (await system.host.files.read(file)) !== starter)
     throw new ToldError('file-exists', { file });
 }
@@ -89,7 +89,7 @@ async function migrateOffline(options: InstallOptions, context: CliContext): Pro
   const release = await takeInstallLock(context);
   try {
     const config = await configToInstall(context, options);
-    await migrate(config, { ...system.host, tree: system.tree, say: line => console.out(`${line}\n`) });
+    await migrate(config, { ...system.host, say: line => console.out(`${line}\n`) });
     await keepFile(context, options);
     return 0;
   } catch (error) {
@@ -102,7 +102,7 @@ async function migrateOffline(options: InstallOptions, context: CliContext): Pro
 /** Keeps the file for a later boot that finds a mistake in the current one. */
 async function keepFile(context: CliContext, options: CommonOptions): Promise<void> {
   const { config, sources } = await load(context, options);
-  if (config) await keepValid(sources, context.system.tree).catch(() => undefined);
+  if (config) await keepValid(sources, context.system.host.files).catch(() => undefined);
 }
 
 /** Checks permissions, takes the lock and reports errors for both install and uninstall. */
@@ -160,12 +160,11 @@ export function installContext(
   dryRun = false,
 ): InstallContext {
   const { systemd, files, commands } = ports;
-  const { tree } = system;
   return {
     systemd,
     files,
     commands,
-    tree,
+
     program: system.program(),
     manPages: () => Promise.resolve(manPages),
     dryRun,

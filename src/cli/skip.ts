@@ -102,11 +102,12 @@ async function request(
 ): Promise<void> {
   const { system } = context;
   const folder = system.folders(busOf(options)).runtime;
-  const store = system.store(folder);
   try {
-    const others = parseSkips(await store.read(skipFileName), key).filter(({ name }) => !asked.includes(name));
+    const others = parseSkips(await system.host.files.read(`${folder}/${skipFileName}`), key).filter(
+      ({ name }) => !asked.includes(name),
+    );
     const own = asked.map(name => ({ name, by: whoAsks(context) }));
-    await store.writeAtomic(skipFileName, writeSkips(key, [...others, ...own]));
+    await system.host.files.write(`${folder}/${skipFileName}`, writeSkips(key, [...others, ...own]));
   } catch (error) {
     throw new ToldError('skip-unwritable', { file: `${folder}/${skipFileName}`, reason: messageOf(error) });
   }

@@ -87,12 +87,9 @@ async function lookAt(asked: Omit<Looking, 'ports'>): Promise<StatusView> {
   const { options, context } = asked;
   const { host, bootId } = context.system.identity();
   const [run, loaded] = await Promise.all([readRun(options, context), load(context, options)]);
-  const {
-    host: { files },
-    tree,
-  } = context.system;
+  const { files } = context.system.host;
   const isOfBoot = options.config === undefined && options.user !== true;
-  const config = loaded.config ?? (isOfBoot ? await readLastValid(files, tree) : undefined);
+  const config = loaded.config ?? (isOfBoot ? await readLastValid(files) : undefined);
   const ended = run.report?.bootId === bootId && run.report.outcome !== null ? run.report : undefined;
   // Without root, a prerequisite may only seem to be missing.
   const mayLook = context.system.userId === 0 || options.user === true;
@@ -123,14 +120,11 @@ async function readRun(
   if (live) return { ...live, isUnseen: false };
   const { system } = context;
   const { boots, runtime } = system.folders(busOf(options));
-  const report = await readLastRun({ store: system.store(boots), notice: noticeTo(context) });
-  const isUnseen = await system
-    .store(runtime)
-    .read(stateFileName)
-    .then(
-      () => false,
-      () => true,
-    );
+  const report = await readLastRun({ files: system.host.files, folder: boots, notice: noticeTo(context) });
+  const isUnseen = await system.host.files.read(`${runtime}/${stateFileName}`, Infinity).then(
+    () => false,
+    () => true,
+  );
   return { report, running: undefined, writtenAtMs: undefined, isUnseen };
 }
 

@@ -215,8 +215,8 @@ function openRecords(context: CliContext, options: CommonOptions, pid: number): 
   const { runtime, boots } = system.folders(busOf(options));
   const notice = noticeTo(context);
   return {
-    state: createStateFile({ store: system.store(runtime), clock: system.host.clock, pid, notice }),
-    history: { store: system.store(boots), notice },
+    state: createStateFile({ files: system.host.files, folder: runtime, clock: system.host.clock, pid, notice }),
+    history: { files: system.host.files, folder: boots, notice },
   };
 }
 
@@ -230,7 +230,7 @@ async function keep(report: Report, history: History, clock: Clock): Promise<voi
 /** Keeps the file for a boot that finds a mistake in the current one. A full disk is reported elsewhere. */
 async function keepFile({ toKeep }: FileToRun, { system }: CliContext): Promise<void> {
   if (toKeep === undefined || system.userId !== 0) return;
-  const kept = keepValid(toKeep, system.tree).catch(() => undefined);
+  const kept = keepValid(toKeep, system.host.files).catch(() => undefined);
   await within(kept, diskLimit, system.host.clock, new AbortController().signal);
 }
 
@@ -250,10 +250,7 @@ async function attemptOf(options: CommonOptions, { system }: CliContext): Promis
   const { trigger, bootId } = system.identity();
   if (trigger !== 'boot') return undefined;
   const { runtime } = system.folders(busOf(options));
-  const text = await system
-    .store(runtime)
-    .read(stateFileName)
-    .catch(() => undefined);
+  const text = await system.host.files.read(`${runtime}/${stateFileName}`, Infinity).catch(() => undefined);
   const state = text === undefined ? undefined : parseState(text);
   if (!state || state.report.trigger !== 'boot' || state.report.bootId !== bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs } = state.report;
@@ -277,8 +274,8 @@ function describeLast({ outcome, prerequisites }: Report): string {
 
 /** Removes requests for earlier runs. A failure does no harm, because each request names its run. */
 async function clearSkips({ system }: CliContext, options: CommonOptions): Promise<void> {
-  const store = system.store(system.folders(busOf(options)).runtime);
-  await store.remove(skipFileName).catch(() => undefined);
+  const folder = system.folders(busOf(options)).runtime;
+  await system.host.files.remove(`${folder}/${skipFileName}`).catch(() => undefined);
 }
 
 /** Passes on the requests in the runtime folder until `over`. An unreadable file counts as no request. */
@@ -288,13 +285,13 @@ function followSkips(
   { context, options, over }: { context: CliContext; options: CommonOptions; over: AbortSignal },
 ): void {
   const { system } = context;
-  const store = system.store(system.folders(busOf(options)).runtime);
+  const folder = system.folders(busOf(options)).runtime;
   const look = oneAtATime(async () => {
-    const text = await store.read(skipFileName).catch(() => undefined);
+    const text = await system.host.files.read(`${folder}/${skipFileName}`).catch(() => undefined);
     if (over.aborted) return;
     for (const { name, by } of parseSkips(text, run)) orders.give({ is: 'skip', name, by });
   });
-  store.watch(skipFileName, look, over);
+  system.host.files.watch(`${folder}/${skipFileName}`, look, over, { mounts: false });
 }
 
 /** Reads the file again on a signal. If it is invalid, muster shows all problems and keeps the current settings. */

@@ -3,7 +3,7 @@ import * as z from 'zod/mini';
 import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { messageOf } from '../lib/words.ts';
-import type { FileEntry, Files, Tree } from '../ports.ts';
+import type { FileEntry, Files } from '../ports.ts';
 import type { Config } from './config.ts';
 import { collectProblems, inOrder, startOf, type Diagnostic, type Problems } from './diagnostic.ts';
 import { readConfig, type Surroundings } from './read-config.ts';
@@ -216,20 +216,17 @@ const schema = z.strictObject({
 });
 
 /** For root alone, since a file may hold passwords. Throws as the file system does. */
-export async function keepValid(sources: readonly SourceText[], tree: Pick<Tree, 'read' | 'write'>): Promise<void> {
-  const files = sources.map(({ file, text }) => ({ file, text }));
-  const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files }, undefined, 2)}\n`;
-  if ((await tree.read(lastValidPath)) !== text) await tree.write(lastValidPath, text, 0o600);
+export async function keepValid(sources: readonly SourceText[], files: Files): Promise<void> {
+  const kept = sources.map(({ file, text }) => ({ file, text }));
+  const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files: kept }, undefined, 2)}\n`;
+  if ((await files.read(lastValidPath, Infinity)) !== text) await files.write(lastValidPath, text, 0o600);
 }
 
 /** Undefined if no usable file was kept, or if the current file was deleted. Never throws. */
-export async function readLastValid(
-  files: LoadOptions['files'],
-  tree: Pick<Tree, 'read'>,
-): Promise<Config | undefined> {
+export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
   try {
     if (!(await isThere(defaultFile, files)) || (await distrustOf(lastValidPath, files))) return undefined;
-    const kept = schema.parse(JSON.parse((await tree.read(lastValidPath)) ?? '')).files;
+    const kept = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
     const there = await Promise.all(kept.map(({ file }) => isThere(file, files)));
     const around = await surroundings(files);
     // A drop-in that was taken away stays away, unless the others need it.

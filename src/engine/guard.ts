@@ -4,7 +4,7 @@ import type { Rejoin } from '../config/config.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/words.ts';
-import type { Clock, Store } from '../ports.ts';
+import type { Clock, Files } from '../ports.ts';
 
 /** The files of the rejoin guard. units/muster-guard uses the same names. */
 export const guardUnit = 'muster-guard.service';
@@ -18,8 +18,10 @@ const recordName = 'record.json';
 
 export const guardFiles = [runningMark, `${runningMark}.new`, cleanMark, recordName] as const;
 
+const pathOf = (name: string): string => `${guardFolder}/${name}`;
+
 export interface GuardOptions {
-  readonly store: Store;
+  readonly files: Pick<Files, 'read' | 'entry' | 'write'>;
   readonly clock: Pick<Clock, 'wallTime'>;
   readonly bootId: string;
   readonly rejoin: Rejoin;
@@ -53,7 +55,7 @@ export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejo
 }
 
 export function createRejoinGuard(options: GuardOptions): RejoinGuard {
-  const { store, rejoin, bootId } = options;
+  const { files, rejoin, bootId } = options;
   let entered: Promise<GuardRecord | undefined> | undefined;
 
   const consider = async (write: boolean): Promise<Verdict & { readonly record?: GuardRecord }> => {
@@ -63,7 +65,7 @@ export function createRejoinGuard(options: GuardOptions): RejoinGuard {
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return refuse(damagedRecord);
       const now = options.clock.wallTime().toISOString();
       const judgement = judge({ rejoin, lastRun, record, bootId, now });
-      if (write) await store.writeAtomic(recordName, printRecord(judgement.record));
+      if (write) await files.write(pathOf(recordName), printRecord(judgement.record));
       return {
         held: judgement.held,
         hasCrashed: judgement.hasCrashed,
@@ -86,12 +88,12 @@ export function createRejoinGuard(options: GuardOptions): RejoinGuard {
     async leave() {
       const record = await entered;
       if (record?.waiting === undefined || record.waiting === null) return;
-      await store.writeAtomic(recordName, printRecord({ ...record, waiting: null })).catch(() => undefined);
+      await files.write(pathOf(recordName), printRecord({ ...record, waiting: null })).catch(() => undefined);
     },
-    isMarked: async () => (await store.read(runningMark)) !== undefined,
+    isMarked: async () => (await files.read(pathOf(runningMark))) !== undefined,
     async release(once) {
       const { lastRun, record } = await read(options);
-      await store.writeAtomic(recordName, printRecord(release({ lastRun, record, bootId, now: '' }, once)));
+      await files.write(pathOf(recordName), printRecord(release({ lastRun, record, bootId, now: '' }, once)));
     },
   };
 }
@@ -113,17 +115,16 @@ function refuse(trouble: string): Verdict {
 }
 
 async function read({
-  store,
+  files,
 }: GuardOptions): Promise<{ lastRun: LastRun | undefined; record: GuardRecord; damaged: boolean }> {
-  const [running, clean, text, files] = await Promise.all([
-    store.read(runningMark),
-    store.read(cleanMark),
-    store.read(recordName),
-    store.list(),
+  const [running, clean, text] = await Promise.all([
+    files.read(pathOf(runningMark)),
+    files.read(pathOf(cleanMark)),
+    files.read(pathOf(recordName)),
   ]);
   const record = text === undefined ? emptyRecord : parseRecord(text);
   const end = running !== undefined ? 'running' : clean !== undefined ? 'clean' : undefined;
-  const modified = files.find(({ name }) => name === (end === 'clean' ? cleanMark : runningMark))?.modifiedMs;
+  const modified = end && (await files.entry(pathOf(end === 'clean' ? cleanMark : runningMark)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
   // On a full disk the file has no id of the run, so use its time instead.
   const run = (running ?? clean ?? '').trim() || (at ?? '');

@@ -1,36 +1,93 @@
 /** The file system. Nothing here blocks the event loop: a look at a dead network mount hangs alone. */
-import { constants, type Stats } from 'node:fs';
-import { lstat, open, readdir, readlink, stat, statfs } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { constants, createReadStream, type Stats } from 'node:fs';
+import * as fs from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import type { Files, FileType, Space } from '../ports.ts';
-import { isAbsence, seenPath } from './node-view.ts';
+import { hasCode, isAbsence, seenPath } from './node-view.ts';
 import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
 const mounts = createMountWatcher();
+const watchWithMounts = createPathWatcher(mounts);
+const watchAlone = createPathWatcher({ listen: () => undefined });
 
 export const hostFiles: Files = {
   read: (path, limit = defaultLimit, decode = String) => unlessAbsent(async () => decode(await readBytes(path, limit))),
-  type: path => unlessAbsent(async () => typeOf(await stat(await seenPath(path)))),
-  list: path => unlessAbsent(async () => readdir(await seenPath(path))),
+  type: path => unlessAbsent(async () => typeOf(await fs.stat(await seenPath(path)))),
+  list: path => unlessAbsent(async () => fs.readdir(await seenPath(path))),
   entry: path =>
     unlessAbsent(async () => {
       const seen = await seenPath(path, false);
-      const found = await lstat(seen);
-      const target = found.isSymbolicLink() ? await readlink(seen) : undefined;
+      const found = await fs.lstat(seen);
+      const target = found.isSymbolicLink() ? await fs.readlink(seen) : undefined;
       const { uid: owner, mode, mtimeMs: modifiedAt, ctimeMs: changedAt } = found;
       return { type: typeOf(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
     }),
   space,
-  watch: createPathWatcher(mounts),
+  async digest(path) {
+    const found = await unlessAbsent(() => fs.lstat(path));
+    if (!found) return undefined;
+    if (!found.isFile()) throw new Error(`${path} is there and is not a plain file: move it away first`);
+    const hash = createHash('sha256');
+    await pipeline(createReadStream(path), hash);
+    return { sha256: hash.digest('hex'), mode: found.mode & 0o7777 };
+  },
+  realPath: path => unlessAbsent(() => fs.realpath(path)),
+  watch: (path, changed, signal, options) =>
+    (options?.mounts === false ? watchAlone : watchWithMounts)(path, changed, signal),
   watchMounts: (changed, signal) => mounts.listen(changed, signal),
+  write: (path, text, mode = 0o644) => replace(path, mode, () => text),
+  copy: (from, to, mode) => replace(to, mode, () => createReadStream(from)),
+  remove: path => fs.rm(path, { force: true }),
+  removeFolder: path =>
+    fs.rmdir(path).catch((error: unknown) => {
+      if (!isAbsence(error) && !hasCode(error, 'ENOTEMPTY') && !hasCode(error, 'EEXIST')) throw error;
+    }),
+  syncFolder: path => unlessAbsent(() => syncFolder(path)),
 };
+
+let writes = 0;
+
+/** If it throws, the old file is untouched. */
+async function replace(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
+  const folder = dirname(path);
+  const first = await fs.mkdir(folder, { recursive: true, mode: 0o755 });
+  // A new folder is on the disk only when its parent is.
+  for (let made = folder; first && made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
+  const temporary = join(folder, `.${basename(path)}.${process.pid}.${++writes}.tmp`);
+  try {
+    // A killed process with the same id may have left it.
+    await fs.rm(temporary, { force: true });
+    await writeNew(temporary, mode, content);
+    await fs.rename(temporary, path);
+  } catch (error) {
+    await fs.rm(temporary, { force: true });
+    throw error;
+  }
+  await syncFolder(folder);
+}
+
+async function writeNew(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
+  await using file = await fs.open(path, 'wx', mode);
+  await fs.writeFile(file, content());
+  // The umask has taken bits away.
+  await file.chmod(mode);
+  await file.sync();
+}
+
+async function syncFolder(folder: string): Promise<void> {
+  await using handle = await fs.open(folder, 'r');
+  await handle.sync();
+}
 
 const measuring = new Map<string, Promise<Space | undefined>>();
 
 /** A question to a dead file system blocks a thread of this process, so a poll joins the one before it. */
 function space(path: string): Promise<Space | undefined> {
   const measure = async (): Promise<Space> => {
-    const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(await seenPath(path));
+    const { bsize, blocks, bfree, bavail, files, ffree } = await fs.statfs(await seenPath(path));
     // btrfs has no fixed number of inodes, and reports none.
     return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
   };
@@ -50,7 +107,7 @@ async function unlessAbsent<Value>(look: () => Promise<Value>): Promise<Value | 
 
 /** Opens without blocking, because a FIFO may have no writer. */
 async function readBytes(path: string, limit: number): Promise<Buffer> {
-  await using file = await open(await seenPath(path), constants.O_RDONLY | constants.O_NONBLOCK);
+  await using file = await fs.open(await seenPath(path), constants.O_RDONLY | constants.O_NONBLOCK);
   const buffer = Buffer.allocUnsafe(Math.min(limit, 64 * 1024));
   const parts: Buffer[] = [];
   for (let size = 0; size < limit;) {

@@ -14,7 +14,6 @@ import { hostFiles } from './files.ts';
 import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network.ts';
 import { nodeView } from './node-view.ts';
-import { folderStore, hostTree } from './writing.ts';
 
 /** This machine, for run-process.ts to put in. */
 export function createSystem(version: string) {
@@ -40,12 +39,10 @@ export function createSystem(version: string) {
     userId,
     absolute: (path: string) => resolve(path),
     folders: (bus: 'system' | 'user') => folders(bus, env),
-    store: folderStore,
     lock: acquireLock,
     tellConsole: (line: string) => tellConsole(line),
     // Somebody else's service, whose environment a shell has inherited, is not ours to speak for.
     notify: isService ? notify : undefined,
-    tree: hostTree,
     program: runningProgram,
     refuseSuspend(refused: () => void) {
       process.on('SIGTSTP', refused);

@@ -2,7 +2,7 @@
 import * as z from 'zod/mini';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
-import type { Store, StoredFile } from '../ports.ts';
+import type { Files } from '../ports.ts';
 import { parseJson, reportSchema } from './json.ts';
 import type { Report } from './report.ts';
 
@@ -30,14 +30,15 @@ const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
 
 export interface History {
-  readonly store: Store;
+  readonly files: Pick<Files, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
+  readonly folder: string;
   /** Takes a line on whatever is skipped because it cannot be read or written. */
   readonly notice: (...said: Said) => void;
 }
 
 /** Adds a finished run to its boot and forgets the oldest. False when it could not be kept; the notice says why. */
 export async function addRun(history: History, report: Report): Promise<boolean> {
-  const { store, notice } = history;
+  const { files, folder, notice } = history;
   const { bootId } = report;
   if (!bootIdPattern.test(bootId)) {
     notice('report-not-kept', { reason: `${JSON.stringify(bootId)} is not a boot id` });
@@ -48,7 +49,7 @@ export async function addRun(history: History, report: Report): Promise<boolean>
   const earlier = (await readFile(history, name))?.runs ?? [];
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
   try {
-    await store.writeAtomic(name, `${JSON.stringify(record)}\n`);
+    await files.write(`${folder}/${name}`, `${JSON.stringify(record)}\n`);
   } catch (error) {
     notice('report-not-kept', { reason: `${name} cannot be written: ${messageOf(error)}` });
     return false;
@@ -106,10 +107,13 @@ async function readRecord(history: History, name: string): Promise<BootRecord | 
 }
 
 /** Its runs as they are written there: any may be damaged. */
-async function readFile({ store, notice }: History, name: string): Promise<z.output<typeof schema> | undefined> {
+async function readFile(
+  { files, folder, notice }: History,
+  name: string,
+): Promise<z.output<typeof schema> | undefined> {
   let text: string | undefined;
   try {
-    text = await store.read(name);
+    text = await files.read(`${folder}/${name}`, Infinity);
   } catch (error) {
     notice('record-skipped', { file: name, reason: messageOf(error) });
     return undefined;
@@ -128,16 +132,25 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
   const halfWritten = files.filter(({ name }) => temporaryPattern.test(name));
   for (const { name } of [...others.slice(mostBoots - 1), ...halfWritten]) {
     try {
-      await history.store.remove(name);
+      await history.files.remove(`${history.folder}/${name}`);
     } catch (error) {
       history.notice('record-not-removed', { file: name, reason: messageOf(error) });
     }
   }
 }
 
-async function list({ store, notice }: History): Promise<readonly StoredFile[]> {
+interface StoredFile {
+  readonly name: string;
+  readonly modifiedMs: number;
+}
+
+async function list({ files, folder, notice }: History): Promise<readonly StoredFile[]> {
   try {
-    return await store.list();
+    const found = ((await files.list(folder)) ?? []).map(async name => {
+      const entry = await files.entry(`${folder}/${name}`);
+      return entry?.type === 'file' || entry?.type === 'symlink' ? [{ name, modifiedMs: entry.modifiedAt }] : [];
+    });
+    return (await Promise.all(found)).flat();
   } catch (error) {
     notice('records-unlisted', { reason: messageOf(error) });
     return [];

@@ -5,7 +5,7 @@ import { apply, initialState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
-import type { Clock, Store } from '../ports.ts';
+import type { Clock, Files } from '../ports.ts';
 import { parseJson, reportSchema } from './json.ts';
 import type { Report } from './report.ts';
 import { toReport } from './to-report.ts';
@@ -37,7 +37,8 @@ export function parseState(json: string): StateDocument | undefined {
 }
 
 export interface StateFileOptions {
-  readonly store: Pick<Store, 'writeAtomic'>;
+  readonly files: Pick<Files, 'write'>;
+  readonly folder: string;
   readonly clock: Clock;
   readonly pid: number;
   /** Called once when the file cannot be written. The run continues without it. */
@@ -54,7 +55,7 @@ export interface StateFile {
  * Writes at once when the run starts and when it ends, and between the two as soon as something happened, but not within
  * a quarter of a second of the last write. One write at a time; nothing runs while nothing happens.
  */
-export function createStateFile({ store, clock, pid, notice }: StateFileOptions): StateFile {
+export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFile {
   let state = initialState;
   let dirty = false;
   let told = false;
@@ -72,7 +73,7 @@ export function createStateFile({ store, clock, pid, notice }: StateFileOptions)
       report,
     };
     try {
-      await store.writeAtomic(stateFileName, `${JSON.stringify(document)}\n`);
+      await files.write(`${folder}/${stateFileName}`, `${JSON.stringify(document)}\n`);
     } catch (error) {
       if (told) return;
       told = true;

@@ -5,7 +5,7 @@ import { fileSchema } from '../config/json-schema.ts';
 import { guardUnit as guardUnitName } from '../engine/guard.ts';
 import { look, type Sight } from '../findings/sight.ts';
 import { unitsToStopLater } from '../findings/units.ts';
-import type { Program, Tree } from '../ports.ts';
+import type { Files, Program } from '../ports.ts';
 import { guardProgram, guardUnit, unit } from './embedded.ts';
 import { byHand, filled, manFolder, unitName } from './layout.ts';
 import {
@@ -31,13 +31,13 @@ const distributionRuntime = '/usr/bin/node';
 
 /** Lists the files of an installation by hand, in a safe order. Throws InstallError. */
 export async function programFiles({
-  tree,
+  files,
   program,
   manPages,
-}: Pick<InstallContext, 'tree' | 'program' | 'manPages'>): Promise<DesiredFile[]> {
+}: Pick<InstallContext, 'files' | 'program' | 'manPages'>): Promise<DesiredFile[]> {
   const pages = await manPages();
   return [
-    ...(await commandFiles(tree, program)),
+    ...(await commandFiles(files, program)),
     textFile({
       path: byHand.schema,
       what: 'the JSON Schema of the prerequisites file, for editors',
@@ -69,25 +69,25 @@ function unitFile(name: string, what: string, text: string): DesiredFile {
   return textFile({ path, what, mode: 0o644, text: filled(text, byHand), mayBeEdited: true });
 }
 
-async function commandFiles(tree: Tree, program: Program): Promise<DesiredFile[]> {
+async function commandFiles(files: Files, program: Program): Promise<DesiredFile[]> {
   switch (program.form) {
     case 'executable':
-      return [await copyOf(tree, program.executable, { path: byHand.command, what: 'the program', mode: 0o755 })];
+      return [await copyOf(files, program.executable, { path: byHand.command, what: 'the program', mode: 0o755 })];
     case 'bundle':
-      return await bundleFiles(tree, program);
+      return await bundleFiles(files, program);
     case 'source':
       throw new InstallError('not-built');
   }
 }
 
-async function bundleFiles(tree: Tree, { bundle, runtime }: Bundle): Promise<DesiredFile[]> {
-  const own = (await tree.realPath(runtime)) ?? runtime;
+async function bundleFiles(files: Files, { bundle, runtime }: Bundle): Promise<DesiredFile[]> {
+  const own = (await files.realPath(runtime)) ?? runtime;
   // Use the distribution's Node.js, because it gets security updates. Copy any other, because it may be removed.
-  const shared = own === (await tree.realPath(distributionRuntime));
+  const shared = own === (await files.realPath(distributionRuntime));
   const launcher = `#!/bin/sh\n# Written by muster install.\nexec ${shared ? distributionRuntime : runtimePath} ${bundlePath} "$@"\n`;
   return [
-    await copyOf(tree, bundle, { path: bundlePath, what: 'the program', mode: 0o644 }),
-    ...(shared ? [] : [await copyOf(tree, own, { path: runtimePath, what: 'Node.js', mode: 0o755 })]),
+    await copyOf(files, bundle, { path: bundlePath, what: 'the program', mode: 0o644 }),
+    ...(shared ? [] : [await copyOf(files, own, { path: runtimePath, what: 'Node.js', mode: 0o755 })]),
     textFile({ path: byHand.command, what: 'the command', mode: 0o755, text: launcher, mayBeEdited: false }),
   ];
 }
@@ -113,22 +113,22 @@ export async function stopOrderFile(sight: Sight): Promise<DesiredFile | undefin
 
 /** Writes and records only the stop order. Throws InstallError. */
 export async function applyStopOrder(config: Config, context: InstallContext): Promise<void> {
-  const { tree, systemd, say } = context;
-  const record = (await readRecord(tree)) ?? emptyRecord;
+  const { files, systemd, say } = context;
+  const record = (await readRecord(files)) ?? emptyRecord;
   const known = record.files.find(({ path }) => path === stopOrderPath);
   const desired = await stopOrderFile(look(config, context));
   const change = desired
-    ? await planFile(tree, desired, known)
+    ? await planFile(files, desired, known)
     : {
         intent: known,
         result: undefined,
-        ...(known ? await planRemoval(tree, known) : { step: undefined, kept: false }),
+        ...(known ? await planRemoval(files, known) : { step: undefined, kept: false }),
       };
   if (change.kept) say(`keep ${stopOrderPath}, because it was edited`);
   if (!change.step) return;
   const remember = (file: FileRecord | undefined, complete: boolean) => {
     const others = record.files.filter(({ path }) => path !== stopOrderPath);
-    return writeRecord(tree, { ...record, complete, files: [...others, ...(file ? [file] : [])] });
+    return writeRecord(files, { ...record, complete, files: [...others, ...(file ? [file] : [])] });
   };
   await runSteps(
     [

@@ -56,9 +56,9 @@ export async function install(config: Config, context: InstallContext): Promise<
   const sight = look(config, context);
   await refuseDeadlock(sight);
   await tellTooOld(sight, context);
-  const { tree, program } = context;
-  const layout = await layoutOf(tree, program);
-  const record = await readRecord(tree);
+  const { files, program } = context;
+  const layout = await layoutOf(files, program);
+  const record = await readRecord(files);
   await refuseOther(layout, record, context);
   const stopOrder = await stopOrderFile(sight);
   const desired = [
@@ -106,7 +106,7 @@ export async function install(config: Config, context: InstallContext): Promise<
   }
   tellOfOthers(disable, config, context);
   const remember = (files: readonly FileRecord[], complete: boolean): Promise<void> =>
-    writeRecord(context.tree, { schema: 'muster.install/1', complete, units, files: [...files] });
+    writeRecord(context.files, { schema: 'muster.install/1', complete, units, files: [...files] });
   const unknown = found.map(({ unit }) => unit).filter(unit => record?.units.includes(unit) !== true);
   const { systemd } = context;
   const enable = (unit: string): Step => ({ line: `enable ${unit}`, run: () => systemd.enable([unit]) });
@@ -174,8 +174,8 @@ async function refuseUnusable(sight: Sight): Promise<void> {
 const unitPaths = [guardUnit, unitName].map(name => `/etc/systemd/system/${name}`);
 
 /** Returns the text of the existing units by path. */
-async function ownUnits({ tree }: InstallContext): Promise<ReadonlyMap<string, string>> {
-  const texts = await Promise.all(unitPaths.map(async path => [path, await tree.read(path)] as const));
+async function ownUnits({ files }: InstallContext): Promise<ReadonlyMap<string, string>> {
+  const texts = await Promise.all(unitPaths.map(async path => [path, await files.read(path)] as const));
   return new Map(texts.flatMap(([path, text]) => (text === undefined ? [] : [[path, text]])));
 }
 
@@ -183,12 +183,15 @@ async function ownUnits({ tree }: InstallContext): Promise<ReadonlyMap<string, s
  * Checks that systemd accepts the units before anything depends on them. An older systemd or a drop-in may make one invalid. A node that already
  * uses muster gets its previous units back.
  */
-async function refuseUnloadable(before: ReadonlyMap<string, string>, { systemd, tree }: InstallContext): Promise<void> {
+async function refuseUnloadable(
+  before: ReadonlyMap<string, string>,
+  { systemd, files }: InstallContext,
+): Promise<void> {
   await systemd.reload();
   for (const name of [guardUnit, unitName]) {
     const { loadState, loadError } = await systemd.unit(name);
     if (loadState === 'loaded') continue;
-    for (const [path, text] of before) await tree.write(path, text, 0o644);
+    for (const [path, text] of before) await files.write(path, text, 0o644);
     if (before.size > 0) await systemd.reload();
     throw new InstallError('unit-refused', { unit: name, reason: loadError === '' ? loadState : loadError });
   }
@@ -218,30 +221,30 @@ function tellOfOthers(found: readonly AutostartUnit[], { services }: Config, { s
 type PlannedChange = FileChange & { readonly path: string };
 
 async function planFiles(
-  { tree }: InstallContext,
+  { files }: InstallContext,
   desired: readonly DesiredFile[],
   record: InstallRecord | undefined,
 ): Promise<PlannedChange[]> {
   const known = new Map((record?.files ?? []).map(file => [file.path, file]));
   const wanted = desired.map(async file => ({
     path: file.path,
-    ...(await planFile(tree, file, known.get(file.path))),
+    ...(await planFile(files, file, known.get(file.path))),
   }));
   const paths = new Set(desired.map(({ path }) => path));
   const obsolete = [...known.values()]
     .reverse()
     .filter(({ path }) => !paths.has(path))
-    .map(async file => ({ path: file.path, intent: file, result: undefined, ...(await planRemoval(tree, file)) }));
+    .map(async file => ({ path: file.path, intent: file, result: undefined, ...(await planRemoval(files, file)) }));
   return await Promise.all([...wanted, ...obsolete]);
 }
 
 /** The starter file belongs to the administrator, so it is never recorded and never removed. */
-async function starterSteps(layout: Layout, { files, tree }: InstallContext): Promise<Step[]> {
+async function starterSteps(layout: Layout, { files }: InstallContext): Promise<Step[]> {
   if ((await files.type(configPath)) !== undefined) return [];
   return [
     {
       line: `write ${configPath} (a starter file; muster init writes one from the configuration of this node)`,
-      run: () => tree.write(configPath, starterFile(example, layout), 0o644),
+      run: () => files.write(configPath, starterFile(example, layout), 0o644),
     },
   ];
 }
@@ -333,16 +336,16 @@ function isDisabled(unit: UnitFacts | undefined): boolean {
 }
 
 /** First `enable` makes the link that the drop-in names, then the links to the boot go. So there is always at least one. */
-function redirection(unit: string, { systemd, tree }: InstallContext): Step {
+function redirection(unit: string, { systemd, files }: InstallContext): Step {
   return {
     line: `enable ${unit}, started by muster`,
     async run() {
       await systemd.enable([unit]);
       const { wantedBy, requiredBy, upheldBy } = await systemd.unit(unit);
       const others = (units: readonly string[]) => units.filter(other => other !== pulledInBy(unit));
-      for (const other of others(wantedBy)) await tree.remove(`${unitFolder}/${other}.wants/${unit}`);
-      for (const other of others(requiredBy)) await tree.remove(`${unitFolder}/${other}.requires/${unit}`);
-      for (const other of others(upheldBy)) await tree.remove(`${unitFolder}/${other}.upholds/${unit}`);
+      for (const other of others(wantedBy)) await files.remove(`${unitFolder}/${other}.wants/${unit}`);
+      for (const other of others(requiredBy)) await files.remove(`${unitFolder}/${other}.requires/${unit}`);
+      for (const other of others(upheldBy)) await files.remove(`${unitFolder}/${other}.upholds/${unit}`);
     },
   };
 }
@@ -353,7 +356,7 @@ function redirection(unit: string, { systemd, tree }: InstallContext): Step {
 async function refuseOther(
   layout: Layout,
   record: InstallRecord | undefined,
-  { files, tree }: Pick<InstallContext, 'files' | 'tree'>,
+  { files }: Pick<InstallContext, 'files'>,
 ): Promise<void> {
   if (layout !== packaged) {
     const file = `${packaged.unitFolder}/${unitName}`;
@@ -366,8 +369,8 @@ async function refuseOther(
   for (const unit of [guardUnit, unitName]) {
     const file = `${byHand.unitFolder}/${unit}`;
     const known = record?.files.find(({ path }) => path === file);
-    if (known?.replaced === null && !(await planRemoval(tree, known)).kept) continue;
-    const text = await tree.read(known?.replaced?.backup ?? file);
+    if (known?.replaced === null && !(await planRemoval(files, known)).kept) continue;
+    const text = await files.read(known?.replaced?.backup ?? file);
     const runs = unit === unitName ? packaged.command : packaged.folder;
     // A shell runs both. An older boot unit has no shell.
     const isRun = new RegExp(`^Exec\\w+=(?:.* )?${runs}`, 'm');

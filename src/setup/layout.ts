@@ -1,5 +1,5 @@
 /** Says where muster's files are: from a package or from an installation by hand. */
-import type { Program, Tree } from '../ports.ts';
+import type { Files, Program } from '../ports.ts';
 
 export interface Layout {
   readonly command: string;
@@ -27,8 +27,8 @@ export const packaged: Layout = {
 };
 
 /** Returns the layout of the running program. Everything but the package's program counts as an installation by hand. */
-export async function layoutOf(tree: Pick<Tree, 'realPath'>, program: Program): Promise<Layout> {
-  const isPackaged = program.form === 'executable' && program.executable === (await tree.realPath(packaged.command));
+export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program): Promise<Layout> {
+  const isPackaged = program.form === 'executable' && program.executable === (await files.realPath(packaged.command));
   return isPackaged ? packaged : byHand;
 }
 

@@ -18,19 +18,19 @@ import {
   type Step,
 } from './steps.ts';
 
-type Offline = Pick<InstallContext, 'files' | 'tree' | 'commands' | 'say'>;
+type Offline = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 const boot = `${byHand.unitFolder}/multi-user.target.wants`;
 const pcsd = 'pcsd.service';
 
 /** Does nothing if this node does not use muster, or if its services are already enabled. */
 export async function migrate(config: Config, context: Offline): Promise<void> {
-  const { files, tree } = context;
-  const record = await readRecord(tree);
+  const { files } = context;
+  const record = await readRecord(files);
   if (!record || (await files.type(`${boot}/${unitName}`)) === undefined) return;
   if ((await files.type(conditionPath)) !== undefined) {
     // The condition is written last, so everything else is done. What was disabled later stays disabled.
-    if (!record.complete) await writeRecord(tree, { ...record, complete: true });
+    if (!record.complete) await writeRecord(files, { ...record, complete: true });
     return;
   }
   const own = startedByMuster(config);
@@ -46,13 +46,13 @@ export async function migrate(config: Config, context: Offline): Promise<void> {
   const units = own.filter(unit => started.has(unit) && canBeEnabled(unit));
   const known = new Map(record.files.map(file => [file.path, file]));
   const desired = [...redirections(config), condition(decider)];
-  const changes = await Promise.all(desired.map(file => planFile(tree, file, known.get(file.path))));
+  const changes = await Promise.all(desired.map(file => planFile(files, file, known.get(file.path))));
   const steps = changes.flatMap(({ step }) => step ?? []);
   const others = record.files.filter(({ path }) => !desired.some(file => file.path === path));
   const remember = (own: readonly (FileRecord | undefined)[], complete: boolean): Step => ({
     line: undefined,
     run: () =>
-      writeRecord(tree, {
+      writeRecord(files, {
         ...record,
         complete,
         units: [...new Set([...record.units, startsTarget])],
@@ -69,7 +69,7 @@ export async function migrate(config: Config, context: Offline): Promise<void> {
       ...steps.slice(0, -1),
       ...[...units.toReversed(), ...before].map(unit => enabling(unit, context)),
       // Remove links that were made without muster meanwhile. pacemaker is last, because it also starts corosync.
-      ...units.map(unit => ({ line: undefined, run: () => tree.remove(`${boot}/${unit}`) })),
+      ...units.map(unit => ({ line: undefined, run: () => files.remove(`${boot}/${unit}`) })),
       linksOnDisk(context),
       ...steps.slice(-1),
       remember(

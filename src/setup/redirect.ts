@@ -56,10 +56,10 @@ export function pulledInBy(unit: string): string {
   return unit === qdevice ? pacemaker : startsTarget;
 }
 
-export async function targetStep({ tree }: Pick<InstallContext, 'tree'>): Promise<Step[]> {
-  if ((await tree.read(targetPath)) === targetText) return [];
+export async function targetStep({ files }: Pick<InstallContext, 'files'>): Promise<Step[]> {
+  if ((await files.read(targetPath)) === targetText) return [];
   const line = `write ${targetPath} (systemctl enable puts its links there)`;
-  return [{ line, run: () => tree.write(targetPath, targetText, 0o644) }];
+  return [{ line, run: () => files.write(targetPath, targetText, 0o644) }];
 }
 
 /** Returns all of these files except the condition, which has an effect only when the services are enabled. */
@@ -103,8 +103,8 @@ export function isBesideDaemons(path: string): boolean {
 }
 
 /** Writes the links to disk before the condition, which must not exist without them after a power cut. */
-export function linksOnDisk({ tree }: Pick<InstallContext, 'tree'>): Step {
-  return { line: undefined, run: () => tree.syncFolder(startsFolder) };
+export function linksOnDisk({ files }: Pick<InstallContext, 'files'>): Step {
+  return { line: undefined, run: () => files.syncFolder(startsFolder) };
 }
 
 /** The unit whose `enable` this file changes. */
@@ -117,14 +117,14 @@ export function redirectedBy(path: string): string | undefined {
 /** Finds such files that are not in the record, because the record was lost. The condition is last. */
 export async function unrecorded(
   record: InstallRecord,
-  { files, tree }: Pick<InstallContext, 'files' | 'tree'>,
+  { files }: Pick<InstallContext, 'files'>,
 ): Promise<FileRecord[]> {
   const dropIns = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.d'));
   const paths = [presetPath, ...dropIns.map(name => `${folder}/${name}/50-muster.conf`), conditionPath];
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
   const found = unknown.map(async path => {
-    const isOurs = (await tree.read(path))?.startsWith(head) === true;
-    const there = isOurs ? await tree.look(path) : undefined;
+    const isOurs = (await files.read(path))?.startsWith(head) === true;
+    const there = isOurs ? await files.digest(path) : undefined;
     return there ? [{ path, sha256: [there.sha256], replaced: null }] : [];
   });
   return (await Promise.all(found)).flat();

@@ -4,7 +4,7 @@ import * as z from 'zod/mini';
 import type { SightPorts } from '../findings/sight.ts';
 import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
-import type { Commands, Files, Program, Tree } from '../ports.ts';
+import type { Commands, Files, Program } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 import { recordPath, replacedFolder } from './layout.ts';
 
@@ -16,7 +16,6 @@ export interface ManPages {
 export interface InstallContext {
   readonly systemd: SightPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload'>;
   readonly files: Files;
-  readonly tree: Tree;
   readonly commands: Commands;
   readonly program: Program;
   /** muster(8) and muster.yaml(5), in roff. */
@@ -68,8 +67,8 @@ export interface FileChange {
 }
 
 /** Writes a file. An older file is kept first, so that `muster uninstall` can restore it. */
-export async function planFile(tree: Tree, desired: DesiredFile, known: FileRecord | undefined): Promise<FileChange> {
-  const there = await tree.look(desired.path);
+export async function planFile(files: Files, desired: DesiredFile, known: FileRecord | undefined): Promise<FileChange> {
+  const there = await files.digest(desired.path);
   const result: FileRecord = { path: desired.path, sha256: [desired.sha256], replaced: known?.replaced ?? null };
   if (there?.sha256 === desired.sha256 && there.mode === desired.mode) {
     // An identical file of someone else is not muster's, and must not be removed later.
@@ -84,9 +83,9 @@ export async function planFile(tree: Tree, desired: DesiredFile, known: FileReco
   // After an interrupted installation, the record may name a backup that does not exist. The original is still in place then.
   const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : undefined;
   const run = async () => {
-    if (toSetAside) await tree.copy(desired.path, toSetAside.backup, toSetAside.mode);
-    if ('text' in desired.content) await tree.write(desired.path, desired.content.text, desired.mode);
-    else await tree.copy(desired.content.copyOf, desired.path, desired.mode);
+    if (toSetAside) await files.copy(desired.path, toSetAside.backup, toSetAside.mode);
+    if ('text' in desired.content) await files.write(desired.path, desired.content.text, desired.mode);
+    else await files.copy(desired.content.copyOf, desired.path, desired.mode);
   };
   const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
   return { intent, result: final, step: { line: `write ${desired.path} (${desired.what})${aside}`, run }, kept: false };
@@ -100,16 +99,16 @@ function setAside(
 }
 
 /** Removes a file of the record, or restores the previous one. */
-export async function planRemoval(tree: Tree, known: FileRecord): Promise<{ step: Step | undefined; kept: boolean }> {
-  const there = await tree.look(known.path);
+export async function planRemoval(files: Files, known: FileRecord): Promise<{ step: Step | undefined; kept: boolean }> {
+  const there = await files.digest(known.path);
   const { path, replaced } = known;
   if (there && !isOurs(known, there.sha256)) return { step: undefined, kept: true };
   if (replaced) {
     if (there?.sha256 === replaced.sha256) return { step: undefined, kept: false };
-    const run = () => tree.copy(replaced.backup, path, replaced.mode);
+    const run = () => files.copy(replaced.backup, path, replaced.mode);
     return { step: { line: `restore ${path} as it was before muster`, run }, kept: false };
   }
-  return { step: there && { line: `remove ${path}`, run: () => tree.remove(path) }, kept: false };
+  return { step: there && { line: `remove ${path}`, run: () => files.remove(path) }, kept: false };
 }
 
 function isOurs({ sha256, replaced }: FileRecord, found: string): boolean {
@@ -139,8 +138,8 @@ export function textFile({
 }
 
 /** Throws InstallError if the source does not exist. */
-export async function copyOf(tree: Tree, from: string, named: Named): Promise<DesiredFile> {
-  const source = await tree.look(from);
+export async function copyOf(files: Files, from: string, named: Named): Promise<DesiredFile> {
+  const source = await files.digest(from);
   if (!source) throw new InstallError('program-gone', { file: from });
   return { ...named, sha256: source.sha256, content: { copyOf: from }, mayBeEdited: false };
 }
@@ -171,8 +170,8 @@ export type InstallRecord = z.infer<typeof schema>;
 export const emptyRecord: InstallRecord = { schema: 'muster.install/1', complete: true, units: [], files: [] };
 
 /** Undefined if muster was never installed. Throws a message if the record is damaged. */
-export async function readRecord(tree: Tree): Promise<InstallRecord | undefined> {
-  const text = await tree.read(recordPath);
+export async function readRecord(files: Files): Promise<InstallRecord | undefined> {
+  const text = await files.read(recordPath, Infinity);
   if (text === undefined) return undefined;
   try {
     return schema.parse(JSON.parse(text));
@@ -181,6 +180,6 @@ export async function readRecord(tree: Tree): Promise<InstallRecord | undefined>
   }
 }
 
-export async function writeRecord(tree: Tree, record: InstallRecord): Promise<void> {
-  await tree.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
+export async function writeRecord(files: Files, record: InstallRecord): Promise<void> {
+  await files.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
 }

@@ -23,8 +23,8 @@ import {
 
 /** Starts and stops nothing. Returns false if a unit could not be enabled again. Throws InstallError. */
 export async function uninstall(context: InstallContext): Promise<boolean> {
-  const { tree, systemd, say } = context;
-  const known = await readRecord(tree);
+  const { files, systemd, say } = context;
+  const known = await readRecord(files);
   const own = await Promise.all([unitName, guardUnit].map(name => systemd.unit(name)));
   const disabling = own
     .filter(({ unitFileState }) => unitFileState === 'enabled')
@@ -82,14 +82,14 @@ interface Removal {
   readonly redirects: boolean;
 }
 
-async function removal(file: FileRecord, trace: Trace, { tree }: InstallContext): Promise<Removal> {
+async function removal(file: FileRecord, trace: Trace, { files }: InstallContext): Promise<Removal> {
   const { path } = file;
-  const planned = { path, redirects: trace.redirects(path), ...(await planRemoval(tree, file)) };
+  const planned = { path, redirects: trace.redirects(path), ...(await planRemoval(files, file)) };
   if (!planned.redirects || !planned.kept) return planned;
   return {
     ...planned,
     kept: false,
-    step: { line: `remove ${path}, although it was edited`, run: () => tree.remove(path) },
+    step: { line: `remove ${path}, although it was edited`, run: () => files.remove(path) },
   };
 }
 
@@ -140,14 +140,14 @@ async function allEnabled(units: readonly string[], { systemd, say }: InstallCon
   return missing.length === 0;
 }
 
-async function forget(record: InstallRecord, { tree }: InstallContext): Promise<void> {
+async function forget(record: InstallRecord, { files }: InstallContext): Promise<void> {
   // Outdated records must not hold this node if muster is installed again.
-  for (const name of guardFiles) await tree.remove(`${guardFolder}/${name}`);
-  await tree.remove(lastValidPath);
-  for (const { replaced } of record.files) if (replaced) await tree.remove(replaced.backup);
+  for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
+  await files.remove(lastValidPath);
+  for (const { replaced } of record.files) if (replaced) await files.remove(replaced.backup);
   const folders = [guardFolder, replacedFolder, byHand.folder, stopOrderFolder, ...linkFolders(record)];
-  for (const folder of folders) await tree.removeFolder(folder);
-  await tree.remove(recordPath);
+  for (const folder of folders) await files.removeFolder(folder);
+  await files.remove(recordPath);
 }
 
 // Reads from the record and the links what an installation has changed, so that it can be undone.
@@ -168,7 +168,7 @@ interface Trace {
 const unitFolder = byHand.unitFolder;
 
 async function traceOf(record: InstallRecord, context: InstallContext): Promise<Trace> {
-  const { files, tree, systemd } = context;
+  const { files, systemd } = context;
   const redirected = record.files.flatMap(({ path }) => redirectedBy(path) ?? []);
   const linked = (await files.list(startsFolder)) ?? [];
   const withPacemaker = (await files.list(`${unitFolder}/${pacemaker}.wants`)) ?? [];
@@ -185,10 +185,10 @@ async function traceOf(record: InstallRecord, context: InstallContext): Promise<
   const removeLinks = async () => {
     // `muster uninstall` of 0.1.0 may have enabled this target.
     if ((await systemd.unit(startsTarget)).unitFileState === 'enabled') await systemd.disable([startsTarget]);
-    for (const link of ours) await tree.remove(link);
-    await tree.remove(targetPath);
+    for (const link of ours) await files.remove(link);
+    await files.remove(targetPath);
   };
-  const isThere = (await tree.look(targetPath)) !== undefined;
+  const isThere = (await files.digest(targetPath)) !== undefined;
   return {
     units: [...new Set([...record.units, ...enabled])].filter(unit => unit !== startsTarget),
     isClusterDisabled: types.length > 0 && types.every(type => type === undefined),

@@ -6,7 +6,7 @@ import { configFile, node, type NodeOptions } from './support/node.ts';
 /** A node with a ring and a CIB, and what init writes there. */
 function fresh(options: NodeOptions = { file: undefined }) {
   const tree = memoryTree(() => undefined);
-  const one = node({ ...options, system: { tree, ...options.system } });
+  const one = node({ ...options, tree });
   const { files } = one.world.host;
   files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
   files.put('/etc/corosync/corosync.conf', {

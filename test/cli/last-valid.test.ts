@@ -10,10 +10,10 @@ const dropIn = '/etc/muster/muster.d/10-more.yaml';
 function machine(options: { readonly file?: string } = {}) {
   const tree = memoryTree();
   const told: string[] = [];
-  const common = { tree, tellConsole: (line: string) => Promise.resolve(void told.push(line)) };
+  const common = { tellConsole: (line: string) => Promise.resolve(void told.push(line)) };
   let trigger: 'boot' | 'manual' = 'manual';
   const identity = () => ({ host: 'n1', bootId: 'b', trigger, pid: 401, version: '0.1.0' });
-  const one = node({ ...options, system: { ...common, identity } });
+  const one = node({ ...options, tree, system: { ...common, identity } });
   const { files } = one.world.host;
   const run = (by: typeof trigger, ...argv: string[]) => {
     trigger = by;
@@ -85,5 +85,5 @@ test('a file that was deleted does not come back, and neither does a drop-in', a
 
 test('no run fails where it cannot be kept', async () => {
   const tree = { ...memoryTree(), write: () => Promise.reject(new Error('ENOSPC')) };
-  expect(await node({ file: oneFile, system: { tree } }).run('up')).toMatchObject({ code: 0 });
+  expect(await node({ file: oneFile, tree }).run('up')).toMatchObject({ code: 0 });
 });

@@ -221,14 +221,7 @@ describe('records that cannot be written', () => {
   });
 
   test('on a disk that hangs neither, and do not hold up the end for long', async () => {
-    const one: ReturnType<typeof node> = node({
-      system: {
-        store: folder => ({
-          ...one.stores.store(folder),
-          ...(folder.startsWith('/var') && { writeAtomic: () => new Promise(() => undefined) }),
-        }),
-      },
-    });
+    const one = node({ own: path => (path.startsWith('/var') ? { write: () => new Promise(() => undefined) } : {}) });
     const { code, err } = await one.run('up');
     expect([code, one.world.host.clock.now()]).toEqual([0, expect.toSatisfy((at: number) => at < 30_000)]);
     expect(err).toContain('the report could not be saved: its disk did not answer within 20s');

@@ -104,8 +104,7 @@ describe('a guard that is still about to note how the stack was stopped', () => 
     const one = crashed({ units: [{ ...guard, initially: 'active', stopTakes: 2000 }, boot] });
     await one.world.systemd.stop(guard.name);
     one.world.host.clock.schedule(2000, () => {
-      const { store } = one.stores;
-      void store(folder).remove('running');
+      void one.stores.files.remove(`${folder}/running`);
       one.stores.put(`${folder}/clean`, 'run-1\n');
     });
     expect((await one.run('up')).code).toBe(0);
@@ -145,10 +144,8 @@ describe('what cannot be read or written', () => {
     ['start warns and goes on', limited, 0],
   ])('a disk that hangs: %s after 20 s', async (_, file, exitCode) => {
     const never = new Promise<never>(() => undefined);
-    const one = node({ file, units: [guard, boot] });
-    const store = (path: string) =>
-      path === folder ? { ...one.stores.store(path), list: () => never, read: () => never } : one.stores.store(path);
-    const hanging = node({ file, units: [guard, boot], system: { store } });
+    const own = (path: string) => (path.startsWith(folder) ? { entry: () => never, read: () => never } : {});
+    const hanging = node({ file, units: [guard, boot], own });
     const { code, out } = await hanging.run('up', '-v');
     expect(code).toBe(exitCode);
     expect(out.replace(/\s+/g, ' ')).toContain('did not answer within 20s');
@@ -213,11 +210,8 @@ describe('a corosync that runs without its guard', () => {
       'its record cannot be read: EIO: i/o error',
     );
     const never = new Promise<never>(() => undefined);
-    const store = (path: string) =>
-      path === folder
-        ? { ...broken.stores.store(path), list: () => never, read: () => never }
-        : broken.stores.store(path);
-    const hanging = await node({ units, daemons: running, system: { store } }).run('up', '-v');
+    const own = (path: string) => (path.startsWith(folder) ? { entry: () => never, read: () => never } : {});
+    const hanging = await node({ units, daemons: running, own }).run('up', '-v');
     expect([hanging.code, hanging.out.replace(/\s+/g, ' ')]).toEqual([
       0,
       expect.stringContaining(`${folder} does not answer`),
@@ -283,12 +277,8 @@ describe('muster release', () => {
   });
 
   test('that cannot be written down releases nothing', async () => {
-    const one = crashed();
-    const store = one.stores.store(folder);
     const failing = crashed({
-      system: {
-        store: () => ({ ...store, writeAtomic: () => Promise.reject(new Error('EROFS: read-only file system')) }),
-      },
+      own: () => ({ write: () => Promise.reject(new Error('EROFS: read-only file system')) }),
     });
     const { code, err } = await failing.run('release');
     expect([code, failing.requests()]).toEqual([1, []]);

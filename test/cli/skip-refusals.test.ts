@@ -24,16 +24,13 @@ async function nodeWith(
   const [first, second] = [await change(before), await change(after)];
   const one: ReturnType<typeof node> = node({
     file,
-    system: {
-      store: folder => ({
-        ...one.stores.store(folder),
-        writeAtomic: () => {
-          if (after) one.stores.put(stateFile, second);
-          onOrder(one);
-          return Promise.resolve();
-        },
-      }),
-    },
+    own: () => ({
+      write: () => {
+        if (after) one.stores.put(stateFile, second);
+        onOrder(one);
+        return Promise.resolve();
+      },
+    }),
   });
   one.stores.put(stateFile, first);
   one.world.host.files.put('/proc/401/cmdline', { text: 'node\0muster.mjs\0up' });

@@ -143,10 +143,7 @@ the run continues and will be degraded at best; now: waiting for san (optional):
 
   test('a run that does not answer is not waited for for long', async () => {
     const { one } = await waitingNode();
-    const store = one.stores.store('/run/muster');
-    const mute = node({
-      system: { store: () => ({ ...store, writeAtomic: () => Promise.resolve() }) },
-    });
+    const mute = node({ own: () => ({ ...one.stores.files, write: () => Promise.resolve() }) });
     mute.world.host.files.put('/proc/401/cmdline', { text: 'muster' });
     const { code, err } = await mute.run('skip', 'data');
     expect([code, err]).toEqual([

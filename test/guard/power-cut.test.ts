@@ -10,7 +10,7 @@ class PowerCut extends Error {}
 
 const guardOn = (content: FolderContent, bootId: string, step: () => void = () => undefined) => {
   const folder = createVolatileFolder(content);
-  const guard = createRejoinGuard({ store: createVolatileStore(folder, step), clock, bootId, rejoin: hold });
+  const guard = createRejoinGuard({ files: createVolatileStore(folder, step), clock, bootId, rejoin: hold });
   return { folder, guard };
 };
 type Guard = ReturnType<typeof guardOn>['guard'];

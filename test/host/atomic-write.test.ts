@@ -1,16 +1,16 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { writeAtomic } from '../../src/host/writing.ts';
+import { hostFiles } from '../../src/host/files.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 describe('writing atomically', () => {
-  it.each([true, false])('replaces a file by another one, sync %s', async sync => {
+  it('replaces a file by another one', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'state.json');
     writeFileSync(path, 'old');
     const before = statSync(path).ino;
-    await writeAtomic(path, 'new', { sync });
+    await hostFiles.write(path, 'new');
     expect([readFileSync(path, 'utf8'), readdirSync(folder)]).toEqual(['new', ['state.json']]);
     expect(statSync(path).ino).not.toBe(before);
   });
@@ -22,7 +22,7 @@ describe('writing atomically', () => {
     const path = join(temporaryFolder(), 'file');
     const umask = process.umask(0o077);
     try {
-      await writeAtomic(path, '', mode === undefined ? {} : { mode });
+      await hostFiles.write(path, '', mode);
     } finally {
       process.umask(umask);
     }
@@ -34,16 +34,16 @@ describe('writing atomically', () => {
     const path = join(folder, 'taken');
     mkdirSync(path);
     writeFileSync(join(path, 'inside'), '');
-    await expect(writeAtomic(path, 'new')).rejects.toThrow();
+    await expect(hostFiles.write(path, 'new')).rejects.toThrow();
     expect(readdirSync(folder)).toEqual(['taken']);
-    await expect(writeAtomic(join(folder, 'none', 'file'), '')).rejects.toThrow('ENOENT');
+    await expect(hostFiles.write(join(path, 'inside', 'file'), '')).rejects.toThrow('EEXIST');
   });
 
   it('lets writers at the same time each write a whole file', async () => {
     const folder = temporaryFolder();
     const path = join(folder, 'file');
     const texts = Array.from({ length: 20 }, (_, i) => `${i}`.repeat(10_000));
-    await Promise.all(texts.map(text => writeAtomic(path, text)));
+    await Promise.all(texts.map(text => hostFiles.write(path, text)));
     expect(texts).toContain(readFileSync(path, 'utf8'));
     expect(readdirSync(folder)).toEqual(['file']);
   });

@@ -13,11 +13,10 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
   const unexpected = () => {
     throw new Error('not expected here');
   };
-  const { files, ...tree } = node.tree;
   const trusted = { owner: 0, mode: 0o644, target: undefined, modifiedAt: 0 };
   const host = {
     files: {
-      ...files,
+      ...node.tree,
       list: () => Promise.resolve(undefined),
       entry: (path: string) =>
         Promise.resolve({ ...trusted, type: node.tree.content.has(path) ? ('file' as const) : ('directory' as const) }),
@@ -43,11 +42,9 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
       userId: 0,
       absolute: path => path,
       folders: () => ({ runtime: '/run/muster', boots: '/var/lib/muster/boots' }),
-      store: unexpected,
       tellConsole: unexpected,
       notify: undefined,
       lock: path => Promise.resolve({ acquired: true, release: () => void released.push(path) }),
-      tree,
       program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
       stopOnSignals: () => undefined,
       refuseSuspend: () => () => undefined,

@@ -156,7 +156,7 @@ async function setUp(): Promise<Played[]> {
   const { tree } = machine();
   const distribution = { unitFileState: 'enabled' } as const;
   const one = node({
-    system: { tree },
+    tree,
     daemons: { corosync: distribution, pacemaker: distribution, pcsd: distribution },
     units: [
       { ...guard, unitFileState: 'disabled' },

@@ -20,6 +20,7 @@ import {
   type VirtualCommands,
   type VirtualLinks,
 } from './commands.ts';
+import { noFiles } from './empty-host.ts';
 
 export interface VirtualHost {
   readonly clock: VirtualClock;
@@ -69,7 +70,7 @@ export interface VirtualFiles extends Files {
   /** Creates or replaces; the folders above it come to be as well. */
   put(path: string, file?: VirtualFile): void;
   /** Says that nothing is there, or removes it with all below it. */
-  remove(path: string): void;
+  remove(path: string): Promise<void>;
   setSpace(path: string, space: Space): void;
   /** Every look at it throws this message. */
   fail(path: string, message: string): void;
@@ -122,6 +123,7 @@ export function createVirtualFiles(): VirtualFiles {
   }
 
   return {
+    ...noFiles,
     put(path, file = {}) {
       for (const folder of foldersAbove(path)) {
         const state = known.get(folder);
@@ -132,6 +134,7 @@ export function createVirtualFiles(): VirtualFiles {
     remove(path) {
       for (const below of [...known.keys()].filter(name => name.startsWith(`${path}/`))) known.delete(below);
       set(path, { there: undefined });
+      return Promise.resolve();
     },
     fail: (path, message) => set(path, { error: message }),
     tellChanges: on => void (tells = on),

@@ -1,8 +1,10 @@
-import type { Clock, Store } from '../../../src/ports.ts';
+import { basename, dirname } from 'node:path';
+import type { Clock, Files } from '../../../src/ports.ts';
+import { noFiles } from '../../../src/rehearsal/virtual/empty-host.ts';
+import { fileEntry } from '../../support/file-entry.ts';
 
 export interface MemoryStores {
-  /** As System.store: the folder of that name. */
-  readonly store: (folder: string) => Store;
+  readonly files: Files;
   /** The text of a file by its whole path. */
   text(path: string): string | undefined;
   put(path: string, text: string): void;
@@ -25,36 +27,31 @@ export function memoryStores(
     written(path, text);
     for (const changed of watches.get(path) ?? []) queueMicrotask(changed);
   };
+  const attempt = <Value>(path: string, work: () => Value) =>
+    Promise.resolve().then(() => {
+      const message = broken.get(path) ?? broken.get(dirname(path));
+      if (message !== undefined) throw new Error(message);
+      return work();
+    });
   return {
     put,
     text: path => files.get(path)?.text,
     names: () => [...files.keys()].toSorted(),
     fail: (folder, message) => void broken.set(folder, message),
-    store: folder => {
-      const attempt = <Value>(work: () => Value) =>
-        Promise.resolve().then(() => {
-          const message = broken.get(folder);
-          if (message !== undefined) throw new Error(message);
-          return work();
-        });
-      return {
-        list: () =>
-          attempt(() =>
-            [...files]
-              .filter(([path]) => path.startsWith(`${folder}/`))
-              .map(([path, { modifiedMs }]) => ({ name: path.slice(folder.length + 1), modifiedMs })),
-          ),
-        read: name => attempt(() => files.get(`${folder}/${name}`)?.text),
-        writeAtomic: (name, text) => attempt(() => put(`${folder}/${name}`, text)),
-        remove: name => attempt(() => void files.delete(`${folder}/${name}`)),
-        watch(name, changed, signal) {
-          const path = `${folder}/${name}`;
-          const listeners = watches.get(path) ?? new Set();
-          watches.set(path, listeners.add(changed));
-          signal.addEventListener('abort', () => listeners.delete(changed), { once: true });
-          queueMicrotask(changed);
-        },
-      };
+    files: {
+      ...noFiles,
+      list: folder =>
+        attempt(folder, () => [...files.keys()].filter(path => dirname(path) === folder).map(path => basename(path))),
+      entry: path => attempt(path, () => files.get(path) && fileEntry(files.get(path)?.modifiedMs)),
+      read: (path, limit = 2 ** 20) => attempt(path, () => files.get(path)?.text.slice(0, limit)),
+      write: (path, text) => attempt(path, () => put(path, text)),
+      remove: path => attempt(path, () => void files.delete(path)),
+      watch(path, changed, signal) {
+        const listeners = watches.get(path) ?? new Set();
+        watches.set(path, listeners.add(changed));
+        signal.addEventListener('abort', () => listeners.delete(changed), { once: true });
+        queueMicrotask(changed);
+      },
     },
   };
 }

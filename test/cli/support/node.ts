@@ -4,7 +4,7 @@ import { runCli } from '../../../src/cli/program.ts';
 import type { Files, Ports } from '../../../src/ports.ts';
 import type { VirtualRequest } from '../../../src/rehearsal/virtual/systemd.ts';
 import { createWorld, type World, type WorldOptions } from '../../engine/support/world.ts';
-import { memoryTree } from '../../install/support/memory-tree.ts';
+import { memoryTree, type MemoryTree } from '../../install/support/memory-tree.ts';
 import { sayVersions } from '../../support/new-enough.ts';
 import { impatient } from './impatient.ts';
 import { memoryStores, type MemoryStores } from './memory-stores.ts';
@@ -16,6 +16,10 @@ export interface NodeOptions extends Partial<Omit<WorldOptions, 'needs'>> {
   /** The prerequisites file; undefined: there is none. Default: {@link oneFile}. */
   readonly file?: string | undefined;
   readonly system?: Partial<System>;
+  /** Takes what is written outside of muster's own folders. */
+  readonly tree?: MemoryTree;
+  /** What is different for a path in those folders. */
+  readonly own?: (path: string) => Partial<Files>;
   readonly console?: Partial<CliContext['console']>;
 }
 
@@ -53,7 +57,7 @@ export interface CliNode {
   begin(...argv: string[]): Promise<Running>;
 }
 
-export function node({ system: changed, console, ...options }: NodeOptions = {}): CliNode {
+export function node({ system: changed, console, tree, own, ...options }: NodeOptions = {}): CliNode {
   const file = 'file' in options ? options.file : oneFile;
   const world = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: 'quiet', ...options });
   const { files, commands, clock, links } = world.host;
@@ -72,7 +76,11 @@ export function node({ system: changed, console, ...options }: NodeOptions = {})
   let pids = 400;
 
   const systemFor = (pid: number): System => ({
-    host: { ...world.ports, files: wholeDisk(files), commands: installedOnly(world.ports.commands) },
+    host: {
+      ...world.ports,
+      files: wholeDisk(files, tree ?? memoryTree(), path => ({ ...stores.files, ...own?.(path) })),
+      commands: installedOnly(world.ports.commands),
+    },
     connect: (_, patience) => {
       connections.made += 1;
       connections.open += 1;
@@ -83,7 +91,6 @@ export function node({ system: changed, console, ...options }: NodeOptions = {})
     userId: 0,
     absolute: path => (path.startsWith('/') ? path : `/root/${path}`),
     folders: () => ({ runtime: '/run/muster', boots: '/var/lib/muster/boots' }),
-    store: stores.store,
     lock: (path, holder) => {
       const held = locks.get(path);
       if (held !== undefined) return Promise.resolve({ acquired: false, holder: held });
@@ -92,7 +99,6 @@ export function node({ system: changed, console, ...options }: NodeOptions = {})
     },
     tellConsole: () => Promise.resolve(),
     notify: undefined,
-    tree: memoryTree(() => undefined),
     program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
     stopOnSignals: stop => {
       world.stop = stop;
@@ -163,19 +169,24 @@ function requestLine({ method, subject }: VirtualRequest): string {
 }
 
 /** The whole disk of the node: what was not put there is not there. */
-function wholeDisk(files: Files): Files {
+function wholeDisk(files: Files, tree: MemoryTree, own: (path: string) => Files): Files {
   const orNothing = <Value>(look: Promise<Value>) =>
     look.catch((error: unknown) => {
       if (error instanceof Error && error.message.startsWith('virtual files: unexpected')) return undefined;
       throw error;
     });
+  const at = (path: string, other: Files) =>
+    /^\/(run\/muster|var\/lib\/muster\/(boots|guard))\b/.test(path) ? own(path) : other;
   return {
-    read: (path, limit) => orNothing(files.read(path, limit)),
+    ...tree,
+    write: (path, text, mode) => at(path, tree).write(path, text, mode),
+    remove: path => at(path, tree).remove(path),
+    read: async (path, limit) => (await orNothing(at(path, files).read(path, limit))) ?? tree.text(path),
     type: path => orNothing(files.type(path)),
-    entry: path => orNothing(files.entry(path)),
-    list: path => orNothing(files.list(path)),
+    entry: path => orNothing(at(path, files).entry(path)),
+    list: path => orNothing(at(path, files).list(path)),
     space: path => files.space(path),
-    watch: (path, changed, signal) => files.watch(path, changed, signal),
+    watch: (path, changed, signal) => at(path, files).watch(path, changed, signal),
     watchMounts: (changed, signal) => files.watchMounts(changed, signal),
   };
 }

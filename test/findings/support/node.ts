@@ -2,6 +2,7 @@
 import { readConfig } from '../../../src/config/read-config.ts';
 import type { Config } from '../../../src/config/config.ts';
 import type { FileType, Files } from '../../../src/ports.ts';
+import { noFiles } from '../../../src/rehearsal/virtual/empty-host.ts';
 import { plainService } from '../../support/unit-details.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 
@@ -66,6 +67,7 @@ export function files(content: Readonly<Record<string, string | Error>>): Pick<F
     throw new Error('not expected here');
   };
   return {
+    ...noFiles,
     read: path => Promise.resolve().then(() => at(path)),
     type: path => Promise.resolve().then((): FileType | undefined => (at(path) === undefined ? undefined : 'file')),
     list: folder => {

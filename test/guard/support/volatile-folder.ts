@@ -2,7 +2,9 @@
  * One folder of a disk that loses its power: what was written and not synced may be there afterwards or not, in any
  * combination. Names change on the disk when the folder is synced, contents when the file is.
  */
-import type { Store } from '../../../src/ports.ts';
+import { basename } from 'node:path';
+import type { Files } from '../../../src/ports.ts';
+import { fileEntry } from '../../support/file-entry.ts';
 
 interface File {
   text: string;
@@ -71,17 +73,18 @@ export function createVolatileFolder(initial: FolderContent = {}): VolatileFolde
 }
 
 /** A store on such a folder. `step` is called after each thing that it does to the disk, and may throw: killed there. */
-export function createVolatileStore(folder: VolatileFolder, step: () => void): Store {
+export function createVolatileStore(folder: VolatileFolder, step: () => void): Pick<Files, 'read' | 'entry' | 'write'> {
   const does = (action: () => void) => {
     action();
     step();
   };
   return {
-    list: () => Promise.resolve(Object.keys(folder.content()).map(name => ({ name, modifiedMs: 0 }))),
-    read: name => Promise.resolve(folder.content()[name]),
-    // The steps of host/atomic-write.ts.
-    writeAtomic: (name, text) =>
+    entry: path => Promise.resolve(basename(path) in folder.content() ? fileEntry() : undefined),
+    read: path => Promise.resolve(folder.content()[basename(path)]),
+    // The steps of host/files.ts.
+    write: (path, text) =>
       Promise.resolve().then(() => {
+        const name = basename(path);
         const temporary = `.${name}.tmp`;
         does(() => folder.remove(temporary));
         does(() => folder.write(temporary, ''));
@@ -90,9 +93,6 @@ export function createVolatileStore(folder: VolatileFolder, step: () => void): S
         does(() => folder.rename(temporary, name));
         does(() => folder.syncFolder());
       }),
-    remove: name => Promise.resolve().then(() => does(() => folder.remove(name))),
-    // Nobody else writes there.
-    watch: () => undefined,
   };
 }
 

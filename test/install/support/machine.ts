@@ -68,8 +68,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
           .then(() => killed('reload'))
           .then(() => systemd.reload()),
     },
-    files: tree.files,
-    tree,
+    files: tree,
     commands: {
       run: async argv => {
         commands.push(argv.join(' '));

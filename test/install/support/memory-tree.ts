@@ -1,15 +1,14 @@
 /** A file system in memory for what install writes and reads. Every change is told before it happens. */
 import { createHash } from 'node:crypto';
-import type { Files, Tree } from '../../../src/ports.ts';
+import type { Files } from '../../../src/ports.ts';
 
 interface MemoryFile {
   readonly text: string;
   readonly mode: number;
 }
 
-export interface MemoryTree extends Tree {
+export interface MemoryTree extends Files {
   readonly content: Map<string, MemoryFile>;
-  readonly files: Files;
   text(path: string): string | undefined;
   put(path: string, text: string, mode?: number): void;
 }
@@ -29,13 +28,13 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
     content,
     text: path => content.get(path)?.text,
     put: (path, text, mode = 0o644) => void content.set(path, { text, mode }),
-    look: async path => {
+    digest: async path => {
       const file = await get(path);
       return file && { sha256: createHash('sha256').update(file.text).digest('hex'), mode: file.mode };
     },
     read: async path => (await get(path))?.text,
     realPath: async path => ((await get(path)) ? path : undefined),
-    write: (path, text, mode) => change(`write ${path}`, () => content.set(path, { text, mode })),
+    write: (path, text, mode = 0o644) => change(`write ${path}`, () => content.set(path, { text, mode })),
     copy: (from, to, mode) =>
       change(`copy ${from} ${to}`, () => {
         const source = content.get(from);
@@ -45,19 +44,16 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
     remove: path => change(`remove ${path}`, () => content.delete(path)),
     removeFolder: () => Promise.resolve(),
     syncFolder: path => change(`sync ${path}`, () => undefined),
-    files: {
-      read: async path => (await get(path))?.text,
-      type: async path => ((await get(path)) ? 'file' : undefined),
-      list: path => {
-        const names = [...content.keys()].flatMap(key =>
-          key.startsWith(`${path}/`) ? (key.slice(path.length + 1).split('/')[0] ?? []) : [],
-        );
-        return Promise.resolve(names.length === 0 ? undefined : [...new Set(names)]);
-      },
-      entry: unexpected,
-      watch: unexpected,
-      space: () => Promise.resolve(undefined),
-      watchMounts: unexpected,
+    type: async path => ((await get(path)) ? 'file' : undefined),
+    list: path => {
+      const names = [...content.keys()].flatMap(key =>
+        key.startsWith(`${path}/`) ? (key.slice(path.length + 1).split('/')[0] ?? []) : [],
+      );
+      return Promise.resolve(names.length === 0 ? undefined : [...new Set(names)]);
     },
+    entry: unexpected,
+    watch: unexpected,
+    space: () => Promise.resolve(undefined),
+    watchMounts: unexpected,
   };
 }

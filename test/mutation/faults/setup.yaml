@@ -6,7 +6,7 @@ src/setup/install.ts:
     becomes: known.has(unit) && isDisabled(facts.get(unit))
   left-for-the-boot:
     means: the boot starts pacemaker past muster, before its prerequisites hold
-    code: 'for (const other of others(wantedBy)) await tree.remove(`${unitFolder}/${other}.wants/${unit}`);'
+    code: 'for (const other of others(wantedBy)) await files.remove(`${unitFolder}/${other}.wants/${unit}`);'
     becomes: ''
   cluster-disable-ignored:
     means: muster starts the cluster at boot after pcs cluster disable, since its condition was never written
@@ -26,7 +26,7 @@ src/setup/steps.ts:
   test: test/install/install.test.ts
   file-of-others-lost:
     means: a file that an administrator had is overwritten, and cannot be put back
-    code: if (toSetAside) await tree.copy(desired.path, toSetAside.backup, toSetAside.mode);
+    code: if (toSetAside) await files.copy(desired.path, toSetAside.backup, toSetAside.mode);
     becomes: ''
   changed-file-removed:
     means: muster uninstall removes what an administrator has changed

@@ -1,7 +1,9 @@
+import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelled, wordsOf } from '../../../src/messages/catalogue.ts';
 import { addRun, readBoot, readBoots, readLastRun, type History } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { fileEntry } from '../../support/file-entry.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';
 
@@ -12,7 +14,7 @@ const report = (boot: number, reason = 'all works'): Report => ({
   reason,
 });
 
-function setUp(failing: Partial<Record<'list' | 'read' | 'writeAtomic' | 'remove', string>> = {}) {
+function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', string>> = {}) {
   const files = new Map<string, { text: string; modifiedMs: number }>();
   let now = 0;
   const notices: string[] = [];
@@ -21,31 +23,32 @@ function setUp(failing: Partial<Record<'list' | 'read' | 'writeAtomic' | 'remove
   };
   const history: History = {
     notice: (...said) => void notices.push(wordsOf(...said)),
-    store: {
+    folder: '/boots',
+    files: {
       list: async () => {
         await Promise.resolve();
         fail('list');
-        return [...files].map(([name, { modifiedMs }]) => ({ name, modifiedMs }));
+        return [...files.keys()];
       },
       read: async name => {
         await Promise.resolve();
         fail('read');
-        return files.get(name)?.text;
+        return files.get(basename(name))?.text;
       },
-      writeAtomic: async (name, text) => {
+      write: async (name, text) => {
         await Promise.resolve();
-        fail('writeAtomic');
-        files.set(name, { text, modifiedMs: ++now });
+        fail('write');
+        files.set(basename(name), { text, modifiedMs: ++now });
       },
-      watch: () => undefined,
+      entry: path => Promise.resolve(fileEntry(files.get(basename(path))?.modifiedMs)),
       remove: async name => {
         await Promise.resolve();
         fail('remove');
-        files.delete(name);
+        files.delete(basename(name));
       },
     },
   };
-  const put = (name: string, text: string) => files.set(name, { text, modifiedMs: ++now });
+  const put = (name: string, text: string) => files.set(basename(name), { text, modifiedMs: ++now });
   return { history, files, notices, put };
 }
 
@@ -94,8 +97,8 @@ describe('the history', () => {
     const { history, files } = setUp();
     for (let boot = 1; boot <= 50; boot++) await addRun(history, report(boot));
     const told: string[] = [];
-    const store = { ...history.store, remove: () => Promise.reject(new Error('EPERM: not permitted')) };
-    await addRun({ store, notice: (...said) => void told.push(labelled(...said)) }, report(51));
+    const store = { ...history.files, remove: () => Promise.reject(new Error('EPERM: not permitted')) };
+    await addRun({ ...history, files: store, notice: (...said) => void told.push(labelled(...said)) }, report(51));
     expect([files.size, told]).toEqual([
       51,
       [
@@ -115,14 +118,14 @@ describe('the history', () => {
   it('keeps the boot of today when its file claims to be the oldest', async () => {
     const { history, files } = setUp();
     for (let boot = 1; boot <= 50; boot++) await addRun(history, report(boot));
-    const write = history.store.writeAtomic.bind(history.store);
+    const write = history.files.write.bind(history.files);
     const backwards: History = {
       ...history,
-      store: {
-        ...history.store,
-        writeAtomic: async (name, text) => {
+      files: {
+        ...history.files,
+        write: async (name, text) => {
           await write(name, text);
-          files.set(name, { text, modifiedMs: -1 });
+          files.set(basename(name), { text, modifiedMs: -1 });
         },
       },
     };
@@ -186,7 +189,7 @@ describe('the history', () => {
 
   it.each([
     [
-      'writeAtomic',
+      'write',
       'ENOSPC',
       false,
       `the report could not be saved: ${bootId(1)}.json cannot be written: ENOSPC; until the next run starts, muster report still shows it`,

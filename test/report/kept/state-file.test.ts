@@ -10,9 +10,10 @@ function setUp(write?: (text: string) => Promise<void>) {
   const written: { at: number; text: string }[] = [];
   const notices: string[] = [];
   const file = createStateFile({
-    store: {
-      writeAtomic: async (name, text) => {
-        expect(name).toBe('state.json');
+    folder: '/run/muster',
+    files: {
+      write: async (name, text) => {
+        expect(name).toBe('/run/muster/state.json');
         written.push({ at: clock.now(), text });
         await write?.(text);
       },
