@@ -34,7 +34,8 @@ case $0 in
   */corosync)
     # The real one reads the configuration and tells its version.
     case $1 in -t | -v) exec $folder/corosync "$1" ;; esac
-    $folder/corosync -t || exit
+    # The main process must log the mistake, as it really does. A late journal cannot tell the unit of a child that has exited.
+    unshare --mount sh -c "mount --bind /dev/null /dev/log; exec $folder/corosync -t" >/dev/null 2>&1 || exec $folder/corosync -t
     systemd-notify --ready
     stay
     ;;
