@@ -91,7 +91,7 @@ export interface LogLimits {
   readonly lines: number;
 }
 
-/** Each read takes about 0.1 s, in which the journal catches up. On a busy node it can be a second late. */
+/** On a busy node, the journal can be a second late. */
 const mostReadings = 10;
 
 /**
@@ -99,13 +99,21 @@ const mostReadings = 10;
  * has the last lines. `journalctl --sync` is not used: with a disk that hangs, systemd 257 could then log nothing at
  * all.
  */
-export async function lastLog(ports: LogPorts, invocation: Invocation, signal: AbortSignal): Promise<string[]> {
+export async function lastLog(
+  ports: LogPorts & Pick<Ports, 'clock'>,
+  invocation: Invocation,
+  signal: AbortSignal,
+): Promise<string[]> {
   let log: string[] = [];
   for (let reading = 1; reading <= mostReadings; reading++) {
+    const began = ports.clock.now();
     const { lines, isWhole } = await tryToRead(ports, invocation, signal, { timeout: 5000, lines: 10 });
     log = lines;
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayYetSpeak(invocation.unit, log)) break;
+    // Without systemd's own last line, the journal is behind. The time of a read shows how busy the node is.
+    const pause = log.some(line => systemdEnds.test(line)) ? 0 : Math.min(100, 10 * (ports.clock.now() - began));
+    if (pause > 0) await ports.clock.sleep(pause, signal);
   }
   return log;
 }
@@ -191,6 +199,7 @@ export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
 /** Lines of systemd begin with the name of the unit, or with what systemd does to it. */
 const systemdSays = /^(?:\S+\.service: |St(?:art|opp)(?:ing|ed) |Failed to start )/;
 
+const systemdEnds = /^\S+\.service: (?:Failed with result|Deactivated|Succeeded)/;
 const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 
 const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {

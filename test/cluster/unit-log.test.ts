@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/logs.ts';
-import type { CommandResult } from '../../src/ports.ts';
+import type { Clock, CommandResult } from '../../src/ports.ts';
+import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
 import { plainService, plainUnit } from '../support/unit-details.ts';
 
 /** Local time, as in the file. */
@@ -10,10 +12,11 @@ const running = new AbortController().signal;
 function answering(
   answers: Readonly<Record<string, Partial<CommandResult>>>,
   conf?: string,
-): LogPorts & { calls: string[] } {
+): LogPorts & { calls: string[]; clock: Clock } {
   const calls: string[] = [];
   return {
     calls,
+    clock: createVirtualClock(),
     files: { read: () => Promise.resolve(conf) },
     commands: {
       run: ([program = '', ...args]) => {
@@ -48,6 +51,20 @@ test('reads again where the journal has nothing at all yet of a daemon that has 
   const commands = answering({ journalctl: { exitCode: 0, stdout: '' } });
   await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
   expect(commands.calls).toHaveLength(10);
+});
+
+test.each([
+  ['waits for a journal that is half a second late', '', 546],
+  ['does not wait for a journal that has the end', "corosync.service: Failed with result 'exit-code'.", 70],
+])('%s, however quick a read is', async (_, before, took) => {
+  const clock = createVirtualClock();
+  const words = '  [MAIN  ] No.\nCorosync Cluster Engine exiting with status 8\n';
+  const host = createVirtualHost({
+    clock,
+    otherCommands: () => ({ takes: 7, stdout: clock.now() < 500 ? before : words }),
+  });
+  await clock.run(lastLog(host, { unit: 'corosync.service', id: 'abc' }, running));
+  expect(clock.now()).toBe(took);
 });
 
 test('reads no second time where the journal cannot be read', async () => {
