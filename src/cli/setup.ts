@@ -160,13 +160,14 @@ export function installContext(
   dryRun = false,
 ): InstallContext {
   const { systemd, files, commands } = ports;
+  const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
   return {
     systemd,
     files,
     commands,
 
     program: system.program(),
-    manPages: () => Promise.resolve(manPages),
+    manPages: () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) }),
     dryRun,
     say,
   };

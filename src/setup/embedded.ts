@@ -4,7 +4,6 @@ import { fileSchema } from '../../scripts/json-schema.ts';
 import { filePage, musterPage } from '../../scripts/man.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const { version } = JSON.parse(read('package.json')) as { version: string };
 
 export const unit = read('units/muster.service');
 export const guardUnit = read('units/muster-guard.service');
@@ -12,4 +11,4 @@ export const guardProgram = read('units/muster-guard');
 export const example = read('examples/muster.yaml');
 export const schemas = { file: `${JSON.stringify(fileSchema(), null, 2)}\n` };
 /** The pages have no date, so that the same program always writes the same pages. */
-export const manPages = { command: musterPage(version, ''), file: filePage(version, '') };
+export const manPages = { command: musterPage('@version@', ''), file: filePage('@version@', '') };
