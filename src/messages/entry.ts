@@ -10,11 +10,11 @@ export interface Coded extends Explanation {
 }
 
 /** A message. To add one, add its entry: the page and `muster explain` are made from it. */
-export interface Entry extends Coded {
+interface Entry<Words extends string> extends Explanation {
   /** The exit status of a command that ends with this message; null if the command continues. */
   readonly exit: number | null;
   /** One sentence without a full stop: event, object, effect, remedy. `{name}` stands for a fact. */
-  readonly words: string;
+  readonly words: Words;
 }
 
 /** Wrong usage. */
@@ -27,3 +27,13 @@ export const late = 124;
 export const invalid = 78;
 /** 128 and the number of SIGTERM. After SIGINT it is 130. */
 export const interrupted = 143;
+
+type MakeEntry = <Words extends string>(words: Words, cause: string, remedy: string) => Entry<Words>;
+
+export function exitsWith(exit: number | null): MakeEntry {
+  return (words, cause, remedy) => ({ exit, words, cause, remedy });
+}
+
+export const failure = exitsWith(1);
+export const misuse = exitsWith(usage);
+export const notice = exitsWith(null);

@@ -1,10 +1,7 @@
 /** Findings, and the explanation of each code. */
 import type { Explanation } from './entry.ts';
 
-/**
- * A problem of this node or its file that an administrator should know. The code is stable, and the table below
- * explains it.
- */
+/** A problem of this node or its file that an administrator should know. Its code is stable, and explained below. */
 export interface Finding {
   readonly code: FindingCode;
   /** `error`: muster cannot do its job. `warning`: it can, but not always or not soon. `note`: worth knowing. */
@@ -25,312 +22,228 @@ export interface Obstacle extends Finding {
   readonly blocks: boolean;
 }
 
-/** The findings that can follow `READY, but`. */
-const obstacles = {
-  'cib-unsaved': {
-    severity: 'warning',
-    cause:
-      'One write of the cluster configuration failed, for example on a full disk. pacemaker then keeps all changes in memory only, even after the disk is repaired.',
-    remedy:
-      'Repair the disk. Then run `pkill -PIPE -x pacemaker-based`, which allows writes again and stops nothing. The next change of the configuration is saved with all earlier ones.',
-  },
-  'disk-full': {
-    severity: 'warning',
-    cause:
-      'The file system of /var/lib/pacemaker or /var/lib/corosync has less than 256 KiB or no inodes left. pacemaker runs, but it loses changes of the configuration when it stops.',
-    remedy: 'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
-  },
-  'peer-fenced': {
-    severity: 'warning',
-    cause:
-      'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',
-    remedy: 'Run the command in the finding. Keep those nodes off until their network works.',
-  },
-  'peer-silent': {
-    severity: 'warning',
-    cause:
-      'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
-    remedy:
-      'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step.',
-  },
-  'peer-unclean': {
-    severity: 'warning',
-    cause:
-      'The cluster must fence a node that it has lost or that has failed. The fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
-    remedy:
-      'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`. If that node still runs its cluster, first open UDP 5405-5412 between the nodes.',
-  },
-  'peer-unseen': {
-    severity: 'warning',
-    cause:
-      "Another node answers on the network, but is not in the membership. Its cluster has not started yet, or a firewall drops corosync's packets.",
-    remedy:
-      'Run `muster status` on that node. If its cluster runs, open UDP 5405-5412 between all nodes. Do not force quorum, because that node is alive.',
-  },
-  'ring-loopback': {
-    severity: 'warning',
-    cause:
-      "A ring address in corosync.conf is local to this machine (127.0.0.1, ::1 or localhost), so no other node can be reached. The file in Debian's corosync package is like that. Debian's installer also maps the name of the node to 127.0.1.1 in /etc/hosts.",
-    remedy:
-      'Correct /etc/hosts. For the sample file, run `pcs cluster setup`. Or write the ring addresses of all nodes into corosync.conf on all of them. A cluster that will always have one node can stay as it is.',
-  },
-} as const;
-
 interface Entry extends Explanation {
   /** How serious it is, with any exception. */
   readonly severity: `${'error' | 'warning' | 'note'}${string}`;
 }
 
+function finding(severity: Entry['severity'], cause: string, remedy: string): Entry {
+  return { severity, cause, remedy };
+}
+
+const error = (cause: string, remedy: string): Entry => finding('error', cause, remedy);
+const warning = (cause: string, remedy: string): Entry => finding('warning', cause, remedy);
+const note = (cause: string, remedy: string): Entry => finding('note', cause, remedy);
+
 /** Every finding of `muster plan` and of runs. A finding needs an entry here: {@link FindingCode} is made of them. */
 export const findings = {
-  autostart: {
-    severity: 'error, or a warning before `muster install`',
-    cause:
-      'systemd starts corosync or pacemaker at boot before the prerequisites are met. The message shows which unit, timer or target does it. sbd has to stay enabled.',
-    remedy:
-      'Run `muster install`, which disables what it can. Remove links and `Wants=` of a target yourself. If a package has linked the daemons again: `systemctl reenable pacemaker corosync`.',
-  },
-  circular: {
-    severity: 'error, or a warning if the prerequisite is optional or may be met without this node',
-    cause:
-      'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
-    remedy:
-      'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
-  },
-  conflict: {
-    severity: 'warning',
-    cause:
-      'systemd starts a unit at boot that conflicts with a service of muster (`Conflicts=`). Only one of them can run, and the start of one stops the other. Packages enable booth-arbitrator, which belongs on a machine outside the cluster.',
-    remedy: 'Disable the unit with the command in the finding.',
-  },
-  'corosync-alone': {
-    severity: 'warning',
-    cause:
-      'corosync was running without pacemaker when the run started. Such a node votes but cannot act, and its peers may fence it. muster started pacemaker at once.',
-    remedy: 'Find out who started corosync alone. `muster plan` shows what starts it at boot.',
-  },
-  'corosync-conf-differs': {
-    severity: 'warning',
-    cause:
-      'A peer has a different corosync.conf, so the nodes may not join or may count votes differently. Only `muster plan` checks this, with pcs and the keys from `pcs host auth`.',
-    remedy:
-      'Compare the files with the command in the finding. On a node with the right file run `pcs cluster sync corosync`, then `pcs cluster reload corosync`.',
-  },
-  'dc-deadtime': {
-    severity: 'warning',
-    cause:
-      'If all nodes boot together, the quorate ones fence every node they have not seen within `dc-deadtime` (20s by default). This node may wait longer than that for its prerequisites or its `stagger`.',
-    remedy:
-      'Set `wait_for_all: 1` under `quorum` in corosync.conf on all nodes (`two_node` implies it). Or set a longer `dc-deadtime`, which also delays a node that boots alone.',
-  },
-  deadlock: {
-    severity: 'error, or a warning if the prerequisite is optional or an alternative',
-    cause:
-      'A prerequisite waits for a unit that systemd starts only after muster.service or multi-user.target. At boot each would wait for the other until the deadline.',
-    remedy:
-      'Remove the ordering (`After=`, or `Before=` of the other unit), or the prerequisite. `muster install` refuses a file with which the node would never start.',
-  },
-  gap: {
-    severity: 'warning, or a note for sbd with `wait_for_all`',
-    cause:
-      'Something delays pacemaker after corosync has started: a service between them in `services:`, a program in its `ExecStartPre=`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
-    remedy:
-      'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
-  },
-  'guard-failed': {
-    severity: 'warning, or an error with `afterUncleanShutdown: hold`',
-    cause:
-      'The rejoin guard could not read or write its record, because `/var` is full, read-only or broken. The cluster runs, but the next start would not know about a crash. With `hold`, muster may not start the cluster at all.',
-    remedy:
-      'Check `df /var/lib/muster/guard` and `findmnt -T /var/lib/muster/guard`. Then run `systemctl restart muster-guard.service`, or `muster up` if the cluster is down.',
-  },
-  'guard-missing': {
-    severity: 'warning, or an error with `afterUncleanShutdown: hold`',
-    cause:
-      'The file has `rejoin:`, but muster-guard.service is not installed, not enabled or not started yet. Nothing would notice a crash of this node.',
-    remedy: 'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
-  },
-  'job-given-up': {
-    severity: 'warning',
-    cause:
-      'A unit in the stop order that is not required was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
-    remedy: 'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
-  },
-  'last-valid-file': {
-    severity: 'error',
-    cause:
-      'The prerequisites file has an error, so this boot used the last valid version. Later changes had no effect.',
-    remedy: '`muster check` shows all problems. Fix them before the next boot.',
-  },
-  'no-timeout': {
-    severity: 'note',
-    cause:
-      'An optional prerequisite has no `timeout`. If it is never met, the cluster starts without it only after the whole `deadline`.',
-    remedy: 'Give it a `timeout`: the time that it is worth waiting for.',
-  },
-  nocluster: {
-    severity: 'error',
-    cause:
-      'The kernel command line keeps a service from starting (`ConditionKernelCommandLine=`), as `nocluster` does for corosync. The node must not join the cluster during this boot, and `muster up` ends as `held`.',
-    remedy: 'Reboot without the parameter. In a container, the arguments of process 1 count.',
-  },
-  'not-a-pattern': {
-    severity: 'error, or a warning in a run',
-    cause:
-      'A name in the file has a `*`, which is a pattern only in `device` and `path` together with `count`. muster looks for exactly that name, and never finds it.',
-    remedy: 'Add `count`, or write the full name. A boot that waits for it continues after `muster skip NAME`.',
-  },
-  'not-at-boot': {
-    severity: 'note, or an error if muster.service should start the cluster and cannot',
-    cause:
-      'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand.',
-    remedy:
-      'Run `muster install`, or `systemctl enable muster` if it is installed. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
-  },
-  'not-published': {
-    severity: 'warning',
-    cause:
-      'With `publish: true`, muster could not write the node attributes within 5s. attrd_updater is missing, or pacemaker does not accept them. Location rules and the other nodes see old values or none.',
-    remedy:
-      'Test with `attrd_updater -n muster-outcome -Q`. Then run `muster up`, which publishes again and leaves running services alone.',
-  },
-  'not-visible': {
-    severity: 'note',
-    cause: 'muster could not check something, for the reason in the message. Findings about it may be missing.',
-    remedy: 'Run the command as root. If systemd did not answer, see `systemctl status dbus.service`.',
-  },
-  'nothing-starts': {
-    severity: 'warning, or a note if the prerequisite is optional',
-    cause:
-      'A prerequisite waits for a unit that is not running and that no other unit starts. At boot it may never start, unless D-Bus or udev starts it.',
-    remedy: 'Run `systemctl enable UNIT`, or remove the prerequisite.',
-  },
-  'old-encoding': {
-    severity: 'warning',
-    cause:
-      'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
-    remedy: 'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
-  },
-  'program-missing': {
-    severity: 'error, or a warning for the program of a `command:` prerequisite',
-    cause: 'muster needs a program that is not installed. The message says what for.',
-    remedy:
-      'Install the package in the finding. The program of a `command:` prerequisite may be on a disk that is mounted later, and then nothing is wrong.',
-  },
-  'quorum-device': {
-    severity: 'warning',
-    cause:
-      'corosync.conf has a quorum device, but `services:` lacks corosync-qdevice, so nobody casts its vote. Or corosync-qdevice is listed and there is no device, so it exits and the run ends as `degraded`.',
-    remedy:
-      'List corosync-qdevice between corosync and pacemaker, or remove it. Without `services:`, muster does this by itself.',
-  },
-  'quorum-provider': {
-    severity: 'error',
-    cause:
-      'corosync.conf has no `provider: corosync_votequorum` under `quorum`. corosync starts, but pacemaker never joins and restarts its controller every 30s.',
-    remedy: 'Add the line on all nodes, and with two nodes also `two_node: 1`. `pcs cluster setup` writes both.',
-  },
-  recovered: {
-    severity: 'note',
-    cause:
-      '`muster up --recover` resumed a daemon, or stopped daemons that were active but did not work. The message says which and why. The run then started them.',
-    remedy: 'Find out why this was needed. Look at the journal of the daemons and of the kernel from that time.',
-  },
-  'require-quorum': {
-    severity: 'warning, or an error with `attempts:` or `onFailure: stop`',
-    cause:
-      '`requireQuorum: true` contradicts `wait_for_all` or `two_node` in corosync.conf. There, the first node has no quorum until it has seen all others once, so its run would fail although nothing is wrong.',
-    remedy: 'Remove `requireQuorum:`. A node that waits for its peer then ends as `ready`, and the report says so.',
-  },
-  requires: {
-    severity: 'note, or a warning for pacemaker and services before it',
-    cause:
-      'A service has `requires:`. After pacemaker, that service and all services behind it wait while the cluster already runs. For pacemaker and services before it, corosync waits instead, because a node must not stay between the two.',
-    remedy:
-      'List services that need not wait first. What the cluster itself needs belongs in `requires:` of corosync, or in none.',
-  },
-  'resource-enabled': {
-    severity: 'warning, or a note for a clone',
-    cause:
-      'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
-    remedy: 'Disable the unit on all nodes with the command in the finding. This does not stop it.',
-  },
-  'saved-text': {
-    severity: 'error for corosync.conf, else a warning',
-    cause:
-      'A file looks right in an editor, but its own program misreads it. It may be UTF-16, begin with a byte order mark, or have no-break spaces from a web page. In /etc/default and /etc/sysconfig, a comment behind a value becomes part of the value. corosync does not start with such a file, and systemd ignores settings or mounts.',
-    remedy: 'Run the command in the finding, then `muster plan` again.',
-  },
-  'sleep-drop-in': {
-    severity: 'warning',
-    cause:
-      'A drop-in delays a service with a sleep in `ExecStartPre=`. It slows every start, and before pacemaker it leaves a node that votes but cannot act.',
-    remedy:
-      'Declare what it waited for as a prerequisite, then remove the line. If it keeps a fenced virtual machine from returning too soon, set `rejoin: { pause: 60s }` first.',
-  },
-  'standby-kept': {
-    severity: 'warning',
-    cause:
-      'With `standby: leave`, muster could not take this node out of standby, for the reason in the message. It votes, but pacemaker places no resources on it.',
-    remedy: 'Run `pcs node unstandby`.',
-  },
-  'standby-left': {
-    severity: 'note',
-    cause: 'This node was in standby, and `standby: leave` took it out after the start.',
-    remedy: 'Nothing. To keep a node in standby when it starts, set `standby: keep` or remove the key.',
-  },
-  'stop-order': {
-    severity: 'warning',
-    cause:
-      'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
-    remedy:
-      'Run `muster plan --fix` or `muster install`, also after each change of the file. They write `After=` lines for resource-agents-deps.target.',
-  },
-  'target-refused': {
-    severity: 'warning',
-    cause:
-      'systemd refused to start network-online.target or resource-agents-deps.target. muster starts them early, so that corosync does not wait for them later.',
-    remedy: 'See `systemctl status` of the target in the message.',
-  },
-  timeouts: {
-    severity: 'warning, or an error if sbd could never start',
-    cause:
-      'A time limit is shorter than the wait inside it. systemd would end muster, a daemon or sbd too early. Or muster would give up on pacemaker before a lone node can join (`dc-deadtime`). Or sbd resets a node sooner than a quorum device decides.',
-    remedy: 'Set the value in the finding, or shorten the times in the file.',
-  },
-  'too-old': {
-    severity: 'error, or a warning for corosync',
-    cause:
-      'muster needs systemd 244 (239-61 on RHEL 8), corosync 2.4.5 and pacemaker 2.0.3, or newer. An older systemd refuses muster.service, and an older pacemaker cannot tell muster whether this node has joined.',
-    remedy: 'Upgrade the program in the message. Until then, do not run `muster install`.',
-  },
-  'unit-bad': {
-    severity: 'error, or a warning if the prerequisite is optional',
-    cause: 'systemd cannot load a service, or the unit or mount of a prerequisite. The message has its reason.',
-    remedy: 'Run `systemd-analyze verify UNIT`.',
-  },
-  'unit-masked': {
-    severity: 'error, or a warning if the prerequisite is optional',
-    cause: 'The unit is masked, so systemd refuses to start it. If it is required, `muster up` ends as `broken`.',
-    remedy: 'Find out who masked it and why, then run `systemctl unmask UNIT`.',
-  },
-  'unit-missing': {
-    severity: 'error, or a warning if the prerequisite is optional',
-    cause: 'systemd has no unit file with this name.',
-    remedy:
-      'Correct the name, or install the package that has the unit. After adding a file, run `systemctl daemon-reload`.',
-  },
-  'unmet-while-up': {
-    severity: 'warning',
-    cause:
-      'The cluster was already running when muster started, and a prerequisite is not met. muster stops nothing for it.',
-    remedy: 'Fix what the message names before a resource needs it.',
-  },
-  unproved: {
-    severity: 'warning',
-    cause:
-      'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
-    remedy: 'Fix what the message names. Until then, each start of this node takes longer.',
-  },
-  ...obstacles,
-} as const satisfies Readonly<Record<string, Entry>>;
+  autostart: finding(
+    'error, or a warning before `muster install`',
+    'systemd starts corosync or pacemaker at boot before the prerequisites are met. The message shows which unit, timer or target does it. sbd has to stay enabled.',
+    'Run `muster install`, which disables what it can. Remove links and `Wants=` of a target yourself. If a package has linked the daemons again: `systemctl reenable pacemaker corosync`.',
+  ),
+  circular: finding(
+    'error, or a warning if the prerequisite is optional or may be met without this node',
+    'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
+    'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
+  ),
+  conflict: warning(
+    'systemd starts a unit at boot that conflicts with a service of muster (`Conflicts=`). Only one of them can run, and the start of one stops the other. Packages enable booth-arbitrator, which belongs on a machine outside the cluster.',
+    'Disable the unit with the command in the finding.',
+  ),
+  'corosync-alone': warning(
+    'corosync was running without pacemaker when the run started. Such a node votes but cannot act, and its peers may fence it. muster started pacemaker at once.',
+    'Find out who started corosync alone. `muster plan` shows what starts it at boot.',
+  ),
+  'corosync-conf-differs': warning(
+    'A peer has a different corosync.conf, so the nodes may not join or may count votes differently. Only `muster plan` checks this, with pcs and the keys from `pcs host auth`.',
+    'Compare the files with the command in the finding. On a node with the right file run `pcs cluster sync corosync`, then `pcs cluster reload corosync`.',
+  ),
+  'dc-deadtime': warning(
+    'If all nodes boot together, the quorate ones fence every node they have not seen within `dc-deadtime` (20s by default). This node may wait longer than that for its prerequisites or its `stagger`.',
+    'Set `wait_for_all: 1` under `quorum` in corosync.conf on all nodes (`two_node` implies it). Or set a longer `dc-deadtime`, which also delays a node that boots alone.',
+  ),
+  deadlock: finding(
+    'error, or a warning if the prerequisite is optional or an alternative',
+    'A prerequisite waits for a unit that systemd starts only after muster.service or multi-user.target. At boot each would wait for the other until the deadline.',
+    'Remove the ordering (`After=`, or `Before=` of the other unit), or the prerequisite. `muster install` refuses a file with which the node would never start.',
+  ),
+  gap: finding(
+    'warning, or a note for sbd with `wait_for_all`',
+    'Something delays pacemaker after corosync has started: a service between them in `services:`, a program in its `ExecStartPre=`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
+    'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
+  ),
+  'guard-failed': finding(
+    'warning, or an error with `afterUncleanShutdown: hold`',
+    'The rejoin guard could not read or write its record, because `/var` is full, read-only or broken. The cluster runs, but the next start would not know about a crash. With `hold`, muster may not start the cluster at all.',
+    'Check `df /var/lib/muster/guard` and `findmnt -T /var/lib/muster/guard`. Then run `systemctl restart muster-guard.service`, or `muster up` if the cluster is down.',
+  ),
+  'guard-missing': finding(
+    'warning, or an error with `afterUncleanShutdown: hold`',
+    'The file has `rejoin:`, but muster-guard.service is not installed, not enabled or not started yet. Nothing would notice a crash of this node.',
+    'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
+  ),
+  'job-given-up': warning(
+    'A unit in the stop order that is not required was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
+    'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
+  ),
+  'last-valid-file': error(
+    'The prerequisites file has an error, so this boot used the last valid version. Later changes had no effect.',
+    '`muster check` shows all problems. Fix them before the next boot.',
+  ),
+  'no-timeout': note(
+    'An optional prerequisite has no `timeout`. If it is never met, the cluster starts without it only after the whole `deadline`.',
+    'Give it a `timeout`: the time that it is worth waiting for.',
+  ),
+  nocluster: error(
+    'The kernel command line keeps a service from starting (`ConditionKernelCommandLine=`), as `nocluster` does for corosync. The node must not join the cluster during this boot, and `muster up` ends as `held`.',
+    'Reboot without the parameter. In a container, the arguments of process 1 count.',
+  ),
+  'not-a-pattern': finding(
+    'error, or a warning in a run',
+    'A name in the file has a `*`, which is a pattern only in `device` and `path` together with `count`. muster looks for exactly that name, and never finds it.',
+    'Add `count`, or write the full name. A boot that waits for it continues after `muster skip NAME`.',
+  ),
+  'not-at-boot': finding(
+    'note, or an error if muster.service should start the cluster and cannot',
+    'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand.',
+    'Run `muster install`, or `systemctl enable muster` if it is installed. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
+  ),
+  'not-published': warning(
+    'With `publish: true`, muster could not write the node attributes within 5s. attrd_updater is missing, or pacemaker does not accept them. Location rules and the other nodes see old values or none.',
+    'Test with `attrd_updater -n muster-outcome -Q`. Then run `muster up`, which publishes again and leaves running services alone.',
+  ),
+  'not-visible': note(
+    'muster could not check something, for the reason in the message. Findings about it may be missing.',
+    'Run the command as root. If systemd did not answer, see `systemctl status dbus.service`.',
+  ),
+  'nothing-starts': finding(
+    'warning, or a note if the prerequisite is optional',
+    'A prerequisite waits for a unit that is not running and that no other unit starts. At boot it may never start, unless D-Bus or udev starts it.',
+    'Run `systemctl enable UNIT`, or remove the prerequisite.',
+  ),
+  'old-encoding': warning(
+    'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
+    'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
+  ),
+  'program-missing': finding(
+    'error, or a warning for the program of a `command:` prerequisite',
+    'muster needs a program that is not installed. The message says what for.',
+    'Install the package in the finding. The program of a `command:` prerequisite may be on a disk that is mounted later, and then nothing is wrong.',
+  ),
+  'quorum-device': warning(
+    'corosync.conf has a quorum device, but `services:` lacks corosync-qdevice, so nobody casts its vote. Or corosync-qdevice is listed and there is no device, so it exits and the run ends as `degraded`.',
+    'List corosync-qdevice between corosync and pacemaker, or remove it. Without `services:`, muster does this by itself.',
+  ),
+  'quorum-provider': error(
+    'corosync.conf has no `provider: corosync_votequorum` under `quorum`. corosync starts, but pacemaker never joins and restarts its controller every 30s.',
+    'Add the line on all nodes, and with two nodes also `two_node: 1`. `pcs cluster setup` writes both.',
+  ),
+  recovered: note(
+    '`muster up --recover` resumed a daemon, or stopped daemons that were active but did not work. The message says which and why. The run then started them.',
+    'Find out why this was needed. Look at the journal of the daemons and of the kernel from that time.',
+  ),
+  'require-quorum': finding(
+    'warning, or an error with `attempts:` or `onFailure: stop`',
+    '`requireQuorum: true` contradicts `wait_for_all` or `two_node` in corosync.conf. There, the first node has no quorum until it has seen all others once, so its run would fail although nothing is wrong.',
+    'Remove `requireQuorum:`. A node that waits for its peer then ends as `ready`, and the report says so.',
+  ),
+  requires: finding(
+    'note, or a warning for pacemaker and services before it',
+    'A service has `requires:`. After pacemaker, that service and all services behind it wait while the cluster already runs. For pacemaker and services before it, corosync waits instead, because a node must not stay between the two.',
+    'List services that need not wait first. What the cluster itself needs belongs in `requires:` of corosync, or in none.',
+  ),
+  'resource-enabled': finding(
+    'warning, or a note for a clone',
+    'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
+    'Disable the unit on all nodes with the command in the finding. This does not stop it.',
+  ),
+  'saved-text': finding(
+    'error for corosync.conf, else a warning',
+    'A file looks right in an editor, but its own program misreads it. It may be UTF-16, begin with a byte order mark, or have no-break spaces from a web page. In /etc/default and /etc/sysconfig, a comment behind a value becomes part of the value. corosync does not start with such a file, and systemd ignores settings or mounts.',
+    'Run the command in the finding, then `muster plan` again.',
+  ),
+  'sleep-drop-in': warning(
+    'A drop-in delays a service with a sleep in `ExecStartPre=`. It slows every start, and before pacemaker it leaves a node that votes but cannot act.',
+    'Declare what it waited for as a prerequisite, then remove the line. If it keeps a fenced virtual machine from returning too soon, set `rejoin: { pause: 60s }` first.',
+  ),
+  'standby-kept': warning(
+    'With `standby: leave`, muster could not take this node out of standby, for the reason in the message. It votes, but pacemaker places no resources on it.',
+    'Run `pcs node unstandby`.',
+  ),
+  'standby-left': note(
+    'This node was in standby, and `standby: leave` took it out after the start.',
+    'Nothing. To keep a node in standby when it starts, set `standby: keep` or remove the key.',
+  ),
+  'stop-order': warning(
+    'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
+    'Run `muster plan --fix` or `muster install`, also after each change of the file. They write `After=` lines for resource-agents-deps.target.',
+  ),
+  'target-refused': warning(
+    'systemd refused to start network-online.target or resource-agents-deps.target. muster starts them early, so that corosync does not wait for them later.',
+    'See `systemctl status` of the target in the message.',
+  ),
+  timeouts: finding(
+    'warning, or an error if sbd could never start',
+    'A time limit is shorter than the wait inside it. systemd would end muster, a daemon or sbd too early. Or muster would give up on pacemaker before a lone node can join (`dc-deadtime`). Or sbd resets a node sooner than a quorum device decides.',
+    'Set the value in the finding, or shorten the times in the file.',
+  ),
+  'too-old': finding(
+    'error, or a warning for corosync',
+    'muster needs systemd 244 (239-61 on RHEL 8), corosync 2.4.5 and pacemaker 2.0.3, or newer. An older systemd refuses muster.service, and an older pacemaker cannot tell muster whether this node has joined.',
+    'Upgrade the program in the message. Until then, do not run `muster install`.',
+  ),
+  'unit-bad': finding(
+    'error, or a warning if the prerequisite is optional',
+    'systemd cannot load a service, or the unit or mount of a prerequisite. The message has its reason.',
+    'Run `systemd-analyze verify UNIT`.',
+  ),
+  'unit-masked': finding(
+    'error, or a warning if the prerequisite is optional',
+    'The unit is masked, so systemd refuses to start it. If it is required, `muster up` ends as `broken`.',
+    'Find out who masked it and why, then run `systemctl unmask UNIT`.',
+  ),
+  'unit-missing': finding(
+    'error, or a warning if the prerequisite is optional',
+    'systemd has no unit file with this name.',
+    'Correct the name, or install the package that has the unit. After adding a file, run `systemctl daemon-reload`.',
+  ),
+  'unmet-while-up': warning(
+    'The cluster was already running when muster started, and a prerequisite is not met. muster stops nothing for it.',
+    'Fix what the message names before a resource needs it.',
+  ),
+  unproved: warning(
+    'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
+    'Fix what the message names. Until then, each start of this node takes longer.',
+  ),
+
+  // These can follow `READY, but`.
+  'cib-unsaved': warning(
+    'One write of the cluster configuration failed, for example on a full disk. pacemaker then keeps all changes in memory only, even after the disk is repaired.',
+    'Repair the disk. Then run `pkill -PIPE -x pacemaker-based`, which allows writes again and stops nothing. The next change of the configuration is saved with all earlier ones.',
+  ),
+  'disk-full': warning(
+    'The file system of /var/lib/pacemaker or /var/lib/corosync has less than 256 KiB or no inodes left. pacemaker runs, but it loses changes of the configuration when it stops.',
+    'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
+  ),
+  'peer-fenced': warning(
+    'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',
+    'Run the command in the finding. Keep those nodes off until their network works.',
+  ),
+  'peer-silent': warning(
+    'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
+    'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step.',
+  ),
+  'peer-unclean': warning(
+    'The cluster must fence a node that it has lost or that has failed. The fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
+    'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`. If that node still runs its cluster, first open UDP 5405-5412 between the nodes.',
+  ),
+  'peer-unseen': warning(
+    "Another node answers on the network, but is not in the membership. Its cluster has not started yet, or a firewall drops corosync's packets.",
+    'Run `muster status` on that node. If its cluster runs, open UDP 5405-5412 between all nodes. Do not force quorum, because that node is alive.',
+  ),
+  'ring-loopback': warning(
+    "A ring address in corosync.conf is local to this machine (127.0.0.1, ::1 or localhost), so no other node can be reached. The file in Debian's corosync package is like that. Debian's installer also maps the name of the node to 127.0.1.1 in /etc/hosts.",
+    'Correct /etc/hosts. For the sample file, run `pcs cluster setup`. Or write the ring addresses of all nodes into corosync.conf on all of them. A cluster that will always have one node can stay as it is.',
+  ),
+};
