@@ -48,10 +48,7 @@ export interface OutputEvidence {
   readonly cut: number;
 }
 
-export interface Question {
-  readonly reason: string;
-  readonly why?: Why | undefined;
-  readonly culprit: string;
+export interface Question extends Pick<Case, 'reason' | 'why' | 'culprit'> {
   readonly services: readonly string[];
   /** Earlier lines in log files and in the kernel log belong to another run. */
   readonly since: Date;
@@ -64,7 +61,7 @@ export interface Diagnosis extends Evidence {
 }
 
 export interface FoundCause {
-  /** Stable. */
+  /** Stable, kebab-case. */
   readonly code: string;
   readonly message: string;
   /** The effect. */

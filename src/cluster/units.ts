@@ -5,6 +5,9 @@ export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
 /** In place of both on a remote node: members of the cluster connect to it, and it has no vote. */
 export const pacemakerRemote = 'pacemaker_remote.service';
+export const qdevice = 'corosync-qdevice.service';
+/** The second one is that of a remote node. */
+export const sbds = ['sbd.service', 'sbd_remote.service'];
 
 /** What runs the resources of this node. */
 export function managerOf({ services }: { readonly services: readonly { readonly unit: string }[] }): string {

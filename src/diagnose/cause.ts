@@ -1,40 +1,50 @@
 /** What a cause is, and the parts that causes are made of. */
-import type { Case, Evidence, OutputEvidence, Rerun, UnitEvidence } from '../cluster/evidence.ts';
+import type { Case, Evidence, FoundCause, OutputEvidence, Remedy, UnitEvidence } from '../cluster/evidence.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
 import type { Why } from '../lib/why.ts';
 
-/** One entry of the catalogue. `find` only reads the collected evidence. */
-export interface Cause {
-  /** Stable, kebab-case. */
-  readonly code: string;
-  /** What it can break: the cluster (corosync, pacemaker, sbd, qdevice, dlm), pcsd, or any unit. Only causes that fit the failed unit are tried. */
-  readonly of: 'cluster' | 'pcsd' | 'any';
-  readonly message: string;
-  readonly why: string;
-  /** The remedy. `{name}` is replaced by a word that `find` returns. */
-  readonly todo: string;
-  readonly rerun: Rerun;
-  /** Undefined if this is not the cause. */
-  readonly find: (evidence: Case) => Sign | undefined;
+/** One entry of the catalogue. In `message` and `todo`, `{name}` stands for a word of the sign. */
+export interface Cause extends Omit<FoundCause, 'seen'>, Remedy {
+  /** What it can break. A cause is tried only if one of these has failed. */
+  readonly of: readonly string[] | 'any';
+  readonly find: Find;
 }
 
-export interface Sign {
-  /** The log line or unit state that proves the cause. */
-  readonly seen: string;
+/** Searches the collected evidence, and reads nothing else. Undefined if this is not the cause. */
+export type Find = (evidence: Case) => Sign | undefined;
+
+interface Sign extends Pick<FoundCause, 'seen'> {
+  /** `unit` is the culprit, unless these name another one. */
   readonly words?: Readonly<Record<string, string>>;
 }
 
-// Functions that search the evidence. Each returns the line that proves a cause.
-
-type Find = Cause['find'];
-
-/** The last matching line in the log of a unit. Named groups become words. */
-export function logged(unit: string, pattern: RegExp): Find {
-  return evidence => lastMatch(unitOf(evidence, unit)?.log ?? [], pattern, `${unit}: `);
+/** Lists a table of causes, keyed by code, in its order. An entry takes the fields that it leaves out from `usual`. */
+export function causes<Shared extends keyof Cause>(
+  usual: Pick<Cause, Shared>,
+  table: Readonly<Record<string, Omit<Cause, 'code' | NoInfer<Shared>> & Partial<Cause>>>,
+): (typeof usual & (typeof table)[string] & Pick<Cause, 'code'>)[] {
+  return Object.entries(table).map(([code, own]) => ({ code, ...usual, ...own }));
 }
 
-/** Like `logged` for corosync, and also the output of `corosync -t`, which is in the reason of the run. */
-export function corosyncSays(pattern: RegExp): Find {
-  return anyOf(logged('corosync.service', pattern), ({ reason }) => lastMatch([reason], pattern, ''));
+const cluster = [corosync, qdevice, ...sbds, pacemaker, pacemakerRemote, 'dlm.service', 'corosync-config'];
+export const ofCluster = { of: cluster, rerun: 'restart' } as const;
+
+/** The last matching line. Named groups become words. */
+export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
+  const line = lines.findLast(each => pattern.test(each));
+  return line === undefined ? undefined : { seen: from + line.trim(), words: { ...pattern.exec(line)?.groups } };
+}
+
+export function logged(unit: string, pattern: RegExp): Find {
+  return ({ units }) => lastMatch(units.find(each => each.unit === unit)?.log ?? [], pattern, `${unit}: `);
+}
+
+export function printed(tool: string, pattern: RegExp): Find {
+  return evidence => lastMatch(outputOf(evidence, tool)?.lines ?? [], pattern, `${tool}: `);
+}
+
+export function outputOf({ outputs }: Evidence, tool: string): OutputEvidence | undefined {
+  return outputs.find(({ command }) => command.startsWith(tool));
 }
 
 export function endsFor(...whys: readonly Why[]): Find {
@@ -43,90 +53,35 @@ export function endsFor(...whys: readonly Why[]): Find {
 
 export const withoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-member');
 
-/** This node and its peers do not form one cluster. */
-export const notTogether = anyOf(withoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
-
-export function printed(tool: string, pattern: RegExp): Find {
-  return evidence => lastMatch(outputOf(evidence, tool)?.lines ?? [], pattern, `${tool}: `);
-}
-
-/** The last matching line of the kernel. With auditd, they are in its log. */
-export function kernelSays(pattern: RegExp): Find {
-  return ({ outputs }) => {
-    const logs = outputs.filter(({ command }) => /^(?:journalctl|ausearch) /.test(command));
-    return lastMatch(
-      logs.flatMap(({ lines }) => lines),
-      pattern,
-      'kernel: ',
-    );
-  };
-}
-
-/** The run ended because of this unit. */
-export function isCulprit(unit: string): Find {
-  return ({ culprit }) => (culprit === unit ? { seen: `${unit} decided` } : undefined);
-}
-
-/** The unit that made the run end is in such a state. */
+/** The unit that made the run end is in a state for which `test` has words. */
 export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {
   return ({ culprit, units }) => {
     const unit = units.find(each => each.unit === culprit);
     const seen = unit !== undefined && test(unit);
-    return seen === false ? undefined : { seen: `${culprit} ${seen}`, words: { unit: culprit } };
+    return seen === false ? undefined : { seen: `${culprit} ${seen}` };
   };
 }
 
-export function isUp(unit: string): Find {
-  return evidence => (unitOf(evidence, unit)?.activeState === 'active' ? { seen: `${unit}: active` } : undefined);
-}
+export const hitStartLimit: Find = evidence => logged(evidence.culprit, /Start request repeated too quickly/)(evidence);
 
-/** A line in the log of the unit that made the run end. */
-export function culpritSays(pattern: RegExp): Find {
-  return evidence => {
-    const sign = logged(evidence.culprit, pattern)(evidence);
-    return sign && { ...sign, words: { unit: evidence.culprit, ...sign.words } };
-  };
-}
-
-export const hitStartLimit = culpritSays(/Start request repeated too quickly/);
-
+/** The result of the first one that finds something. */
 export function anyOf(...finds: readonly Find[]): Find {
-  return evidence => {
-    for (const find of finds) {
-      const sign = find(evidence);
-      if (sign) return sign;
-    }
-    return undefined;
-  };
+  return evidence => finds.reduce<Sign | undefined>((sign, find) => sign ?? find(evidence), undefined);
 }
 
-/** The result of `find`, unless `other` finds something too. */
-export function unless(other: Find, find: Find): Find {
-  return evidence => (other(evidence) ? undefined : find(evidence));
+/** Holds if it returns true or a sign. */
+export type Test = (evidence: Case) => boolean | Sign | undefined;
+
+export function when(test: Test, find: Find): Find {
+  return evidence => (test(evidence) ? find(evidence) : undefined);
 }
 
-/** The last result, if all find something. */
-export function allOf(...finds: readonly [Find, ...Find[]]): Find {
-  return evidence => {
-    const signs = finds.map(find => find(evidence));
-    return signs.every(sign => sign !== undefined) ? signs.at(-1) : undefined;
-  };
+export function unless(test: Test, find: Find): Find {
+  return evidence => (test(evidence) ? undefined : find(evidence));
 }
 
-export function unitOf({ units }: Evidence, unit: string): UnitEvidence | undefined {
-  return units.find(each => each.unit === unit);
-}
-
-export function outputOf({ outputs }: Evidence, tool: string): OutputEvidence | undefined {
-  return outputs.find(({ command }) => command.startsWith(tool));
-}
-
-function lastMatch(lines: readonly string[], pattern: RegExp, from: string): Sign | undefined {
-  for (const line of lines.toReversed()) {
-    const match = pattern.exec(line);
-    if (match) return { seen: `${from}${line.trim()}`, words: { ...match.groups } };
-  }
-  return undefined;
+export function isActive(unit: string): Test {
+  return ({ units }) => units.find(each => each.unit === unit)?.activeState === 'active';
 }
 
 // Remedies that several causes share.
@@ -135,10 +90,6 @@ function lastMatch(lines: readonly string[], pattern: RegExp, from: string): Sig
 export function fixErrorIn(unit: string): string {
   return `find the error and fix it: journalctl -b -u ${unit} | tail -30`;
 }
-
-/** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
-export const fixPacemakerError =
-  'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
 
 export const addListenAddress =
   'configure the address or correct the setting; if the address appears late at boot, add an `address` prerequisite for it';

@@ -1,11 +1,11 @@
 /** From the evidence to the first cause that fits. */
-import type { Case, Diagnosis, Evidence, FoundCause, Question, Remedy } from '../cluster/evidence.ts';
+import type { Case, Diagnosis, FoundCause, Question, Remedy } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import type { Ports } from '../ports.ts';
 import { typed } from '../systemd/unit-name.ts';
-import { hitStartLimit, type Cause, type Sign } from './cause.ts';
+import { hitStartLimit, type Cause } from './cause.ts';
 import { companionCauses } from './causes/companions.ts';
-import { corosyncCauses, corosyncConfigCauses } from './causes/corosync.ts';
+import { corosyncCauses } from './causes/corosync.ts';
 import { keyCauses, quorumCauses } from './causes/network.ts';
 import { pacemakerRemoteCauses } from './causes/pacemaker-remote.ts';
 import { pacemakerCauses, pacemakerFileCauses } from './causes/pacemaker.ts';
@@ -22,7 +22,7 @@ export async function diagnose(
   const collected = await collect(ports, question, signal);
   signal.throwIfAborted();
   const { reason, culprit, units, outputs } = collected;
-  const evidence: Evidence = { reason, culprit, units, outputs };
+  const evidence = { reason, culprit, units, outputs };
   const found = recognise(collected);
   if (found === undefined) return { diagnosis: { cause: null, ...evidence }, remedy: undefined };
   const { todo, rerun, ...cause } = found;
@@ -31,41 +31,20 @@ export async function diagnose(
 
 /** The first cause that fits. The catalogue lists the ones that explain most first. */
 export function recognise(evidence: Case): (FoundCause & Remedy) | undefined {
-  for (const cause of catalogue) {
-    if (!concerns(cause, evidence)) continue;
-    const sign = cause.find(evidence);
-    if (sign) return tell({ ...cause, todo: withReset(cause, evidence) }, sign);
+  const { culprit } = evidence;
+  // Without a culprit, systemd itself failed, and no cause explains that.
+  if (culprit === '') return undefined;
+  for (const { code, of, message, why, todo, rerun, find } of catalogue) {
+    const sign = (of === 'any' || of.includes(culprit)) && find(evidence);
+    if (!sign) continue;
+    const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.words };
+    const fill = (text: string) => text.replace(/\{(\w+)\}/g, (place, name: string) => words[name] ?? place);
+    // Any cause may drive a unit with Restart= into its start limit. systemd then refuses the start after the repair.
+    const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
+    const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${typed(culprit)}` : '';
+    return { code, message: fill(message), why, seen: sign.seen, todo: fill(todo + reset), rerun };
   }
   return undefined;
-}
-
-/** Any cause may drive a unit with Restart= into its start limit. systemd then refuses the start after the repair. */
-function withReset({ code, todo }: Cause, evidence: Case): string {
-  if (code === 'start-limit' || !hitStartLimit(evidence)) return todo;
-  return `${todo}; reset the start limit: systemctl reset-failed ${typed(evidence.culprit)}`;
-}
-
-const clusterUnits: ReadonlySet<string> = new Set([
-  'corosync.service',
-  'corosync-qdevice.service',
-  'sbd.service',
-  'sbd_remote.service',
-  'pacemaker.service',
-  'pacemaker_remote.service',
-  'dlm.service',
-  'corosync-config',
-]);
-
-/** Without a culprit, systemd itself failed, and no cause explains that. */
-function concerns({ of }: Cause, { culprit }: Evidence): boolean {
-  if (of === 'cluster') return clusterUnits.has(culprit);
-  if (of === 'pcsd') return culprit === 'pcsd.service';
-  return culprit !== '';
-}
-
-function tell({ code, message, why, todo, rerun }: Cause, { seen, words = {} }: Sign): FoundCause & Remedy {
-  const fill = (text: string) => text.replace(/\{(\w+)\}/g, (place, name: string) => words[name] ?? place);
-  return { code, message: fill(message), why, seen, todo: fill(todo), rerun };
 }
 
 /**
@@ -73,7 +52,6 @@ function tell({ code, message, why, todo, rerun }: Cause, { seen, words = {} }: 
  * only say how the unit ended. A cause that may be the effect of another one comes last.
  */
 export const catalogue: readonly Cause[] = [
-  ...corosyncConfigCauses,
   ...corosyncCauses,
   ...companionCauses,
   ...pacemakerFileCauses,

@@ -1,224 +1,176 @@
 /** Why pacemaker does not start, does not stay, or does not join. */
-import { pacemaker } from '../../cluster/units.ts';
+import { corosync, pacemaker } from '../../cluster/units.ts';
 import {
   anyOf,
+  causes,
   culpritIs,
   endsFor,
   fixErrorIn,
-  fixPacemakerError,
-  isUp,
+  isActive,
   logged,
+  ofCluster,
   printed,
   resumeOrFindLoad,
   unless,
   withoutQuorum,
-  type Cause,
+  type Find,
 } from '../cause.ts';
 
-const notOnline = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
+const notOnline = {
+  ...ofCluster,
+  why: 'pacemaker is running, but this node has not joined the cluster and runs no resources',
+};
 const cib = '/var/lib/pacemaker/cib';
 /** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
+/** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
+export const fixPacemakerError =
+  'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
+
+const pacemakerSays = (pattern: RegExp): Find => logged(pacemaker, pattern);
+
+export function exited(unit: string, status: number, note = ''): Find {
+  return culpritIs(each => each.unit === unit && each.exitStatus === status && `exited with status ${status}${note}`);
+}
 
 /** Problems with pacemaker's installation and files. */
-export const pacemakerFileCauses: readonly Cause[] = [
-  {
-    code: 'hacluster-missing',
-    of: 'cluster',
+export const pacemakerFileCauses = causes(notOnline, {
+  'hacluster-missing': {
     message: 'the user hacluster does not exist',
     why: 'pacemaker runs its daemons as this user and does not start without it',
     // A reinstallation does not help, because dpkg refuses all work while this user is missing.
     todo: 'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
-    rerun: 'restart',
-    find: anyOf(
-      logged(pacemaker, /Cluster user \S+ does not exist/),
-      culpritIs(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 67 && 'exited with status 67 (no user)'),
-    ),
+    find: anyOf(pacemakerSays(/Cluster user \S+ does not exist/), exited(pacemaker, 67, ' (no user)')),
   },
-  {
-    code: 'cib-permissions',
-    of: 'cluster',
+  'cib-permissions': {
     message: 'pacemaker is not allowed to read its configuration (CIB)',
-    why: notOnline,
     todo: `restore the owner and mode: chown -R hacluster:haclient ${cib} && chmod 600 ${cib}/cib.xml`,
-    rerun: 'restart',
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /\/cib(?:\/cib\.xml(?:\.sig)?)? must be owned and writable|\/cib\/cib\.xml: .*Permission denied/,
     ),
   },
-  {
-    code: 'cib-schema-unknown',
-    of: 'cluster',
+  'cib-schema-unknown': {
     message: 'the cluster configuration (CIB) is invalid or needs a newer pacemaker',
     why: 'pacemaker shuts down, stops corosync as well, and stays down',
     todo: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml; correct the file and remove its old checksum: rm -f ${cib}/cib.xml.sig`,
-    rerun: 'restart',
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /does not conform to the configured schema|CIB does not validate with |Cannot validate CIB with .*validate-with/,
     ),
   },
-  {
-    code: 'cib-corrupt',
-    of: 'cluster',
+  'cib-corrupt': {
     message: "this node's copy of the cluster configuration (CIB) is damaged",
-    why: notOnline,
     // A running pacemaker may write the files again, and it rejects a backup beside the checksum of another copy.
     todo: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
-    rerun: 'restart',
     // A new node has no copy yet, and pacemaker logs `Primary configuration corrupt or unusable` there too.
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /cib\.xml(?: is corrupt|:\d+: parser error)|Cluster configuration file \S+ is corrupt|Archiv(?:ing|ed) unusable file \S+|Archived \S+ and \S+ in \S+ after digest mismatch|assert(?:ion)? at cib_ops/,
     ),
   },
-];
+});
 
 /** Problems of a pacemaker that was started. */
-export const pacemakerCauses: readonly Cause[] = [
-  {
-    code: 'fenced',
-    of: 'cluster',
+export const pacemakerCauses = causes(notOnline, {
+  fenced: {
     message: 'pacemaker was told that its node had been fenced',
     why: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
     todo: 'find out on another node when and why: stonith_admin --history "*"; if this node was back before its fencing was confirmed, set `rejoin: { pause: 60s }` in the prerequisites file to prevent that; check that this node is healthy and may rejoin',
-    rerun: 'restart',
-    find: logged(pacemaker, /allegedly just fenced by .+ for \S+/),
+    find: pacemakerSays(/allegedly just fenced by .+ for \S+/),
   },
-  {
-    code: 'subdaemon-missing',
-    of: 'cluster',
+  'subdaemon-missing': {
     message: "one of pacemaker's daemons cannot be executed",
     why: 'pacemaker gives up and stops corosync as well',
     todo: 'find out what happened to its files: ls -l /usr/lib*/pacemaker /usr/libexec/pacemaker; reinstall pacemaker',
-    rerun: 'restart',
-    find: logged(pacemaker, /Could not execute (?:subdaemon |\/\S*\/)pacemaker-\w+: /),
+    find: pacemakerSays(/Could not execute (?:subdaemon |\/\S*\/)pacemaker-\w+: /),
   },
-  {
-    code: 'version-refused',
-    of: 'cluster',
+  'version-refused': {
     message: 'the DC does not let this node join',
     why: 'its pacemaker is probably older than that of all members. It shuts down and stays down',
     todo: 'compare on all nodes: pacemakerd --version; install the version of the others here',
-    rerun: 'restart',
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /cluster join with leader \S+ failed|Local feature set \(\S+\) is incompatible with DC's \(\S+\)/,
     ),
   },
-  {
-    code: 'controller-fails',
-    of: 'cluster',
+  'controller-fails': {
     message: '{daemon} exits again and again',
     why: 'pacemaker restarts it until it gives up, so this node never joins or soon leaves again',
     todo: fixPacemakerError,
-    rerun: 'restart',
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /(?:Subdaemon (?=\S+ exceeded maximum respawn count)|respawn count exceeded by )(?<daemon>pacemaker-\w+)/,
     ),
   },
-  {
-    code: 'pacemaker-fatal',
-    of: 'cluster',
+  'pacemaker-fatal': {
     message: 'pacemaker shut down for good (exit status 100)',
     why: 'one of its daemons failed in a way that a restart cannot fix. systemd counts this as a success, and corosync stops too',
     todo: fixPacemakerError,
-    rerun: 'restart',
     find: anyOf(
-      logged(pacemaker, /staying down after fatal error|Inhibiting respawn|had fatal failure/),
+      pacemakerSays(/staying down after fatal error|Inhibiting respawn|had fatal failure/),
       endsFor('ended-for-good'),
-      culpritIs(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100 && 'exited with status 100'),
+      exited(pacemaker, 100),
     ),
   },
-  {
-    code: 'corosync-lost',
-    of: 'cluster',
+  'corosync-lost': {
     message: 'pacemaker lost its connection to corosync',
-    why: notOnline,
-    todo: fixErrorIn('corosync.service'),
-    rerun: 'restart',
+    todo: fixErrorIn(corosync),
     find: unless(
-      isUp('corosync.service'),
-      logged(pacemaker, /Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
+      isActive(corosync),
+      pacemakerSays(/Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
     ),
   },
-  {
-    code: 'controller-restarted',
-    of: 'cluster',
+  'controller-restarted': {
     message: '{daemon} exited and was restarted',
     why: 'this node has to join again after each restart, and it was not back in time',
     todo: 'find out why it exited: grep -e error -e crit -e terminated /var/log/pacemaker/pacemaker.log | tail -30; if it happens again, check the cluster: crm_mon -1',
-    rerun: 'restart',
-    find: logged(
-      pacemaker,
+    find: pacemakerSays(
       /(?<daemon>pacemaker-\w+)\[\d+\] (?:terminated with signal|dumped core|exited with status (?!102))/,
     ),
   },
-  {
-    code: 'sbd-awaited',
-    of: 'cluster',
+  'sbd-awaited': {
     message: 'pacemaker waits for sbd before it starts its own daemons',
     why: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
     todo: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
-    rerun: 'restart',
     find: unless(
-      logged(pacemaker, /Received startup-trigger from SBD/),
-      logged(pacemaker, /Waiting for startup-trigger from SBD/),
+      pacemakerSays(/Received startup-trigger from SBD/),
+      pacemakerSays(/Waiting for startup-trigger from SBD/),
     ),
   },
-  {
-    code: 'controller-stuck',
-    of: 'cluster',
+  'controller-stuck': {
     message: "one of pacemaker's daemons does not answer",
-    why: notOnline,
     todo: resumeOrFindLoad('$(pgrep ^pacemaker)'),
-    rerun: 'restart',
     find: anyOf(
       // pacemaker logs this also for a daemon that was only slow to start.
       unless(
         anyOf(withoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
-        logged(pacemaker, /pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
+        pacemakerSays(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
       // A working controller lists the nodes two seconds after its start.
       endsFor('no-nodes'),
     ),
   },
-  {
-    code: 'fencing-awaited',
-    of: 'cluster',
+  'fencing-awaited': {
     message: 'the cluster wants to fence this node',
     why: 'this node gets no resources and may be reset at any moment',
     todo: 'find out on another node why fencing fails: crm_mon -1; stonith_admin --history "*"; repair the fence device and let the cluster fence this node',
     rerun: 'up',
     find: endsFor('unclean'),
   },
-  {
-    code: 'no-dc-yet',
-    of: 'cluster',
+  'no-dc-yet': {
     message: 'no DC was elected within the time that pacemaker was given',
     why: 'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
     todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${killPacemaker} && systemctl stop corosync`,
     rerun: 'up',
     find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },
-  {
-    code: 'node-unknown',
-    of: 'cluster',
+  'node-unknown': {
     message: 'pacemaker does not list this node under its name',
     why: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
     todo: 'compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes',
-    rerun: 'restart',
     find: endsFor('not-listed'),
   },
-  {
-    code: 'joining-slowly',
-    of: 'cluster',
+  'joining-slowly': {
     message: 'this node was still joining when its time ran out',
     why: 'it gets no resources before it has joined. A pending fencing delays this, and so does a peer that is busy or has another version',
     todo: 'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if its fencing is pending, repair the fence device and let the cluster fence this node; otherwise find the error on the DC and fix it: journalctl -b -u pacemaker.service | grep -i -e join -e version',
     rerun: 'up',
     find: endsFor('pending'),
   },
-];
+});
