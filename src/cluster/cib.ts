@@ -1,6 +1,5 @@
 /** The resources and options of the cluster, from the CIB on this node's disk. */
 import { XMLParser } from 'fast-xml-parser';
-import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 
@@ -27,103 +26,70 @@ const largest = 64 * 1024 * 1024;
 /** Undefined if this node has no CIB yet. Throws if it is not XML or cannot be read, which needs root or hacluster. */
 export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefined> {
   const text = await files.read(cibPath, largest);
-  if (text !== undefined && text.length >= largest) throw new Error(`${cibPath} is larger than 64 MiB`);
-  return text === undefined ? undefined : parseCib(text);
-}
-
-/** The parser returns each element as an ordered list, with its attributes under `:@`. */
-const element = z.record(z.string(), z.unknown());
-type Element = z.infer<typeof element>;
-
-function parseCib(text: string): Cib {
-  const parser = new XMLParser({
-    preserveOrder: true,
-    ignoreAttributes: false,
-    attributeNamePrefix: '',
-    parseAttributeValue: false,
-  });
-  const document = z.array(element).safeParse(parser.parse(text)).data ?? [];
-  if (!document.some(each => nameOf(each) === 'cib')) throw new Error(`${cibPath} holds no CIB`);
+  if (text === undefined) return undefined;
+  if (text.length >= largest) throw new Error(`${cibPath} is larger than 64 MiB`);
+  const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
+  const document = elementsOf(parser.parse(text));
+  if (!document.some(({ name }) => name === 'cib')) throw new Error(`${cibPath} holds no CIB`);
   const all = document.flatMap(within);
-  const named = (name: string) => all.filter(each => nameOf(each) === name);
-  const templates = new Map(named('template').map(each => [attribute(each, 'id'), each]));
-  const cloned = new Set(
-    ['clone', 'master', 'bundle']
-      .flatMap(named)
-      .flatMap(within)
-      .map(each => attribute(each, 'id')),
-  );
+  const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
+  const inClones = named(all, 'clone', 'master', 'bundle').flatMap(within);
+  const cloned = new Set(inClones.map(each => each.get('id')));
+  const primitives = named(all, 'primitive').map(own => {
+    // A template provides the settings that a resource leaves out.
+    const template = templates.get(own.get('template')) ?? own;
+    const get = (name: string) => own.get(name) || template.get(name);
+    const agent = ['class', 'provider', 'type'].map(get).filter(Boolean).join(':');
+    const parameters = pairs(named([...template.children, ...own.children], 'instance_attributes'));
+    return { id: get('id'), agent, parameters, isCloned: cloned.has(own.get('id')) };
+  });
   return {
-    options: new Map(named('cluster_property_set').toSorted(byWeight).flatMap(pairs)),
-    resources: [
-      ...named('primitive').map(each => readPrimitive(each, templates, cloned.has(attribute(each, 'id')))),
-      ...named('bundle').flatMap(readBundle),
-    ],
-    nodes: named('node')
-      .filter(each => attribute(each, 'type') !== 'remote')
-      .map(each => attribute(each, 'uname')),
+    options: pairs(named(all, 'cluster_property_set').toSorted(byWeight)),
+    resources: [...primitives, ...named(all, 'bundle').flatMap(containersOf)],
+    nodes: named(all, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
   };
 }
 
-/** Pacemaker takes an option from its own set first, then from the one with the highest score; the last one in this order counts. */
+/** Pacemaker takes an option from its own set first, then from the one with the highest score. That set sorts last. */
 function byWeight(one: Element, other: Element): number {
-  const isOwn = (set: Element) => Number(attribute(set, 'id') === 'cib-bootstrap-options');
-  return isOwn(one) - isOwn(other) || scoreOf(one) - scoreOf(other);
-}
-
-function scoreOf(set: Element): number {
-  const text = attribute(set, 'score');
-  if (/^[+-]?INFINITY$/i.test(text)) return text.startsWith('-') ? -Infinity : Infinity;
-  return Number(text) || 0;
-}
-
-/** A template provides the settings that a resource leaves out. */
-function readPrimitive(primitive: Element, templates: ReadonlyMap<string, Element>, isCloned: boolean): Resource {
-  const template = templates.get(attribute(primitive, 'template'));
-  const sources = template ? [template, primitive] : [primitive];
-  const says = (name: string) => sources.map(each => attribute(each, name)).findLast(value => value !== '') ?? '';
-  const sets = sources.flatMap(children).filter(each => nameOf(each) === 'instance_attributes');
-  return {
-    id: says('id'),
-    agent: [says('class'), says('provider'), says('type')].filter(part => part !== '').join(':'),
-    parameters: new Map(sets.flatMap(pairs)),
-    isCloned,
-  };
+  const isOwn = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
+  const score = (set: Element) => Number(set.get('score').replace(/INFINITY/i, 'Infinity')) || 0;
+  return isOwn(one) - isOwn(other) || score(one) - score(other);
 }
 
 /** Pacemaker runs the containers of a bundle with the agent of their engine. */
-function readBundle(bundle: Element): Resource[] {
-  const engines = children(bundle)
-    .map(nameOf)
-    .filter(name => name === 'docker' || name === 'podman');
-  return engines.map(name => ({
-    id: attribute(bundle, 'id'),
-    agent: `ocf:heartbeat:${name}`,
-    parameters: new Map(),
-    isCloned: true,
-  }));
+function containersOf(bundle: Element): Resource[] {
+  const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
+  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true }));
 }
 
-function pairs(set: Element): [string, string][] {
-  const found = children(set).filter(each => nameOf(each) === 'nvpair');
-  return found.map(each => [attribute(each, 'name'), attribute(each, 'value')]);
+function pairs(sets: readonly Element[]): Map<string, string> {
+  const all = sets.flatMap(({ children }) => named(children, 'nvpair'));
+  return new Map(all.map(pair => [pair.get('name'), pair.get('value')]));
+}
+
+interface Element {
+  readonly name: string;
+  readonly children: readonly Element[];
+  /** Empty if the attribute is missing. */
+  get(attribute: string): string;
+}
+
+/** The parser returns each element with its children as a list under its name, and its attributes under `:@`. */
+function elementsOf(parsed: unknown): Element[] {
+  if (!Array.isArray(parsed)) return [];
+  return parsed.map(({ ':@': attributes, ...element }: { ':@'?: Record<string, string> }) => {
+    const [name = '', content] = Object.entries<unknown>(element)[0] ?? [];
+    return { name, children: elementsOf(content), get: attribute => attributes?.[attribute] ?? '' };
+  });
 }
 
 function within(one: Element): Element[] {
-  return [one, ...children(one).flatMap(within)];
+  return [one, ...one.children.flatMap(within)];
 }
 
-function children(one: Element): Element[] {
-  return z.array(element).safeParse(one[nameOf(one)]).data ?? [];
-}
-
-function nameOf(one: Element): string {
-  return Object.keys(one).find(key => key !== ':@') ?? '';
-}
-
-function attribute(one: Element, name: string): string {
-  const value = (one[':@'] as Element | undefined)?.[name];
-  return typeof value === 'string' ? value : '';
+function named(elements: readonly Element[], ...names: readonly string[]): Element[] {
+  return elements.filter(({ name }) => names.includes(name));
 }
 
 /** Pacemaker looks only at the first letters: `2minutes` is right. */

@@ -4,23 +4,18 @@ import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Files } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 
-// Which file corosync reads: since version 3, `-c` in its options names another one.
-
 export const usualConf = '/etc/corosync/corosync.conf';
 
-type Reading = Pick<Files, 'read'>;
-
-export async function corosyncConfPath(files: Reading): Promise<string> {
+/** Since version 3, `-c` in the options of corosync names another file. */
+export async function corosyncConfPath(files: Pick<Files, 'read'>): Promise<string> {
   const { values } = await daemonSettings('corosync', files).catch(() => noSettings);
   return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
 }
 
 /** Undefined if there is none. Throws if it cannot be read. */
-export async function readCorosyncConf(files: Reading, limit?: number): Promise<string | undefined> {
+export async function readCorosyncConf(files: Pick<Files, 'read'>, limit?: number): Promise<string | undefined> {
   return files.read(await corosyncConfPath(files), limit);
 }
-
-// corosync.conf as corosync reads it: its sections with their lines, without comments. Pure.
 
 interface ConfSection {
   /** With the sections around it: `nodelist.node`. */
@@ -31,22 +26,20 @@ interface ConfSection {
 /** corosync refuses longer ones. A file of nothing but opened sections would fill the memory. */
 const longestPath = 255;
 
-/** In the order of the file. Lines of another form are left out, because `corosync -t` checks those. */
+/** In the order of the file. Comments are left out, and so are lines of another form, which `corosync -t` checks. */
 export function confSections(conf: string): readonly ConfSection[] {
   const all: { readonly path: string; readonly values: Map<string, string> }[] = [];
   const open: typeof all = [];
   for (const line of conf.split('\n').map(text => text.trim())) {
     const opened = /^([\w.-]+)[\s:]*\{/.exec(line)?.[1];
+    const [, key, value = ''] = /^([\w.-]+)\s*:\s*(.*)$/.exec(line) ?? [];
     if (opened !== undefined) {
       const path = [...open.slice(-1).map(({ path }) => path), opened].join('.').slice(0, longestPath);
       const section = { path, values: new Map() };
       all.push(section);
       open.push(section);
     } else if (line.startsWith('}')) open.pop();
-    else {
-      const [, key, value] = /^([\w.-]+)\s*:\s*(.*)$/.exec(line) ?? [];
-      if (key !== undefined && value !== undefined) open.at(-1)?.values.set(key, value);
-    }
+    else if (key !== undefined) open.at(-1)?.values.set(key, value);
   }
   return all;
 }
@@ -66,9 +59,7 @@ const ownKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
  */
 export function differingKeys(one: string, other: string): readonly string[] {
   const [here, there] = [lines(one), lines(other)];
-  const differing = [...here]
-    .filter(([line]) => !there.has(line))
-    .concat([...there].filter(([line]) => !here.has(line)));
+  const differing = [...here, ...there].filter(([line]) => here.has(line) !== there.has(line));
   return [...new Set(differing.map(([, name]) => name))].sort();
 }
 
@@ -83,8 +74,6 @@ function lines(conf: string): ReadonlyMap<string, string> {
     }),
   );
 }
-
-// The nodes of corosync.conf and their ring addresses. Pure.
 
 export interface ClusterNode {
   /** Its `name`, else its first address. */
@@ -104,13 +93,9 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
   return nodes.map(({ values }) => {
     const rings = [...values.keys()].filter(key => /^ring\d+_addr$/.test(key));
     const inOrder = rings.toSorted((one, other) => Number(/\d+/.exec(one)) - Number(/\d+/.exec(other)));
+    const addresses = inOrder.map(key => values.get(key) ?? '');
     const names = [values.get('name'), values.get('ring0_addr')].filter(name => name !== undefined);
-    return {
-      name: names[0] ?? '',
-      id: values.get('nodeid'),
-      names,
-      addresses: inOrder.map(key => values.get(key) ?? ''),
-    };
+    return { name: names[0] ?? '', id: values.get('nodeid'), names, addresses };
   });
 }
 
@@ -156,8 +141,6 @@ export interface QuorumOptions {
   readonly deviceTimeout: Milliseconds | undefined;
 }
 
-const usualDeviceTimeout: Milliseconds = 30_000;
-
 export function quorumOptions(conf: string): QuorumOptions {
   const sections = confSections(conf);
   const quorum = new Map(sections.filter(({ path }) => path === 'quorum').flatMap(({ values }) => [...values]));
@@ -170,6 +153,6 @@ export function quorumOptions(conf: string): QuorumOptions {
     provider: quorum.get('provider'),
     waitForAll: (quorum.get('wait_for_all') ?? quorum.get('two_node')) === '1',
     hasDevice,
-    deviceTimeout: hasDevice ? Number(device?.get('sync_timeout') ?? usualDeviceTimeout) : undefined,
+    deviceTimeout: hasDevice ? Number(device?.get('sync_timeout') ?? 30_000) : undefined,
   };
 }

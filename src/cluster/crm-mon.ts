@@ -5,244 +5,188 @@ import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { installHints } from './remedies.ts';
 
-// The resources in crm_mon's XML: groups, clones and bundles nest. Pure.
+// The parser makes keys of attributes and elements alike. These schemas turn them into what muster works with.
+
+const optional = z.optional(z.string());
+const text = z._default(z.string(), '');
+const flag = mapped(optional, value => value === 'true');
+const list = <Item extends z.ZodMiniType>(item: Item) => z._default(z.array(item), []);
+/** May be missing or empty, which the parser gives as empty text. A new CIB has `<nodes/>` for some seconds. */
+const element = <Shape extends z.core.$ZodShape>(shape: Shape) => z.pipe(emptyAsObject, z.object(shape));
+const emptyAsObject = mapped(z._default(z.unknown(), ''), (value): unknown => (value === '' ? {} : value));
+
+function mapped<From extends z.ZodMiniType, To>(from: From, map: (value: z.output<From>) => To): z.ZodMiniType<To> {
+  return z.pipe(from, z.transform(map));
+}
+
+const primitive = mapped(
+  z.object({
+    id: z.string(),
+    resource_agent: text,
+    /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
+    role: text,
+    target_role: text,
+    active: flag,
+    managed: text,
+    locked_to: optional,
+    failed: flag,
+    /** Pacemaker will do nothing more about it by itself. */
+    blocked: flag,
+    node: list(z.object({ name: z.string() })),
+  }),
+  ({ resource_agent, target_role, active, locked_to, node, ...each }) => ({
+    ...each,
+    /** `ocf:pacemaker:controld`. Before 2.1, and on RHEL 8 always, crm_mon writes `ocf::pacemaker:controld`. */
+    agent: resource_agent.replace('::', ':'),
+    /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
+    disabled: target_role.toLowerCase() === 'stopped',
+    managed: each.managed !== 'false',
+    /** The only node that it may run on, until that one is back from its shutdown (shutdown-lock). */
+    lockedTo: locked_to,
+    /** The nodes where it is active. One that is `Starting` counts as active too. */
+    nodes: active ? node.map(({ name }) => name) : [],
+    /** It is being stopped. crm_mon does not say where. */
+    stopping: each.role === 'Stopping',
+  }),
+);
 
 /** A primitive resource, or one instance of it. */
-export interface ClusterResource {
-  readonly id: string;
+export interface ClusterResource extends Readonly<z.infer<typeof primitive>> {
   /** The ids of what it is part of, the outermost first. */
   readonly partOf: readonly string[];
-  /** What it shares with the rest of its replica of a bundle, which runs on one node as a whole; undefined outside of bundles. */
+  /** Identifies its replica of a bundle, which runs on one node as a whole. Undefined outside of bundles. */
   readonly replica: string | undefined;
-  /** `ocf:pacemaker:controld` */
-  readonly agent: string;
-  /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
-  readonly role: string;
-  /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
-  readonly disabled: boolean;
-  readonly managed: boolean;
-  /** The node that it may only run on, until that one is back from its shutdown (shutdown-lock). */
-  readonly lockedTo: string | undefined;
-  readonly failed: boolean;
-  /** Pacemaker will do nothing more about it by itself. */
-  readonly blocked: boolean;
-  /** The nodes where it is active. One that is `Starting` is told as active, too. */
-  readonly nodes: readonly string[];
-  /** Being stopped: crm_mon does not say where. */
-  readonly stopping: boolean;
 }
 
-const yes = z.optional(z.string());
-const primitive = z.object({
-  id: z.string(),
-  resource_agent: z.optional(z.string()),
-  role: z.optional(z.string()),
-  target_role: z.optional(z.string()),
-  active: yes,
-  managed: yes,
-  locked_to: yes,
-  failed: yes,
-  blocked: yes,
-  node: z.optional(z.array(z.object({ name: z.string() }))),
-});
 /** A group, clone, bundle or replica, or the list of all: nested as deep as pacemaker allows. */
-interface Container {
+interface Container extends Record<'group' | 'clone' | 'bundle' | 'replica', readonly Container[]> {
   readonly id?: string | undefined;
-  readonly resource?: readonly z.infer<typeof primitive>[] | undefined;
-  readonly group?: readonly (Container | '')[] | undefined;
-  readonly clone?: readonly (Container | '')[] | undefined;
-  readonly bundle?: readonly (Container | '')[] | undefined;
-  readonly replica?: readonly (Container | '')[] | undefined;
+  readonly resource: readonly z.infer<typeof primitive>[];
 }
-const parts = z.optional(z.array(z.union([z.literal(''), z.lazy((): z.ZodMiniType<Container> => container)])));
-const container: z.ZodMiniType<Container> = z.object({
-  id: z.optional(z.string()),
-  resource: z.optional(z.array(primitive)),
-  group: parts,
-  clone: parts,
-  bundle: parts,
-  replica: parts,
-});
+const parts = list(z.lazy((): z.ZodMiniType<Container> => container));
+const nested = { group: parts, clone: parts, bundle: parts, replica: parts };
+const container = element({ id: optional, resource: list(primitive), ...nested });
 
-/** All in it, in its order. */
-function instancesOf(whole: Container, partOf: readonly string[] = [], ofReplica?: string): ClusterResource[] {
-  const { resource = [], group = [], clone = [], bundle = [], replica = [] } = whole;
-  const within = (part: Container) => (part.id === undefined ? partOf : [...partOf, part.id]);
-  const own = resource.map((each): ClusterResource => {
-    const { id, resource_agent: agent = '', role = '', active, node = [] } = each;
-    return {
-      ...{ id, partOf, replica: ofReplica, role },
-      // Before 2.1, and on RHEL 8 always, it writes `ocf::pacemaker:controld`.
-      agent: agent.replace('::', ':'),
-      disabled: each.target_role?.toLowerCase() === 'stopped',
-      managed: each.managed !== 'false',
-      lockedTo: each.locked_to,
-      failed: each.failed === 'true',
-      blocked: each.blocked === 'true',
-      nodes: active === 'true' ? node.map(({ name }) => name) : [],
-      stopping: role === 'Stopping',
-    };
-  });
+/** All resources in it, in its order. */
+function instancesOf(whole: Container, partOf: readonly string[] = [], replica?: string): ClusterResource[] {
+  const within = ({ id }: Container) => (id === undefined ? partOf : [...partOf, id]);
   return [
-    ...[...clone, ...group, ...bundle].flatMap(part => (part === '' ? [] : instancesOf(part, within(part), ofReplica))),
-    ...replica.flatMap(part => (part === '' ? [] : instancesOf(part, within(part), within(part).join('/')))),
-    ...own,
+    ...[...whole.clone, ...whole.group, ...whole.bundle].flatMap(part => instancesOf(part, within(part), replica)),
+    ...whole.replica.flatMap(part => instancesOf(part, within(part), within(part).join('/'))),
+    ...whole.resource.map(each => ({ ...each, partOf, replica })),
   ];
 }
 
-/** Those that are active on `node`. */
-export function activeOn(
-  node: string,
-  { resources }: { readonly resources: readonly ClusterResource[] },
-): ClusterResource[] {
-  return resources.filter(({ nodes }) => nodes.includes(node));
-}
+const crmNode = z.object({
+  name: z.string(),
+  id: optional,
+  /** `member`, or `remote`, which a guest node and a bundle's container are as well. */
+  type: optional,
+  online: flag,
+  pending: flag,
+  unclean: flag,
+  /** `true` for a node that has not left in order and was not fenced. */
+  expected_up: optional,
+  standby: flag,
+  maintenance: flag,
+  /** `red` and `yellow` only where node-health-strategy goes by it; since pacemaker 2.1.3. */
+  health: optional,
+});
+export type CrmNode = z.infer<typeof crmNode>;
 
-const timeout = 10_000;
-/** Some 700 bytes an instance of a resource: 300 nodes with five each have 1.4 MB. */
-const maxOutput = 64 * 1024 * 1024;
-export const crmMonCommand = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'] as const;
+const failure = mapped(
+  z.object({ op_key: optional, id: text, node: text, status: text, exitstatus: text, exitreason: text }),
+  ({ op_key, id, node, status, exitstatus, exitreason }) => ({
+    /** `vip_start_0`. An operation of an old CIB has only an id. */
+    operation: op_key ?? id,
+    node,
+    /** In the words of the agent, else of pacemaker. Before Pacemaker 2.1.3, only the status shows a timeout. */
+    reason: exitreason.replace(/^none$/, '') || (status === 'Timed Out' ? 'it timed out' : exitstatus),
+  }),
+);
 
-export interface CrmView {
-  readonly dc: string | undefined;
-  /** Of the whole cluster; a node can be in maintenance by itself, too. */
-  readonly maintenanceMode: boolean;
-  /** `stop-all-resources`: no node runs any. */
-  readonly stopsAll: boolean;
-  readonly nodes: readonly CrmNode[];
-  /** Primitive resources, those in groups, clones and bundles included: one entry an instance. */
-  readonly resources: readonly ClusterResource[];
-  /** Transient and permanent attributes by node, as `crm_mon -A` shows them: only of nodes that are online. */
-  readonly attributes: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** Operations of resources that failed, until they are cleaned up. */
-  readonly failures: readonly CrmFailure[];
-  /** Nodes that are to be fenced, or whose fencing is under way. */
-  readonly toBeFenced: readonly string[];
-  /** Fencing that succeeded, or that an administrator confirmed. */
-  readonly fenced: readonly Fencing[];
-  /** `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
-  readonly noQuorumPolicy: string | undefined;
-}
+const options = element({
+  'maintenance-mode': flag,
+  'stop-all-resources': flag,
+  'no-quorum-policy': optional,
+  'stonith-enabled': text,
+  'fencing-enabled': text,
+});
+const attribute = mapped(z.object({ name: z.string(), value: text }), ({ name, value }) => [name, value] as const);
+const fenceEvent = z.object({ target: optional, status: text, action: text, completed: text, delegate: text });
+const document = z.object({
+  summary: element({ current_dc: element({ present: flag, name: optional }), cluster_options: options }),
+  nodes: element({ node: list(crmNode) }),
+  resources: container,
+  node_attributes: element({ node: list(z.object({ name: z.string(), attribute: list(attribute) })) }),
+  failures: element({ failure: list(failure) }),
+  fence_history: element({ fence_event: list(fenceEvent) }),
+  status: element({ errors: element({ error: list(z.string()) }) }),
+});
 
-export interface Fencing {
-  readonly node: string;
-  /** `off`, `on` or `reboot`. */
-  readonly action: string;
-  /** On the wall clock. */
-  readonly at: number;
-  readonly isByHand: boolean;
-}
+const crmMon = mapped(document, ({ summary, nodes, resources, node_attributes, failures, fence_history, status }) => {
+  const [error] = status.errors.error;
+  if (nodes.node.length === 0 && error !== undefined) return withoutCluster(error);
+  const { current_dc, cluster_options: options } = summary;
+  const dc = current_dc.present ? current_dc.name : undefined;
+  const fences = options['stonith-enabled'] !== 'false' && options['fencing-enabled'] !== 'false';
+  // Without a DC, crm_mon reports every node as unclean. Without fencing, a node can stay unclean.
+  const wanted = dc === undefined || !fences ? [] : nodes.node.filter(({ unclean }) => unclean).map(({ name }) => name);
+  const fencing = (status: string) => fence_history.fence_event.filter(event => event.status === status);
+  const pending = fencing('pending').flatMap(({ target }) => target ?? []);
+  return {
+    dc,
+    /** Of the whole cluster; a node can be in maintenance by itself, too. */
+    maintenanceMode: options['maintenance-mode'],
+    /** No node runs any resource. */
+    stopsAll: options['stop-all-resources'],
+    nodes: nodes.node,
+    /** One entry for each instance of a primitive, including those in groups, clones and bundles. */
+    resources: instancesOf(resources),
+    /** Transient and permanent attributes by node, as `crm_mon -A` shows them: only of nodes that are online. */
+    attributes: new Map(node_attributes.node.map(({ name, attribute }) => [name, new Map(attribute)])),
+    /** Operations of resources that failed, until they are cleaned up. */
+    failures: failures.failure,
+    /** Nodes that are to be fenced, or whose fencing is under way. */
+    toBeFenced: [...new Set([...wanted, ...pending])],
+    /** Fencing (`off`, `on` or `reboot`) that succeeded or that an administrator confirmed, with its wall time. */
+    fenced: fencing('success').map(({ target: node = '', action, completed, delegate }) => {
+      return { node, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' };
+    }),
+    /** `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
+    noQuorumPolicy: options['no-quorum-policy'],
+  };
+});
+export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, string>>;
 
-export interface CrmFailure {
-  /** `vip_start_0` */
-  readonly operation: string;
-  readonly node: string;
-  /** In the words of the agent, else of pacemaker. */
-  readonly reason: string;
+/** This happens in the first moment after the start, and for good if corosync has died under pacemaker. */
+function withoutCluster(error: string): string {
+  // Pacemaker 2.0 tells nothing until its fencer is up.
+  if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
+  return `pacemaker is running, but has no connection to the cluster: ${error}`;
 }
 
 /** Why there is no view. `unmet`: pacemaker does not answer (yet); `unknown`: it could not be asked. */
-export interface CrmProblem {
+interface CrmProblem {
   readonly status: 'unmet' | 'unknown';
   readonly reason: string;
   readonly hint?: string;
 }
 
-/** One call of crm_mon, which ends within 10 s. Rejects only on abort. */
-export async function askCrmMon(
-  { commands }: Pick<Ports, 'commands'>,
-  signal: AbortSignal,
-  patience = timeout,
-): Promise<CrmView | CrmProblem> {
-  return readCrmMon(await commands.run(crmMonCommand, { timeout: patience, signal, maxOutput }));
+export type Tools = Pick<Ports, 'commands'>;
+export const crmMonCommand = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'] as const;
+
+/** Calls crm_mon once. Rejects only on abort. */
+export async function askCrmMon(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<CrmView | CrmProblem> {
+  // An instance of a resource takes about 700 bytes, so 300 nodes with five each have 1.4 MB.
+  return readCrmMon(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
 }
 
-/** The name of this node in the cluster, which is not always the host's; undefined while the controller does not answer. */
-export async function askNodeName(
-  { commands }: Pick<Ports, 'commands'>,
-  signal: AbortSignal,
-  patience = timeout,
-): Promise<string | undefined> {
-  const { exitCode, stdout } = await commands.run(['crm_node', '--name'], { timeout: patience, signal });
+/** The name of this node in the cluster, which may not be the host name. Undefined while the controller is silent. */
+export async function askNodeName(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<string | undefined> {
+  const { exitCode, stdout } = await ports.commands.run(['crm_node', '--name'], { timeout, signal });
   return exitCode === 0 ? stdout.trim() : undefined;
 }
-
-const flag = z.pipe(
-  z.optional(z.string()),
-  z.transform(text => text === 'true'),
-);
-const crmNode = z.object({
-  name: z.string(),
-  id: z.optional(z.string()),
-  /** `member`, or `remote`, which a guest node and a bundle's container are as well. */
-  type: z.optional(z.string()),
-  online: flag,
-  pending: flag,
-  unclean: flag,
-  /** `true` for a node that has not left in order and was not fenced. */
-  expected_up: z.optional(z.string()),
-  standby: flag,
-  maintenance: flag,
-  /** `red` and `yellow` only where node-health-strategy goes by it; since pacemaker 2.1.3. */
-  health: z.optional(z.string()),
-});
-export type CrmNode = z.infer<typeof crmNode>;
-
-/** The parser gives an empty element as empty text: with a new CIB, `<nodes/>` is the answer of the first seconds. */
-const empty = z.pipe(
-  z.literal(''),
-  z.transform(() => undefined),
-);
-const orEmpty = <T extends z.ZodMiniType>(schema: T) => z.optional(z.union([empty, schema]));
-const options = z.object({
-  'maintenance-mode': flag,
-  'stop-all-resources': flag,
-  'no-quorum-policy': z.optional(z.string()),
-  'stonith-enabled': z.optional(z.string()),
-  'fencing-enabled': z.optional(z.string()),
-});
-const summary = z.object({
-  current_dc: z.optional(z.object({ present: flag, name: z.optional(z.string()) })),
-  cluster_options: z.optional(options),
-});
-const attribute = z.object({ name: z.string(), value: z.optional(z.string()) });
-const nodeAttributes = z.object({
-  node: z.optional(z.array(z.object({ name: z.string(), attribute: z.optional(z.array(attribute)) }))),
-});
-const fenceHistory = z.object({
-  fence_event: z.optional(
-    z.array(
-      z.partial(
-        z.object({
-          target: z.string(),
-          status: z.string(),
-          action: z.string(),
-          completed: z.string(),
-          delegate: z.string(),
-        }),
-      ),
-    ),
-  ),
-});
-const crmFailure = z.object({
-  op_key: z.optional(z.string()),
-  /** In the place of op_key for operations of an old CIB. */
-  id: z.optional(z.string()),
-  status: z.optional(z.string()),
-  node: z.optional(z.string()),
-  exitstatus: z.optional(z.string()),
-  exitreason: z.optional(z.string()),
-});
-const failures = z.object({ failure: z.optional(z.array(crmFailure)) });
-const crmMon = z.object({
-  summary: orEmpty(summary),
-  nodes: orEmpty(z.object({ node: z.optional(z.array(crmNode)) })),
-  resources: orEmpty(container),
-  node_attributes: orEmpty(nodeAttributes),
-  failures: orEmpty(failures),
-  fence_history: orEmpty(fenceHistory),
-  status: orEmpty(z.object({ errors: z.optional(z.object({ error: z.optional(z.array(z.string())) })) })),
-});
 
 /** Exit statuses of crm_mon that no waiting changes. */
 const refusals: Readonly<Partial<Record<number, { readonly reason: string; readonly hint: string }>>> = {
@@ -250,90 +194,35 @@ const refusals: Readonly<Partial<Record<number, { readonly reason: string; reado
   64: { reason: 'crm_mon does not know --output-as=xml', hint: 'muster needs pacemaker 2.0.3 or newer' },
 };
 
-/** Reads crm_mon's XML. It exits with 0 even when the cluster behind it is gone: only the nodes that it lists count. */
-export function readCrmMon(result: CommandResult): CrmView | CrmProblem {
-  if (result.spawnError !== undefined) {
-    return {
-      status: 'unknown',
-      reason: `crm_mon cannot be run (${result.spawnError})`,
-      hint: installHints.crmTools,
-    };
-  }
-  if (result.timedOut) return { status: 'unmet', reason: 'crm_mon did not answer within 10s, so pacemaker hangs' };
-  const refusal = refusals[result.exitCode ?? 0];
+/** crm_mon exits with 0 even if the cluster behind it is gone, so only the nodes that it lists count. */
+export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandResult): CrmView | CrmProblem {
+  if (spawnError !== undefined)
+    return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: installHints.crmTools };
+  if (timedOut) return { status: 'unmet', reason: 'crm_mon did not answer within 10s, so pacemaker hangs' };
+  const refusal = refusals[exitCode ?? 0];
   if (refusal !== undefined) return { status: 'unknown', ...refusal };
-  if (result.exitCode !== 0) return { status: 'unmet', reason: 'pacemaker does not answer yet' };
-  const parsed = crmMon.safeParse(parseXml(result.stdout));
-  if (!parsed.success) return { status: 'unknown', reason: 'crm_mon printed something other than its XML' };
-  const { summary, nodes, resources, node_attributes, fence_history, status } = parsed.data;
-  const [error] = status?.errors?.error ?? [];
-  if (nodes === undefined && error !== undefined) return { status: 'unmet', reason: withoutCluster(error) };
-  const dc = summary?.current_dc?.present === true ? summary.current_dc.name : undefined;
-  const settings = summary?.cluster_options;
-  const all = nodes?.node ?? [];
-  const fences = settings?.['stonith-enabled'] !== 'false' && settings?.['fencing-enabled'] !== 'false';
-  // Without a DC, crm_mon reports every node as unclean. Without fencing, a node can stay unclean.
-  const wanted = dc === undefined || !fences ? [] : all.filter(({ unclean }) => unclean).map(({ name }) => name);
-  const pending = (fence_history?.fence_event ?? []).flatMap(event =>
-    event.status === 'pending' ? (event.target ?? []) : [],
-  );
-  return {
-    dc,
-    maintenanceMode: settings?.['maintenance-mode'] ?? false,
-    stopsAll: settings?.['stop-all-resources'] ?? false,
-    nodes: all,
-    resources: resources ? instancesOf(resources) : [],
-    attributes: new Map(
-      (node_attributes?.node ?? []).map(({ name, attribute = [] }) => [
-        name,
-        new Map(attribute.map(each => [each.name, each.value ?? ''])),
-      ]),
-    ),
-    failures: (parsed.data.failures?.failure ?? []).map(readFailure),
-    toBeFenced: [...new Set([...wanted, ...pending])],
-    fenced: (fence_history?.fence_event ?? []).flatMap(
-      ({ target = '', status, action = '', completed = '', delegate }) =>
-        status === 'success'
-          ? { node: target, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' }
-          : [],
-    ),
-    noQuorumPolicy: settings?.['no-quorum-policy'],
-  };
-}
-
-function readFailure(failure: z.infer<typeof crmFailure>): CrmFailure {
-  const { op_key, id = '', node = '', status, exitstatus = '', exitreason = '' } = failure;
-  const said = exitreason === 'none' ? '' : exitreason;
-  // Before Pacemaker 2.1.3, only the status shows a timeout.
-  const ended = status === 'Timed Out' ? 'it timed out' : exitstatus;
-  return { operation: op_key ?? id, node, reason: said === '' ? ended : said };
-}
-
-/** So it is in the first moment after the start, and for good when corosync has died below it. */
-function withoutCluster(error: string): string {
-  // Pacemaker 2.0 tells nothing until its fencer is up.
-  if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
-  return `pacemaker is running, but has no connection to the cluster: ${error}`;
+  if (exitCode !== 0) return { status: 'unmet', reason: 'pacemaker does not answer yet' };
+  const { data } = crmMon.safeParse(parseXml(stdout));
+  if (typeof data === 'string') return { status: 'unmet', reason: data };
+  return data ?? { status: 'unknown', reason: 'crm_mon printed something other than its XML' };
 }
 
 /** Elements that may stand once or several times, whatever they are in. */
-const lists = new Set([
-  ...['node', 'resource', 'group', 'clone', 'bundle', 'replica'],
-  ...['attribute', 'failure', 'fence_event', 'error'],
-]);
+const lists = new Set(['node', 'resource', ...Object.keys(nested), 'attribute', 'failure', 'fence_event', 'error']);
 
-/** crm_mon's XML as plain data: attributes and elements alike are keys. Undefined when it is no XML. */
+/** Undefined if it is not XML. dbus-next brings this parser along anyway. */
 function parseXml(xml: string): unknown {
+  const isArray = (name: string, _path: unknown, _leaf: boolean, isAttribute: boolean) =>
+    !isAttribute && lists.has(name);
+  const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '', isArray });
   try {
-    const parser = new XMLParser({
-      ignoreAttributes: false,
-      attributeNamePrefix: '',
-      parseAttributeValue: false,
-      isArray: (name, _path, _isLeaf, isAttribute) => !isAttribute && lists.has(name),
-    });
-    const document = parser.parse(xml) as Record<string, unknown>;
-    return document['pacemaker-result'] ?? document['crm_mon'];
+    const roots = parser.parse(xml) as Record<string, unknown>;
+    return roots['pacemaker-result'] ?? roots['crm_mon'];
   } catch {
     return undefined;
   }
+}
+
+export function activeOn(node: string, { resources }: CrmView): ClusterResource[] {
+  return resources.filter(({ nodes }) => nodes.includes(node));
 }

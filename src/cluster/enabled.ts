@@ -4,7 +4,7 @@
  * boot.
  */
 import type { Files } from '../ports.ts';
-import { lastOfTheCluster } from './units.ts';
+import { lastOfTheCluster, type Services } from './units.ts';
 
 const unitFolder = '/etc/systemd/system';
 export const startsTarget = 'muster-starts.target';
@@ -23,11 +23,8 @@ export function linksOf(unit: string): string[] {
 }
 
 /** True after `pcs cluster disable` or `crm cluster disable`, which remove the links. */
-export async function isClusterDisabled(
-  { services }: { readonly services: readonly { readonly unit: string }[] },
-  files: Pick<Files, 'type'>,
-): Promise<boolean> {
-  const unit = lastOfTheCluster(services.map(service => service.unit));
+export async function isClusterDisabled(config: { services: Services }, files: Pick<Files, 'type'>): Promise<boolean> {
+  const unit = lastOfTheCluster(config.services.map(service => service.unit));
   if (unit === undefined || (await files.type(conditionPath)) === undefined) return false;
   const links = await Promise.all(linksOf(unit).map(link => files.type(link)));
   return links.every(link => link === undefined);

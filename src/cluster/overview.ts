@@ -14,7 +14,7 @@ export interface ClusterOverview {
 
 export interface NodeOverview {
   readonly node: string;
-  readonly state: NodeState;
+  readonly state: 'online' | 'standby' | 'maintenance' | 'pending' | 'OFFLINE' | 'UNCLEAN';
   /** `starting`, or the outcome of the last run; null when nothing is published. */
   readonly outcome: string | null;
   readonly degraded: boolean | null;
@@ -24,8 +24,6 @@ export interface NodeOverview {
   readonly publishedAt: string | null;
 }
 
-export type NodeState = 'online' | 'standby' | 'maintenance' | 'pending' | 'OFFLINE' | 'UNCLEAN';
-
 export function overviewOf(view: CrmView): ClusterOverview {
   const nodes = view.nodes.map(node => describeNode(node, view));
   // There is no muster in the container of a bundle, and no publishing from any remote node.
@@ -33,20 +31,13 @@ export function overviewOf(view: CrmView): ClusterOverview {
   const silent = nodes.filter(({ node, outcome }) => outcome === null && !remote.has(node));
   const away = silent.filter(({ state }) => state === 'OFFLINE' || state === 'UNCLEAN').map(({ node }) => node);
   const mute = silent.filter(({ node }) => !away.includes(node)).map(({ node }) => node);
-  return {
-    schema: 'muster.cluster/1',
-    dc: view.dc ?? null,
-    nodes,
-    unseen: [
-      ...(view.dc === undefined ? ['no DC has been elected, so the states may still change'] : []),
-      ...(away.length > 0
-        ? [`${shortList(away)}: not in the cluster, so its result is gone; run muster status there`]
-        : []),
-      ...(mute.length > 0
-        ? [`${shortList(mute)} published nothing: publish: true is not set, or pacemaker was started without muster`]
-        : []),
-    ],
-  };
+  const unseen = [
+    view.dc === undefined && 'no DC has been elected, so the states may still change',
+    away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run muster status there`,
+    mute.length > 0 &&
+      `${shortList(mute)} published nothing: publish: true is not set, or pacemaker was started without muster`,
+  ].filter(line => line !== false);
+  return { schema: 'muster.cluster/1', dc: view.dc ?? null, nodes, unseen };
 }
 
 export function unseenCluster(reason: string): ClusterOverview {
@@ -54,8 +45,7 @@ export function unseenCluster(reason: string): ClusterOverview {
 }
 
 function describeNode(node: CrmNode, view: CrmView): NodeOverview {
-  const published = view.attributes.get(node.name);
-  const read = (name: string) => published?.get(name) ?? null;
+  const read = (name: string) => view.attributes.get(node.name)?.get(name) ?? null;
   const degraded = read(attributes.degraded);
   return {
     node: node.name,
@@ -68,7 +58,7 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
 }
 
 /** Before the first DC crm_mon calls every node unclean. */
-function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeState {
+function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview['state'] {
   if (node.unclean && dc !== undefined) return 'UNCLEAN';
   if (node.pending) return 'pending';
   if (!node.online) return 'OFFLINE';

@@ -28,10 +28,7 @@ export const installHints = {
 
 // muster names commands of pcs. Where only crmsh is installed, as on SLES, it names those of crmsh instead.
 
-/**
- * Tasks for which each of the two has a command, and no program of corosync or pacemaker is as short. Of two that begin alike the longer one
- * comes first.
- */
+/** Tasks for which no program of corosync or pacemaker is as short. Of two that begin alike, the longer is first. */
 const inCrmsh: Readonly<Record<string, string>> = {
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
   'pcs cluster setup': 'crm cluster init',

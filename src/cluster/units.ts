@@ -9,23 +9,20 @@ export const qdevice = 'corosync-qdevice.service';
 /** The second one is that of a remote node. */
 export const sbds = ['sbd.service', 'sbd_remote.service'];
 
+export type Services = readonly { readonly unit: string }[];
+
 /** What runs the resources of this node. */
-export function managerOf({ services }: { readonly services: readonly { readonly unit: string }[] }): string {
+export function managerOf({ services }: { readonly services: Services }): string {
   return services.some(({ unit }) => unit === pacemakerRemote) ? pacemakerRemote : pacemaker;
 }
 
-/**
- * Of a list in the order of its start. Whether this one is enabled decides whether the cluster starts at boot: `crm cluster disable`
- * touches no other.
- */
+/** The cluster starts at boot if this unit is enabled. `crm cluster disable` touches no other. */
 export function lastOfTheCluster(units: readonly string[]): string | undefined {
   return [pacemaker, pacemakerRemote, corosync].find(unit => units.includes(unit));
 }
 
 /** Those behind pacemaker (or pacemaker_remote; without both, behind corosync), of a list in the order of its start. */
-export function behindTheCluster<Service extends { readonly unit: string }>(
-  services: readonly Service[],
-): readonly Service[] {
+export function behindTheCluster<Service extends Services[number]>(services: readonly Service[]): readonly Service[] {
   const units = services.map(({ unit }) => unit);
   const last = lastOfTheCluster(units);
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);
