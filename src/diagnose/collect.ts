@@ -1,32 +1,25 @@
 /** Collects what an administrator would check after a failure. All checks run at the same time, bounded in time and size. */
 import type { Case, OutputEvidence, Question, UnitEvidence } from '../cluster/evidence.ts';
 import { readLog } from '../cluster/logs.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
-import type { UnitDetails } from '../systemd/systemd.ts';
 
 /** Limits for systemd and for each tool. The tools of a stopped corosync never end. */
 const answerLimit: Milliseconds = 1500;
 export const toolLimit: Milliseconds = 3000;
+const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
 
 const mostLines = 40;
-/** Bytes kept of an output while it is read. */
-const maxOutput = 64 * 1024;
 /** Many lines are read for a few, because a daemon that restarts again and again repeats its messages. */
-const readLogLines = 400;
+const logLimits = { timeout: toolLimit, lines: 400 };
 const longestLine = 240;
 
 /** Services that some clusters have in addition. */
-const companions = [
-  'sbd.service',
-  'sbd_remote.service',
-  'corosync-qdevice.service',
-  'dlm.service',
-  'pcsd-ruby.service',
-];
+const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
 
 const tools: readonly (readonly string[])[] = [
   quorumStatus,
@@ -36,187 +29,106 @@ const tools: readonly (readonly string[])[] = [
   ['df', '--output=target,avail,iavail', '/var', '/run', '/dev/shm'],
 ];
 
-/** With auditd (RHEL and relatives), denials are only in its log. `recent` means ten minutes. */
-const auditLog = ['ausearch', '--input-logs', '--message', 'AVC,USER_AVC', '--start', 'recent'];
+/** The names of the daemons in the journal. */
+const identifiers: Readonly<Record<string, string>> = {
+  [corosync]: 'corosync',
+  [pacemaker]: 'pacemakerd',
+  [pacemakerRemote]: 'pacemaker-remoted',
+};
 
-const kernelWords = 'apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
-
-/**
- * What the kernel denied or killed since the run began. A container is skipped, because its kernel log is that of the
- * host and of all other containers, whose daemons have the same names.
- */
-async function kernelLog(ports: Ports, since: Date, signal: AbortSignal): Promise<Told[]> {
-  const { files } = ports;
-  if ((await files.read('/run/systemd/container').catch(() => undefined)) !== undefined) return [];
-  const options = ['--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', sinceOption(since)];
-  const audited = (await files.read('/etc/audit/auditd.conf').catch(() => undefined)) !== undefined;
-  // With --grep, exit status 1 means that no line matches.
-  const journal = runTool(ports, ['journalctl', ...options, `--grep=${kernelWords}`], signal, withoutPermitted);
-  const denials = (lines: readonly string[]) =>
-    withoutPermitted(lines)
-      .filter(line => isDenialSince(line, since))
-      .slice(-10);
-  return Promise.all([journal, ...(audited ? [runTool(ports, auditLog, signal, denials)] : [])]);
-}
-
-/** A permissive SELinux only reports a denial and allows the access. It says so at the end of a long line. */
-function withoutPermitted(lines: readonly string[]): readonly string[] {
-  return lines.filter(line => !line.includes('permissive=1'));
-}
-
-/** Its times are `msg=audit(1766085600.123:42)`. */
-function isDenialSince(line: string, since: Date): boolean {
-  const at = Number(/\bmsg=audit\((\d+)/.exec(line)?.[1]);
-  return /denied/i.test(line) && at >= Math.floor(since.getTime() / 1000);
-}
-
-function sinceOption(since: Date): string {
-  return `--since=@${Math.floor(since.getTime() / 1000)}`;
+interface Search extends Question {
+  readonly ports: Ports;
+  readonly signal: AbortSignal;
 }
 
 /** Never rejects. The evidence says which tool did not answer. */
 export async function collect(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
   const { reason, why, culprit, services } = question;
+  const search = { ...question, ports, signal };
   const names = [...services, ...companions.filter(unit => !services.includes(unit))];
   const [units, told, kernel] = await Promise.all([
-    Promise.all(names.map(unit => lookAtUnit(ports, unit, question, signal))),
-    Promise.all(tools.map(argv => runTool(ports, argv, signal))),
-    kernelLog(ports, question.since, signal),
+    Promise.all(names.map(unit => lookAtUnit(search, unit))),
+    Promise.all(tools.map(argv => askTool(search, argv))),
+    kernelLog(search),
   ]);
-  const asked = [...told, ...kernel];
-  return {
-    reason: redact(reason),
-    why,
-    culprit,
-    units: units.filter(unit => unit !== undefined),
-    outputs: asked.map(({ output }) => output),
-    silent: asked.flatMap(({ output, isSilent }) => (isSilent ? [output.command] : [])),
-  };
+  const outputs = [...told, ...kernel];
+  const silent = outputs.filter(({ problem }) => problem === noAnswer).map(({ command }) => command);
+  return { reason: redact(reason), why, culprit, units: units.filter(unit => unit !== undefined), outputs, silent };
 }
 
-/** False for a companion that was never started. */
-function takesPart({ loadState, activeState, result }: Omit<UnitEvidence, 'unit' | 'log'>): boolean {
-  return loadState === 'loaded' && (activeState !== 'inactive' || (result !== 'success' && result !== ''));
-}
-
-/** Undefined for a companion that plays no part. Its log is not read. */
-async function lookAtUnit(
-  ports: Ports,
-  unit: string,
-  { since, services }: Question,
-  signal: AbortSignal,
-): Promise<UnitEvidence | undefined> {
-  const { systemd, clock, commands } = ports;
-  const details = await within(systemd.details(unit), answerLimit, clock, signal).catch(
-    (): typeof timedOut => timedOut,
-  );
-  const state = details === timedOut ? silent : describe(details);
-  if (!services.includes(unit) && !takesPart(state)) return undefined;
-  if (details === timedOut) return { ...state, unit, log: [] };
-  // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
-  const { invocationId: id } = details;
-  const limits = { timeout: toolLimit, lines: readLogLines };
-  const [log, unowned] = await Promise.all([
-    readLog(ports, { unit, id, since }, signal, limits).catch((): string[] => []),
-    wordsByName(commands, details, since, signal),
+/** What the kernel denied or killed since the run began. */
+async function kernelLog(search: Search): Promise<OutputEvidence[]> {
+  const exists = async (path: string) => (await search.ports.files.read(path).catch(() => undefined)) !== undefined;
+  // The kernel log of a container is that of the host and of all other containers, whose daemons have the same names.
+  if (await exists('/run/systemd/container')) return [];
+  const since = secondsOf(search.since);
+  // With --grep, exit status 1 means that no line matches.
+  const grep = '--grep=apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
+  const dmesg = ['journalctl', '--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', `--since=@${since}`];
+  // A permissive SELinux only reports a denial and allows the access. It says so at the end of a long line.
+  const enforced = (lines: string[]) => lines.filter(line => !line.includes('permissive=1'));
+  // With auditd (RHEL and relatives), denials are only in its log. `recent` means ten minutes.
+  const isAudited = await exists('/etc/audit/auditd.conf');
+  const ausearch = ['ausearch', '--input-logs', '--message', 'AVC,USER_AVC', '--start', 'recent'];
+  // Its times are `msg=audit(1766085600.123:42)`.
+  const isNewDenial = (line: string) => /denied/i.test(line) && Number(/\bmsg=audit\((\d+)/.exec(line)?.[1]) >= since;
+  return Promise.all([
+    askTool(search, [...dmesg, grep], enforced),
+    ...(isAudited ? [askTool(search, ausearch, lines => enforced(lines).filter(isNewDenial).slice(-10))] : []),
   ]);
-  const lines = [...unowned.filter(line => !log.includes(line)), ...log];
-  return { ...state, unit, log: digest(lines).map(shorten) };
 }
 
-/** The names of the daemons in the journal. */
-const identifiers: Readonly<Record<string, string>> = {
-  'corosync.service': 'corosync',
-  'pacemaker.service': 'pacemakerd',
-  'pacemaker_remote.service': 'pacemaker-remoted',
-};
-
-/**
- * On a busy node, the journal cannot tell the unit of a process that exits right after its last line. Only the name of
- * the daemon identifies that line.
- */
-async function wordsByName(
-  commands: Ports['commands'],
-  { id, activeState, service }: UnitDetails,
-  since: Date,
-  signal: AbortSignal,
-): Promise<string[]> {
-  const identifier = identifiers[id];
-  const ended = activeState !== 'active' && service !== undefined && service.mainExitCode !== 0;
-  if (identifier === undefined || !ended) return [];
-  const argv = [
-    'journalctl',
-    '--quiet',
-    '--no-pager',
-    '--output=cat',
-    '--lines=50',
-    sinceOption(since),
-    `--identifier=${identifier}`,
-  ];
-  const result = await commands.run(argv, { timeout: toolLimit, signal, maxOutput }).catch(() => nothing);
-  return linesOf(result.stdout);
+function secondsOf(time: Date): number {
+  return Math.floor(time.getTime() / 1000);
 }
 
-/** systemd did not answer in time. */
-const silent: Omit<UnitEvidence, 'unit' | 'log'> = {
-  loadState: 'unknown',
-  activeState: 'unknown',
-  subState: '',
-  result: '',
-  exitStatus: null,
-  signal: null,
-};
-
-function describe({ loadState, activeState, subState, service }: UnitDetails): Omit<UnitEvidence, 'unit' | 'log'> {
-  const ended = service !== undefined && service.mainPid === 0;
-  return {
-    loadState,
-    activeState,
-    subState,
-    result: service?.result ?? '',
-    exitStatus: ended && service.mainExitCode === 1 ? service.mainExitStatus : null,
-    signal: ended && service.mainExitCode > 1 ? service.mainExitStatus : null,
-    ...(service?.failedCommand && { failedCommand: service.failedCommand }),
-  };
+/** Undefined for a companion that was never started. Its log is not read. */
+async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
+  const { ports, signal, since, services } = search;
+  const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(() => undefined);
+  const details = answer === timedOut ? undefined : answer;
+  const { loadState = 'unknown', activeState = 'unknown', subState = '', service } = details ?? {};
+  const { result = '', mainPid, mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
+  const wasStarted = loadState === 'loaded' && (activeState !== 'inactive' || (result !== 'success' && result !== ''));
+  if (!wasStarted && !services.includes(unit)) return undefined;
+  const status = mainPid === 0 ? mainExitStatus : null;
+  const end = { exitStatus: mainExitCode === 1 ? status : null, signal: mainExitCode > 1 ? status : null };
+  const state = { loadState, activeState, subState, result, ...end, ...(failedCommand && { failedCommand }), unit };
+  if (details === undefined) return { ...state, log: [] };
+  // On a busy node, the journal cannot tell the unit of a process that exits right after its last line. Only the name
+  // of the daemon identifies that line.
+  const name = activeState !== 'active' && mainExitCode !== 0 ? identifiers[details.id] : undefined;
+  const [log, byName] = await Promise.all([
+    // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
+    readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch((): string[] => []),
+    name ? run(search, journalctl(50, `--since=@${secondsOf(since)}`, `--identifier=${name}`)) : undefined,
+  ]);
+  const unowned = linesOf(byName?.stdout ?? '').filter(line => !log.includes(line));
+  return { ...state, log: digest([...unowned, ...log]).map(shorten) };
 }
 
-interface Told {
-  readonly output: OutputEvidence;
-  /** It did not answer in time. */
-  readonly isSilent: boolean;
+function journalctl(lines: number, ...match: readonly string[]): string[] {
+  return ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
 }
 
-async function runTool(
-  { commands }: Ports,
+async function askTool(
+  search: Search,
   argv: readonly string[],
-  signal: AbortSignal,
-  keep = (lines: readonly string[]) => lines,
-): Promise<Told> {
-  const command = argv.join(' ');
-  const options = { timeout: toolLimit, signal, maxOutput };
-  const result = await commands.run(argv, options).catch((): CommandResult => ({ ...nothing, spawnError: 'aborted' }));
-  const lines = keep(linesOf(`${result.stdout}\n${result.stderr}`));
-  const output = {
-    command,
-    exitCode: result.exitCode ?? null,
-    problem: problemOf(result),
-    lines: lines.slice(0, mostLines).map(shorten),
-    cut: Math.max(0, lines.length - mostLines),
-  };
-  return { output, isSilent: result.timedOut };
+  keep = (all: string[]) => all,
+): Promise<OutputEvidence> {
+  const { stdout = '', stderr = '', exitCode = null, ...end } = await run(search, argv);
+  const all = keep(linesOf(`${stdout}\n${stderr}`));
+  const lines = all.slice(0, mostLines).map(shorten);
+  return { command: argv.join(' '), exitCode, problem: problemOf(end), lines, cut: all.length - lines.length };
 }
 
-const nothing: CommandResult = {
-  exitCode: undefined,
-  signal: undefined,
-  timedOut: false,
-  spawnError: undefined,
-  stdout: '',
-  stderr: '',
-};
+function run({ ports, signal }: Search, argv: readonly string[]): Promise<Partial<CommandResult>> {
+  const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
+  return ports.commands.run(argv, options).catch(() => ({ spawnError: 'aborted' }));
+}
 
-function problemOf({ timedOut: late, spawnError, signal }: CommandResult): string {
-  if (late) return `no answer within ${formatDuration(toolLimit)}`;
+function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult>): string {
+  if (late) return noAnswer;
   if (spawnError !== undefined) return spawnError === 'ENOENT' ? 'not installed' : `cannot be run (${spawnError})`;
   return signal === undefined ? '' : `killed by ${signal}`;
 }
@@ -256,8 +168,6 @@ export function digest(log: readonly string[]): string[] {
     told.add(kind);
     return true;
   });
-  const cut = lines.length - mostLines;
-  return cut <= 0
-    ? lines
-    : [...lines.slice(0, firstLines), `(${cut + 1} lines left out)`, ...lines.slice(firstLines + cut + 1)];
+  const cut = lines.length - mostLines + 1;
+  return lines.length <= mostLines ? lines : lines.toSpliced(firstLines, cut, `(${cut} lines left out)`);
 }

@@ -26,56 +26,43 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
   const ofDisk = async () => {
     const full = await fullDisk(units, ports.files);
     if (!units.includes(pacemaker)) return full;
-    return [...(full.length > 0 ? full : await unsavedCib(ports, signal)), ...(await resourcesInStopOrder(ports))];
+    return [...(full.length > 0 ? full : [await unsavedCib(ports, signal)]), await resourceInStopOrder(ports)];
   };
-  const looks = [
-    ...(units.includes(corosync) ? [missingPeers(running, ports, signal)] : []),
-    within(ofDisk(), 2 * timeout, ports.clock, signal).then(found => (found === timedOut ? [] : found)),
-  ];
-  const found = (await Promise.all(looks.map(look => look.catch(() => [])))).flat();
+  const looks = await Promise.all([
+    units.includes(corosync) ? missingPeers(running, ports, signal).catch(() => undefined) : undefined,
+    within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => undefined),
+  ]);
+  const found = looks.flat().filter(one => one !== undefined && one !== timedOut);
   return Promise.all(found.map(async one => ({ ...one, remedy: await inOwnTool(one.remedy, ports.files) })));
 }
 
+type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
+
 /** Both signs are needed: the log line stays after a repair, and `cibadmin --bump` raises the epoch without a write. */
-async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
   const log = await ask('journalctl', '-b', '-t', 'pacemaker-based', '-p', 'err', '--output=cat', '--lines=1000');
-  if (!/Disabling (?:CIB )?disk writes/.test(log)) return [];
+  if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
   const epochOf = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
   const live = epochOf(await ask('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
-  if (epochOf(await files.read(cibPath, 4096)) >= live) return [];
-  return [
-    {
-      code: 'cib-unsaved',
-      severity: 'warning',
-      effect: 'changes of the configuration are not saved',
-      blocks: false,
-      message: `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`,
-      remedy: `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`,
-    },
-  ];
+  if (epochOf(await files.read(cibPath, 4096)) >= live) return undefined;
+  const effect = 'changes of the configuration are not saved';
+  const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;
+  const remedy = `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`;
+  return { code: 'cib-unsaved', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
 /** A unit may become a resource long after muster has ordered it, and nobody runs `muster plan` then. */
-async function resourcesInStopOrder({ files }: Ports): Promise<Obstacle[]> {
+async function resourceInStopOrder({ files }: Ports): Promise<Obstacle | undefined> {
   const ordered = await writtenStopOrder(files);
   const cib = ordered.length > 0 ? await readCib(files).catch(() => undefined) : undefined;
-  const unit =
-    cib &&
-    clusterProvides(cib)
-      .flatMap(({ units }) => units)
-      .find(one => ordered.includes(one));
-  if (unit === undefined) return [];
-  return [
-    {
-      code: 'stop-order',
-      severity: 'warning',
-      effect: 'the next shutdown would hang',
-      blocks: false,
-      message: `${unit} has become a resource, but systemd would still stop it only after pacemaker`,
-      remedy: 'write the stop order again: muster plan --fix',
-    },
-  ];
+  const resources = cib ? clusterProvides(cib).flatMap(({ units }) => units) : [];
+  const unit = resources.find(one => ordered.includes(one));
+  if (unit === undefined) return undefined;
+  const effect = 'the next shutdown would hang';
+  const message = `${unit} has become a resource, but systemd would still stop it only after pacemaker`;
+  const remedy = 'write the stop order again: muster plan --fix';
+  return { code: 'stop-order', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
 // Why other nodes are missing from the membership, if the cluster cannot do its work without them.
@@ -104,37 +91,28 @@ const pcsdPort = 2224;
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
 /** A healthy cluster costs one question to corosync, because crm_mon takes ten times as long. */
-async function missingPeers(
-  running: Running,
-  ports: Ports,
-  signal: AbortSignal,
-  mayRepeat = true,
-): Promise<Obstacle[]> {
+async function missingPeers(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
-  const votes = await askVotes();
-  if (!votes || (running.calm && votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes)) return [];
-  const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
-  const view = told && 'reason' in told ? undefined : told;
-  if (votes.isQuorateNow && unclean(view).length > 0) return [unfenced(unclean(view))];
-  if (votes.isQuorateNow && !(await mayBeSplit(votes, view, ports, signal))) return [];
-  const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
-  const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
-  const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
-  if (obstacle === undefined) return [];
-  const found = await withCause(obstacle, ports, signal);
-  // The search takes seconds, in which a node that boots at the same time often joins.
-  return mayRepeat && (await askVotes())?.totalVotes !== votes.totalVotes
-    ? missingPeers(running, ports, signal, false)
-    : [found];
+  for (let search = 1; ; search++) {
+    const votes = await askVotes();
+    if (!votes || (running.calm && votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes)) return undefined;
+    const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
+    const view = told && 'reason' in told ? undefined : told;
+    const unclean = view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
+    if (votes.isQuorateNow && unclean.length > 0) return unfenced(unclean);
+    if (votes.isQuorateNow && !(await mayBeSplit({ votes, view }, ports, signal))) return undefined;
+    const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
+    const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
+    const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
+    const found = obstacle && (await withCause(obstacle, ports, signal));
+    // The search takes seconds, in which a node that boots at the same time often joins. It is then repeated once.
+    if (!found || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
+  }
 }
 
 /** With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced. */
-async function mayBeSplit(
-  votes: QuorumAfter,
-  view: CrmView | undefined,
-  ports: Ports,
-  signal: AbortSignal,
-): Promise<boolean> {
+async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, signal: AbortSignal): Promise<boolean> {
+  const { votes, view } = scene;
   if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
   if (view?.nodes.some(node => !node.online && node.expected_up === 'true') === true) return true;
   const { stdout } = await ports.commands.run(['corosync-cmapctl', 'runtime.'], { timeout: 3000, signal });
@@ -153,28 +131,20 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
   const listed = clusterNodes(conf);
   // corosync 2 needs neither a nodelist nor IDs in it, and pacemaker may not know a node that it has never seen.
-  const nodes =
-    listed.length > 0 && listed.every(({ id }) => id !== undefined)
-      ? listed
-      : known.map(({ id, name }) => ({
-          name,
-          names: [],
-          addresses: [name],
-          ...listed.find(({ names }) => names.includes(name)),
-          id,
-        }));
+  const hasIds = listed.length > 0 && listed.every(({ id }) => id !== undefined);
+  const named = (name: string) =>
+    listed.find(({ names }) => names.includes(name)) ?? { name, names: [], addresses: [name] };
+  const nodes = hasIds ? listed : known.map(({ id, name }) => ({ ...named(name), id }));
+  const missing = nodes.filter(({ id = '' }) => !members.includes(id));
   const now = ports.clock.wallTime().getTime();
-  const asked = nodes
-    .filter(({ id = '' }) => !members.includes(id))
-    .map(async node => {
-      const own = known.find(({ id }) => id === node.id);
-      const { name } = own ?? node;
-      const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
-      const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
-      const isOff =
-        last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
-      return { name, addresses, answers, isProvenOff: isOff && own?.unclean !== true && !answers };
-    });
+  const asked = missing.map(async node => {
+    const own = known.find(({ id }) => id === node.id);
+    const { name } = own ?? node;
+    const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
+    const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
+    const isOff = last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
+    return { name, addresses, answers, isProvenOff: isOff && own?.unclean !== true && !answers };
+  });
   return Promise.all(asked);
 }
 
@@ -196,57 +166,40 @@ function judge(scene: Scene): Obstacle | undefined {
   return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
 }
 
-type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
-
 function onLoopback({ votes, peers }: Scene): Found | undefined {
   const nodes = [{ name: 'this node', addresses: [votes.address] }, ...peers];
   const { name, addresses: [address = ''] = [] } = nodes.find(({ addresses }) => isLoopback(addresses[0] ?? '')) ?? {};
   if (name === undefined) return undefined;
-  return {
-    code: 'ring-loopback',
-    effect: `the ring uses ${address}`,
-    message: `the ring address of ${name} is ${address} here, so the nodes cannot reach each other`,
-    remedy: `remove the name of ${name} from the line of ${address} in /etc/hosts, and give it its ring address there or in corosync.conf; then: ${restart}`,
-  };
+  const message = `the ring address of ${name} is ${address} here, so the nodes cannot reach each other`;
+  const remedy = `remove the name of ${name} from the line of ${address} in /etc/hosts, and give it its ring address there or in corosync.conf; then: ${restart}`;
+  return { code: 'ring-loopback', effect: `the ring uses ${address}`, message, remedy };
 }
 
 function unseen({ peers, conf }: Scene): Found | undefined {
   const alive = peers.filter(({ answers }) => answers);
   if (alive.length === 0) return undefined;
   const names = namesOf(alive);
-  return {
-    code: 'peer-unseen',
-    effect: `corosync does not see ${names}`,
-    message: `${names} answered on the network, but corosync gets no packets from there`,
-    remedy: `on ${names}, see whether the cluster runs: muster status; if it does, open UDP ${portsOf(conf)} in the firewall of each node and between them. The nodes then join by themselves`,
-  };
+  const message = `${names} answered on the network, but corosync gets no packets from there`;
+  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does, open UDP ${portsOf(conf)} in the firewall of each node and between them. The nodes then join by themselves`;
+  return { code: 'peer-unseen', effect: `corosync does not see ${names}`, message, remedy };
 }
 
 function unfenced(nodes: CrmView['nodes']): Obstacle {
   const names = namesOf(nodes);
-  return {
-    code: 'peer-unclean',
-    severity: 'warning',
-    effect: `resources wait for the fencing of ${names}`,
-    blocks: true,
-    message: `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`,
-    remedy: `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`,
-  };
+  const effect = `resources wait for the fencing of ${names}`;
+  const message = `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`;
+  const remedy = `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`;
+  return { code: 'peer-unclean', severity: 'warning', effect, blocks: true, message, remedy };
 }
 
 /** The only place that advises to continue without the other nodes. */
 function fenced({ votes, waits, peers }: Scene): Found | undefined {
   if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
-  const steps = [
-    ...(waits ? ['pcs quorum unblock'] : []),
-    ...(votes.totalVotes < votes.quorum || !waits ? [`corosync-quorumtool -e ${votes.totalVotes}`] : []),
-  ];
-  return {
-    code: 'peer-fenced',
-    effect: `quorum still needs ${namesOf(peers)}`,
-    message: `the cluster has the confirmation that fencing has switched off ${namesOf(peers)}`,
-    remedy: `if nobody has switched the power on again since, continue without ${namesOf(peers)}: ${steps.join(' && ')}`,
-  };
+  const steps = waits ? ['pcs quorum unblock'] : [];
+  if (votes.totalVotes < votes.quorum || !waits) steps.push(`corosync-quorumtool -e ${votes.totalVotes}`);
+  const message = `the cluster has the confirmation that fencing has switched off ${namesOf(peers)}`;
+  const remedy = `if nobody has switched the power on again since, continue without ${namesOf(peers)}: ${steps.join(' && ')}`;
+  return { code: 'peer-fenced', effect: `quorum still needs ${namesOf(peers)}`, message, remedy };
 }
 
 function silent({ peers, view, conf }: Scene): Found {
@@ -254,12 +207,9 @@ function silent({ peers, view, conf }: Scene): Found {
   const names = namesOf(open) || 'the other nodes';
   const canFence = open.length > 0 && cutsPower(view);
   const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
-  return {
-    code: 'peer-silent',
-    effect: `this node waits for ${names}`,
-    message: `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`,
-    remedy: `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}). This node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`,
-  };
+  const message = `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`;
+  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}). This node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
+  return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 
 /** These look like a firewall, but corosync's log or the interfaces show them. */
@@ -268,24 +218,16 @@ const exactCauses = ['peers-have-another-key', 'ring-mtu', 'corosync-port-taken'
 async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal): Promise<Obstacle> {
   if (obstacle.code !== 'peer-unseen' && obstacle.code !== 'peer-silent') return obstacle;
   const question = { reason: '', culprit: corosync, services: [corosync], since: ports.clock.wallTime() };
-  const {
-    diagnosis: { cause },
-    remedy,
-  } = await diagnose(ports, { ...question, why: 'not-quorate' }, signal);
+  const { diagnosis, remedy } = await diagnose(ports, { ...question, why: 'not-quorate' }, signal);
+  const { cause } = diagnosis;
   if (!cause || !remedy || !exactCauses.includes(cause.code)) return obstacle;
   const then = remedy.rerun === 'none' ? '' : `; then: ${restart}`;
   return { ...obstacle, message: `${cause.message}; ${obstacle.message}`, remedy: remedy.todo + then };
 }
 
-function unclean(view: CrmView | undefined): CrmView['nodes'] {
-  return view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
-}
-
 function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
-  return joinNames(
-    nodes.map(({ name }) => name),
-    3,
-  );
+  const names = nodes.map(({ name }) => name);
+  return joinNames(names, 3);
 }
 
 function fence(nodes: readonly Pick<Peer, 'name'>[]): string {

@@ -1,51 +1,47 @@
 /** What corosync and its quorum device say about this node. */
+import type { Tools } from '../cluster/crm-mon.ts';
 import { addQuorumProvider, installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { CommandResult, Ports } from '../ports.ts';
-import type { Readiness, ReadinessLook, ReadinessOptions } from './readiness.ts';
+import { count } from '../lib/words.ts';
+import type { CommandResult } from '../ports.ts';
+import { unmet, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
+
+const timeout: Milliseconds = 5000;
 
 /** corosync is ready when this node is in the membership. Quorum is reported, and needed only with `requireQuorum`. */
-export function corosyncReadiness({ commands }: Ports, options: ReadinessOptions): Readiness {
-  return {
-    every: 250,
-    async look(signal) {
-      const answer = await quorumLook({ commands }, signal);
-      const waits = answer.exitCode === notQuorate && (await waitsForAll({ commands }, signal));
-      const look = judgeQuorum(answer, options.requireQuorum, waits);
-      return isAlone(look, answer) && (await hasNoLink({ commands }, signal))
-        ? { ...noLink, ...(look.cluster && { cluster: look.cluster }) }
-        : look;
-    },
+export function corosyncReadiness(ports: Tools, { requireQuorum }: ReadinessOptions): Readiness {
+  const look: Readiness['look'] = async signal => {
+    const answer = await quorumLook(ports, signal);
+    const waits = answer.exitCode === notQuorate && (await waitsForAll(ports, signal));
+    const judged = judgeQuorum(answer, requireQuorum, waits);
+    const { cluster, why } = judged;
+    const isAlone = cluster !== undefined && why !== 'not-member' && numberIn(answer.stdout, 'Nodes') === 1;
+    if (!isAlone || !(await hasNoLink(ports, signal))) return judged;
+    const reason = 'corosync could not open its ring address at its start, so it has no link to its peers';
+    return { status: 'broken', reason, cluster };
   };
+  return { every: 250, look };
 }
 
-/** True if this node is the only member. */
-function isAlone({ cluster, why }: ReadinessLook, answer: CommandResult): boolean {
-  return cluster !== undefined && why !== 'not-member' && countNodes(answer) === '1';
-}
-
-function countNodes({ stdout }: CommandResult): string | undefined {
-  return /^Nodes:\s*(\d+)/m.exec(stdout)?.[1];
+/** The value of a line such as `Nodes: 3`. */
+function numberIn(output: string, key: string): number | undefined {
+  const found = new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(output);
+  return found ? Number(found[1]) : undefined;
 }
 
 /**
  * If corosync 3.1.7 with knet cannot open its ring address, because the port is taken or the address is missing, it may
  * keep running alone. `corosync-cfgtool -s` then lists no link. corosync 3.1.9 exits.
  */
-async function hasNoLink({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<boolean> {
-  const { exitCode, stdout } = await commands.run(['corosync-cfgtool', '-s'], { timeout: 5000, signal });
+async function hasNoLink({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
+  const { exitCode, stdout } = await commands.run(['corosync-cfgtool', '-s'], { timeout, signal });
   return exitCode === 0 && /\btransport knet\b/.test(stdout) && !/^LINK ID \d/m.test(stdout);
 }
 
-const noLink: ReadinessLook = {
-  status: 'broken',
-  reason: 'corosync could not open its ring address at its start, so it has no link to its peers',
-};
-
 /** The option alone is not enough, because a cluster that has lost quorum has it too. */
-export async function waitsForAll({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<boolean> {
+export async function waitsForAll({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
   const argv = ['corosync-cmapctl', '-g', 'runtime.votequorum.wait_for_all_status'];
-  const { stdout } = await commands.run(argv, { timeout: 5000, signal });
+  const { stdout } = await commands.run(argv, { timeout, signal });
   return /= 1\s*$/.test(stdout);
 }
 
@@ -64,12 +60,8 @@ export const notQuorate = 2;
 export const quorumStatus = ['corosync-quorumtool', '-s', '-i'] as const;
 
 /** Corrects the exit status of versions before 3.0.2, where a quorate node has 1 and one without quorum 0. */
-export async function quorumLook(
-  { commands }: Pick<Ports, 'commands'>,
-  signal: AbortSignal,
-  timeout: Milliseconds = 5000,
-): Promise<CommandResult> {
-  const result = await commands.run(quorumStatus, { timeout, signal });
+export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit = timeout): Promise<CommandResult> {
+  const result = await commands.run(quorumStatus, { timeout: limit, signal });
   const told = /^Quorate:\s*(Yes|No)\b/m.exec(result.stdout)?.[1];
   return told === undefined ? result : { ...result, exitCode: told === 'Yes' ? 0 : notQuorate };
 }
@@ -79,34 +71,21 @@ export async function quorumLook(
  * node with `(local)`. Without votequorum, the tool reports a bad handle. `waits`: corosync waits until it has seen all nodes once.
  */
 export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits: boolean): ReadinessLook {
-  if (result.spawnError !== undefined) {
-    return {
-      status: 'unknown',
-      reason: `corosync-quorumtool cannot be run (${result.spawnError})`,
-      hint: installHints.corosync,
-    };
+  const { spawnError, timedOut, exitCode, stdout, stderr } = result;
+  if (spawnError !== undefined) return cannotRun('corosync-quorumtool', spawnError, installHints.corosync);
+  if (timedOut) return unmet('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
+  // corosync reads its quorum provider only when it starts.
+  if (stderr.includes('votequorum') && stderr.includes('CS_ERR_BAD_HANDLE')) {
+    const reason = 'corosync runs without votequorum, which pacemaker needs';
+    return { status: 'broken', reason, hint: addQuorumProvider };
   }
-  if (result.timedOut)
-    return { status: 'unmet', reason: 'corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped' };
-  if (result.stderr.includes('votequorum') && result.stderr.includes('CS_ERR_BAD_HANDLE')) {
-    // corosync reads its quorum provider only when it starts.
-    return {
-      status: 'broken',
-      reason: 'corosync runs without votequorum, which pacemaker needs',
-      hint: addQuorumProvider,
-    };
-  }
-  if (result.exitCode !== 0 && result.exitCode !== notQuorate) {
-    const said = firstLine(result.stderr) || firstLine(result.stdout);
-    return { status: 'unmet', reason: `corosync does not answer${said === '' ? '' : `: ${said}`}` };
-  }
-  const quorate = result.exitCode === 0;
+  if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer('corosync', firstLine(stderr) || firstLine(stdout));
+  const quorate = exitCode === 0;
   const cluster = { quorate, waitForAll: waits };
-  if (!/\(local\)\s*$/m.test(result.stdout)) {
-    return { status: 'unmet', reason: 'this node is not in the membership', why: 'not-member', cluster };
-  }
-  const nodes = countNodes(result) ?? '?';
-  const membership = `in the membership (${nodes} ${nodes === '1' ? 'node' : 'nodes'})`;
+  if (!/\(local\)\s*$/m.test(stdout))
+    return unmet('this node is not in the membership', { why: 'not-member', cluster });
+  const nodes = numberIn(stdout, 'Nodes');
+  const membership = `in the membership (${nodes === undefined ? '? nodes' : count(nodes, 'node')})`;
   if (quorate) return { status: 'met', reason: `${membership}, quorate`, cluster };
   const status = requireQuorum ? 'unmet' : 'met';
   if (!waits) return { status, reason: `${membership}, not quorate`, why: 'not-quorate', cluster };
@@ -114,43 +93,37 @@ export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits
   return { status, reason, why: 'waits-for-all', cluster };
 }
 
-function firstLine(text: string): string {
+function cannotRun(tool: string, error: string, hint: string): ReadinessLook {
+  return { status: 'unknown', reason: `${tool} cannot be run (${error})`, hint };
+}
+
+function noAnswer(daemon: string, said: string): ReadinessLook {
+  return unmet(`${daemon} does not answer${said === '' ? '' : `: ${said}`}`);
+}
+
+export function firstLine(text: string): string {
   return text.trim().split('\n')[0] ?? '';
 }
 
-const timeout = 5000;
-
 /** Ready when corosync-qdevice is connected to its server and corosync counts the vote of the device. */
-export function qdeviceReadiness({ commands }: Ports): Readiness {
-  return {
-    every: 500,
-    async look(signal) {
-      const device = judgeDevice(await commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
-      if (device.status !== 'met') return device;
-      return judgeVote(device, await quorumLook({ commands }, signal));
-    },
+export function qdeviceReadiness(ports: Tools): Readiness {
+  const look: Readiness['look'] = async signal => {
+    const device = judgeDevice(await ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
+    return device.status === 'met' ? judgeVote(device, await quorumLook(ports, signal)) : device;
   };
+  return { every: 500, look };
 }
 
 /** Judges `corosync-qdevice-tool -s`. Without a server (`model: heuristics`), any answer is enough. */
-export function judgeDevice(result: CommandResult): ReadinessLook {
-  if (result.spawnError !== undefined) {
-    return {
-      status: 'unknown',
-      reason: `corosync-qdevice-tool cannot be run (${result.spawnError})`,
-      hint: installHints.qdevice,
-    };
-  }
-  if (result.timedOut) return { status: 'unmet', reason: 'corosync-qdevice did not answer within 5s, so it hangs' };
-  if (result.exitCode !== 0) {
-    const said = result.stderr.trim().split('\n')[0] ?? '';
-    return { status: 'unmet', reason: `corosync-qdevice does not answer${said === '' ? '' : `: ${said}`}` };
-  }
-  const value = (key: string) => new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(result.stdout)?.[1];
+export function judgeDevice({ spawnError, timedOut, exitCode, stdout, stderr }: CommandResult): ReadinessLook {
+  if (spawnError !== undefined) return cannotRun('corosync-qdevice-tool', spawnError, installHints.qdevice);
+  if (timedOut) return unmet('corosync-qdevice did not answer within 5s, so it hangs');
+  if (exitCode !== 0) return noAnswer('corosync-qdevice', firstLine(stderr));
+  const value = (key: string) => new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(stdout)?.[1];
   const host = value('QNetd host');
   if (host === undefined) return { status: 'met', reason: `runs (model ${value('Model') ?? 'unknown'})` };
   const state = value('State') ?? 'unknown';
-  if (!/^Connected\b/.test(state)) return { status: 'unmet', reason: `not connected to qnetd at ${host}: ${state}` };
+  if (!/^Connected\b/.test(state)) return unmet(`not connected to qnetd at ${host}: ${state}`);
   return { status: 'met', reason: `connected to qnetd at ${host}` };
 }
 
@@ -158,17 +131,14 @@ export function judgeDevice(result: CommandResult): ReadinessLook {
  * In `corosync-quorumtool -s`, the device has a row with id 0 and its votes. The flags of each node show whether it
  * gets them: `A,V,NMW`.
  */
-export function judgeVote(device: ReadinessLook, { stdout }: CommandResult): ReadinessLook {
+export function judgeVote({ reason }: ReadinessLook, { stdout }: CommandResult): ReadinessLook {
   const votes = /^\s*0\s+(\d+)\s.*\bQdevice\b/m.exec(stdout)?.[1];
   const flags = /^\s*\d+\s+\d+\s+(\S+)\s.*\(local\)\s*$/m.exec(stdout)?.[1]?.split(',');
-  if (votes === undefined || flags === undefined || !flags.includes('A')) {
-    return { status: 'unmet', reason: `${device.reason}, but corosync does not count it as alive yet` };
-  }
+  if (!votes || !flags?.includes('A')) return unmet(`${reason}, but corosync does not count it as alive yet`);
+  if (flags.includes('V') && votes !== '0')
+    return { status: 'met', reason: `${reason}, ${count(Number(votes), 'vote')}` };
   // A quorum device may give its vote to another part of the cluster. That is normal, so this counts as met.
-  if (!flags.includes('V') || votes === '0') {
-    return { status: 'met', reason: `${device.reason}; it gives its vote to another part of the cluster` };
-  }
-  return { status: 'met', reason: `${device.reason}, ${votes} ${votes === '1' ? 'vote' : 'votes'}` };
+  return { status: 'met', reason: `${reason}; it gives its vote to another part of the cluster` };
 }
 
 // Judges from `corosync-quorumtool -s` whether the other nodes keep quorum when this one leaves. Pure.
@@ -185,10 +155,7 @@ export interface QuorumAfter {
   /** The votes needed for quorum. 1 with `two_node`. */
   readonly quorum: number;
   readonly isQuorateNow: boolean;
-  /**
-   * The flag AutoTieBreaker: one of two equal halves keeps quorum. A cluster with an odd number of nodes has it only
-   * with `wait_for_all`.
-   */
+  /** AutoTieBreaker: one of two equal halves keeps quorum. An odd number of nodes has it only with `wait_for_all`. */
   readonly hasTieBreaker: boolean;
 }
 
@@ -199,12 +166,8 @@ export interface QuorumAfter {
  * node leave with it. Undefined if there is no answer.
  */
 export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumAfter | undefined {
-  if (exitCode !== 0 && exitCode !== 2) return undefined;
-  const number = (key: string) => {
-    const found = new RegExp(`^${key}:\\s*(\\d+)`, 'm').exec(stdout)?.[1];
-    return found === undefined ? undefined : Number(found);
-  };
-  const [expectedVotes, quorum] = [number('Expected votes'), number('Quorum')];
+  if (exitCode !== 0 && exitCode !== notQuorate) return undefined;
+  const [expectedVotes, quorum] = [numberIn(stdout, 'Expected votes'), numberIn(stdout, 'Quorum')];
   const rows = [...stdout.matchAll(/^\s*(\d+)\s+(\d+)\s+(\S+).*$/gm)].map(([row, id, votes, flags = '']) => ({
     id: Number(id),
     // `(votes 1)` next to a 0: the device has votes, but not for this node.
@@ -220,7 +183,7 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
     staying: staying.map(({ id }) => id),
     own: own.id,
     address: /([^\s,]+)(?:, ?[^\s,]+)* \(local\)/.exec(stdout)?.[1] ?? '',
-    totalVotes: number('Total votes') ?? 0,
+    totalVotes: numberIn(stdout, 'Total votes') ?? 0,
     remainingVotes: [...staying, ...device].reduce((sum, { votes }) => sum + votes, 0),
     expectedVotes,
     quorum,
@@ -249,8 +212,6 @@ export function tieBreakerOf({ staying, own }: QuorumAfter, asked: CommandResult
   const isDefault = asked.stderr.includes('CS_ERR_NOT_EXIST');
   if (isDefault || value === 'lowest') return Math.min(...together);
   if (value === 'highest') return Math.max(...together);
-  return value
-    ?.split(/\s+/)
-    .map(Number)
-    .find(id => together.includes(id));
+  const listed = value?.split(/\s+/).map(Number);
+  return listed?.find(id => together.includes(id));
 }

@@ -6,9 +6,7 @@ import { pacemakerReadiness } from './pacemaker.ts';
 import { pcsdReadiness } from './pcsd.ts';
 import type { Readiness, ReadinessOptions } from './readiness.ts';
 
-type Make = (ports: Ports, options: ReadinessOptions) => Readiness;
-
-const known: Readonly<Record<string, Make>> = {
+const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) => Readiness>> = {
   'corosync.service': corosyncReadiness,
   'corosync-qdevice.service': qdeviceReadiness,
   'pacemaker.service': pacemakerReadiness,

@@ -1,11 +1,10 @@
 import { pacemakerRemote } from '../cluster/units.ts';
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import type { Readiness, ReadinessLook } from './readiness.ts';
+import { unmet, type Readiness } from './readiness.ts';
 
 /** All three replace the key, since Pacemaker 3. */
 const certificates = ['PCMK_ca_file', 'PCMK_cert_file', 'PCMK_key_file'];
-const sockets = ['/proc/net/tcp', '/proc/net/tcp6'];
 const defaultPort = 3121;
 /** Pacemaker 2 uses the first one that exists, even if PCMK_authkey_location names another. */
 const usualKeys = ['/etc/pacemaker/authkey', '/etc/corosync/authkey'];
@@ -18,62 +17,43 @@ const states = { established: '01', listening: '0A' };
  * would log a TLS error each time.
  */
 export function pacemakerRemoteReadiness({ files }: Ports): Readiness {
-  return {
-    every: 250,
-    async look() {
-      const { values: set } = await daemonSettings('pacemaker', files).catch(() => noSettings);
-      // Pacemaker reads the digits and ignores what follows, such as a comment.
-      const port = Number.parseInt(set.get('PCMK_remote_port') ?? '', 10) || defaultPort;
-      const tables = await Promise.all(sockets.map(path => files.read(path).catch(() => undefined)));
-      if (tables.every(table => table === undefined))
-        return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
-      const seen = socketsOn(port, tables.join('\n'));
-      const [own, key] = await Promise.all([
-        seen.length === 0 ? undefined : socketsOf(pacemakerRemote, files),
-        missingKey(set, files),
-      ]);
-      return judge({ port, seen, own, key });
-    },
+  const look: Readiness['look'] = async () => {
+    const { values: set } = await daemonSettings('pacemaker', files).catch(() => noSettings);
+    // Pacemaker reads the digits and ignores what follows, such as a comment.
+    const port = Number.parseInt(set.get('PCMK_remote_port') ?? '', 10) || defaultPort;
+    const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files);
+    if (tables.length === 0)
+      return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
+    const seen = socketsOn(port, tables.join('\n'));
+    const [own, key] = await Promise.all([seen.length === 0 ? undefined : ownSockets(files), missingKey(set, files)]);
+    const listeners = seen.filter(({ state }) => state === states.listening);
+    if (listeners.length === 0) return unmet(`pacemaker_remote does not listen on port ${port} yet`);
+    if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
+      return unmet(`another program listens on port ${port}, so pacemaker_remote cannot`);
+    if (key !== undefined) {
+      const reason = `it listens on port ${port}, but ${key} is missing, so the cluster cannot connect`;
+      return unmet(reason, { why: 'no-remote-key', hint: `copy ${key} from a cluster node` });
+    }
+    const connected = seen.some(({ state }) => state === states.established) ? 'is connected' : 'has not connected yet';
+    return { status: 'met', reason: `listens on port ${port}; the cluster ${connected}` };
   };
+  return { every: 250, look };
 }
 
-interface Socket {
-  readonly state: string;
-  readonly inode: string;
-}
-
-interface Seen {
-  readonly port: number;
-  readonly seen: readonly Socket[];
-  /** The inodes of its own sockets. Undefined if unknown. */
-  readonly own: ReadonlySet<string> | undefined;
-  /** The path of the missing key. Undefined if the key exists, or if certificates replace it. */
-  readonly key: string | undefined;
-}
-
-function judge({ port, seen, own, key }: Seen): ReadinessLook {
-  const listeners = seen.filter(({ state }) => state === states.listening);
-  if (listeners.length === 0)
-    return { status: 'unmet', reason: `pacemaker_remote does not listen on port ${port} yet` };
-  if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
-    return { status: 'unmet', reason: `another program listens on port ${port}, so pacemaker_remote cannot` };
-  if (key !== undefined) {
-    const reason = `it listens on port ${port}, but ${key} is missing, so the cluster cannot connect`;
-    return { status: 'unmet', reason, why: 'no-remote-key', hint: `copy ${key} from a cluster node` };
-  }
-  const connected = seen.some(({ state }) => state === states.established)
-    ? 'the cluster is connected'
-    : 'the cluster has not connected yet';
-  return { status: 'met', reason: `listens on port ${port}; ${connected}` };
+/** The texts of those files that can be read. */
+async function readable(paths: readonly string[], files: Files): Promise<string[]> {
+  const texts = await Promise.all(paths.map(path => files.read(path).catch(() => undefined)));
+  return texts.filter(text => text !== undefined);
 }
 
 /** All sockets whose local port it is: `  0: 00000000:0C31 00000000:0000 0A … INODE`. */
-function socketsOn(port: number, table: string): readonly Socket[] {
+function socketsOn(port: number, table: string): { readonly state: string; readonly inode: string }[] {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = table.split('\n').map(line => line.trim().split(/\s+/));
   return rows.flatMap(row => (row[1]?.endsWith(local) === true ? [{ state: row[3] ?? '', inode: row[9] ?? '' }] : []));
 }
 
+/** The path of the missing key. Undefined if the key exists, or if certificates replace it. */
 async function missingKey(set: ReadonlyMap<string, string>, files: Files): Promise<string | undefined> {
   if (certificates.every(name => set.has(name))) return undefined;
   const named = set.get('PCMK_authkey_location');
@@ -83,21 +63,15 @@ async function missingKey(set: ReadonlyMap<string, string>, files: Files): Promi
   return types.every(type => type === undefined) ? places[0] : undefined;
 }
 
-// The processes of a unit, by its control group.
-
-const roots = ['/sys/fs/cgroup', '/sys/fs/cgroup/systemd'];
-
-/** Empty if there are none, or if they cannot be read. */
+/** The processes of a unit, by its control group. Empty if there are none, or if they cannot be read. */
 export async function processesOf(unit: string, files: Files): Promise<string[]> {
-  const texts = await Promise.all(
-    roots.map(root => files.read(`${root}/system.slice/${unit}/cgroup.procs`).catch(() => undefined)),
-  );
-  return [...new Set(texts.flatMap(text => text?.split('\n') ?? []).filter(line => /^\d+$/.test(line)))];
+  const paths = ['/sys/fs/cgroup', '/sys/fs/cgroup/systemd'].map(root => `${root}/system.slice/${unit}/cgroup.procs`);
+  return [...new Set((await readable(paths, files)).flatMap(text => text.match(/^\d+$/gm) ?? []))];
 }
 
 /** The inodes of its sockets. Undefined if they cannot be read. At boot, the sandbox of muster.service forbids that. */
-async function socketsOf(unit: string, files: Files): Promise<ReadonlySet<string> | undefined> {
-  const folders = (await processesOf(unit, files)).map(pid => `/proc/${pid}/fd`);
+async function ownSockets(files: Files): Promise<ReadonlySet<string> | undefined> {
+  const folders = (await processesOf(pacemakerRemote, files)).map(pid => `/proc/${pid}/fd`);
   const names = await Promise.all(folders.map(folder => files.list(folder).catch(() => undefined)));
   if (names.every(list => list === undefined)) return undefined;
   const paths = names.flatMap((list, index) => (list ?? []).map(name => `${folders[index] ?? ''}/${name}`));
@@ -105,11 +79,9 @@ async function socketsOf(unit: string, files: Files): Promise<ReadonlySet<string
   return entries && new Set(entries.flatMap(entry => /^socket:\[(\d+)\]$/.exec(entry?.target ?? '')?.[1] ?? []));
 }
 
-/** True if one of them is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */
+/** True if a process of the unit is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */
 export async function isStalled(unit: string, files: Files): Promise<boolean> {
-  const stats = await Promise.all(
-    (await processesOf(unit, files)).map(pid => files.read(`/proc/${pid}/stat`).catch(() => undefined)),
-  );
+  const paths = (await processesOf(unit, files)).map(pid => `/proc/${pid}/stat`);
   // The second field, the name, may contain anything, even a parenthesis.
-  return stats.some(stat => /^\s[Tt]\b/.test(stat?.slice(stat.lastIndexOf(')') + 1) ?? ''));
+  return (await readable(paths, files)).some(stat => /^\s[Tt]\b/.test(stat.slice(stat.lastIndexOf(')') + 1)));
 }

@@ -1,7 +1,15 @@
 import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import type { ClusterFacts, Readiness, ReadinessLook } from './readiness.ts';
+import { unmet, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
+
+/** For a controller that answers. */
+const quickAnswer: Milliseconds = 500;
+const shortestPause: Milliseconds = 500;
+const pausePerNode: Milliseconds = 16;
+const longestPause: Milliseconds = 5000;
+/** After this time, muster asks again whatever the log says. */
+const longestSilence: Milliseconds = 2000;
 
 /**
  * Ready when this node is `online`, not `pending` and not `unclean`, and there is a DC, according to crm_mon's XML.
@@ -14,23 +22,11 @@ export function pacemakerReadiness(ports: Ports): Readiness {
   let isFirst = true;
   let last: { readonly at: Milliseconds; readonly told: ReadinessLook } | undefined;
   const isSilent = silenceOf(ports);
-  const lookNow = async (signal: AbortSignal): Promise<ReadinessLook> => {
-    // If pacemaker already works, one check is enough, so both tools run at once. While it starts, the name is asked
-    // later.
-    const asking = askCrmMon(ports, signal);
-    const [view, name] = await Promise.all([asking, isFirst ? askNodeName(ports, signal, quickAnswer) : undefined]);
-    isFirst = false;
-    nodeName ??= name;
-    if ('reason' in view) return view;
-    nodes = view.nodes.length;
-    if (view.nodes.length > 0) nodeName ??= await askNodeName(ports, signal);
-    return { ...judgeNode(view, nodeName), ...(view.toBeFenced.length > 0 && { fences: true }) };
-  };
   return {
     /**
      * One check takes about 50 ms of CPU, and 3 to 4 ms more for each further node. The pause keeps that below a
      * quarter of a core. It does not depend on the duration of the last check, because crm_mon waits while pacemaker
-     * starts.
+     * starts. Most of the cost is reading the CIB: `--exclude` would save only a third.
      */
     get every() {
       return Math.max(shortestPause, Math.min(nodes * pausePerNode, longestPause));
@@ -39,7 +35,15 @@ export function pacemakerReadiness(ports: Ports): Readiness {
       const at = ports.clock.now();
       if ((await isSilent()) && last && at - last.at < longestSilence) return last.told;
       last = undefined;
-      const told = await lookNow(signal);
+      // If pacemaker already works, one check is enough, so both tools run at once. Otherwise the name is asked later.
+      const asking = askCrmMon(ports, signal);
+      const [view, name] = await Promise.all([asking, isFirst ? askNodeName(ports, signal, quickAnswer) : undefined]);
+      isFirst = false;
+      nodeName ??= name;
+      if ('reason' in view) return view;
+      nodes = view.nodes.length;
+      if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
+      const told: ReadinessLook = { ...judgeNode(view, nodeName), ...(view.toBeFenced.length > 0 && { fences: true }) };
       // If there was no answer, the next one may come without a line in the log.
       if (told.cluster !== undefined) last = { at, told };
       return told;
@@ -50,6 +54,7 @@ export function pacemakerReadiness(ports: Ports): Readiness {
 /**
  * True if pacemaker has logged nothing since the last call. It logs each change of the CIB at once, so crm_mon would
  * show the same as before. A log that has never grown proves nothing: there may be another one (PCMK_logfile), or none.
+ * The daemonised form of crm_mon would not do instead, because it lagged by 1.75 s.
  */
 function silenceOf({ files }: Ports): () => Promise<boolean> {
   let last: Milliseconds | undefined;
@@ -63,36 +68,15 @@ function silenceOf({ files }: Ports): () => Promise<boolean> {
   };
 }
 
-/** For a controller that answers. */
-const quickAnswer: Milliseconds = 500;
-const shortestPause: Milliseconds = 500;
-const pausePerNode: Milliseconds = 16;
-const longestPause: Milliseconds = 5000;
-/** After this time, muster asks again whatever the log says. */
-const longestSilence: Milliseconds = 2000;
-
-export function judgeNode(
-  { dc, maintenanceMode, nodes }: Pick<CrmView, 'dc' | 'maintenanceMode' | 'nodes'>,
-  nodeName: string | undefined,
-): ReadinessLook {
+export function judgeNode(view: Pick<CrmView, 'dc' | 'maintenanceMode' | 'nodes'>, name?: string): ReadinessLook {
+  const { dc, maintenanceMode, nodes } = view;
   if (nodes.length === 0)
-    return {
-      status: 'unmet',
-      reason: 'the controller of pacemaker has not joined yet, so pacemaker knows no nodes',
-      why: 'no-nodes',
-    };
-  const node = nodes.find(({ name }) => name === nodeName);
-  if (node === undefined) {
-    return nodeName === undefined
-      ? {
-          status: 'unmet',
-          reason: 'pacemaker-controld does not answer, so this node has not joined',
-        }
-      : { status: 'unmet', reason: `pacemaker does not list this node (${nodeName})`, why: 'not-listed' };
-  }
+    return unmet('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', { why: 'no-nodes' });
+  if (name === undefined) return unmet('pacemaker-controld does not answer, so this node has not joined');
+  const node = nodes.find(each => each.name === name);
+  if (node === undefined) return unmet(`pacemaker does not list this node (${name})`, { why: 'not-listed' });
   // pacemaker reports a joining node as standby.
-  if (node.pending && !node.unclean)
-    return { status: 'unmet', reason: `node ${node.name} is still joining (pending)`, why: 'pending' };
+  if (node.pending && !node.unclean) return unmet(`node ${name} is still joining (pending)`, { why: 'pending' });
   const { standby } = node;
   const maintenance = maintenanceMode || node.maintenance;
   const cluster: ClusterFacts = { standby, maintenance, ...(dc === undefined ? {} : { dc }) };
@@ -100,16 +84,13 @@ export function judgeNode(
   // just after it a node can be online for some milliseconds before the CIB has a DC.
   if (dc === undefined) {
     const state = node.online ? 'online' : 'not online';
-    const reason = `node ${node.name} is ${state}, and no DC has been elected yet (dc-deadtime, 20s by default)`;
-    return { status: 'unmet', reason, why: 'no-dc', cluster };
+    const reason = `node ${name} is ${state}, and no DC has been elected yet (dc-deadtime, 20s by default)`;
+    return unmet(reason, { why: 'no-dc', cluster });
   }
-  if (node.unclean) {
-    const reason = `node ${node.name} is UNCLEAN, and its peers want to fence it`;
-    return { status: 'unmet', reason, why: 'unclean', cluster };
-  }
-  if (!node.online) return { status: 'unmet', reason: `node ${node.name} is OFFLINE`, why: 'offline', cluster };
+  if (node.unclean)
+    return unmet(`node ${name} is UNCLEAN, and its peers want to fence it`, { why: 'unclean', cluster });
+  if (!node.online) return unmet(`node ${name} is OFFLINE`, { why: 'offline', cluster });
   const health = node.health !== undefined && node.health !== 'green' && `health ${node.health}`;
-  const notes = [standby && 'standby', maintenance && 'maintenance', health].filter(note => note !== false);
-  const state = ['online', ...notes].join(', ');
-  return { status: 'met', reason: `node ${node.name} is ${state}; DC is ${dc}`, cluster };
+  const state = ['online', standby && 'standby', maintenance && 'maintenance', health].filter(Boolean).join(', ');
+  return { status: 'met', reason: `node ${name} is ${state}; DC is ${dc}`, cluster };
 }

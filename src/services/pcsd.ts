@@ -1,6 +1,6 @@
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import type { Readiness, ReadinessLook } from './readiness.ts';
+import { unmet, type Readiness } from './readiness.ts';
 
 const socket = '/run/pcsd.socket';
 const defaultPort = 2224;
@@ -11,23 +11,16 @@ const timeout = 5000;
  * status pcsd` does not help, because it calls a node without known-hosts offline.
  */
 export function pcsdReadiness({ files, network }: Ports): Readiness {
-  return {
-    every: 250,
-    async look(signal) {
-      const hasSocket = (await files.type(socket).catch(() => undefined)) === 'socket';
-      const target = hasSocket ? { socket } : await readEndpoint(files);
-      const where = 'socket' in target ? socket : `port ${target.tlsPort}`;
-      const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
-      return judgeAnswer(answer, where);
-    },
+  const look: Readiness['look'] = async signal => {
+    const hasSocket = (await files.type(socket).catch(() => undefined)) === 'socket';
+    const target = hasSocket ? { socket } : await readEndpoint(files);
+    const where = 'socket' in target ? socket : `port ${target.tlsPort}`;
+    const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
+    if (typeof answer === 'string') return unmet(`pcsd does not answer on ${where}: ${answer}`);
+    if (answer.status >= 500) return unmet(`pcsd answers on ${where} with HTTP status ${answer.status}`);
+    return { status: 'met', reason: `answers on ${where}` };
   };
-}
-
-function judgeAnswer(answer: { readonly status: number } | string, where: string): ReadinessLook {
-  if (typeof answer === 'string') return { status: 'unmet', reason: `pcsd does not answer on ${where}: ${answer}` };
-  if (answer.status >= 500)
-    return { status: 'unmet', reason: `pcsd answers on ${where} with HTTP status ${answer.status}` };
-  return { status: 'met', reason: `answers on ${where}` };
+  return { every: 250, look };
 }
 
 /** The first address of pcsd without the socket, as before pcs 0.11. */
@@ -35,15 +28,8 @@ async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; r
   const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
   const [port] = /^\d+/.exec(values.get('PCSD_PORT') ?? '') ?? [];
-  return {
-    tlsPort: Number(port ?? defaultPort),
-    host: loopbackOf[address] ?? address,
-  };
+  return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };
 }
 
 /** The address to ask if pcsd listens on all addresses of a family. pcsd takes `::` for IPv6 only. */
-const loopbackOf: Readonly<Partial<Record<string, string>>> = {
-  '': '127.0.0.1',
-  '0.0.0.0': '127.0.0.1',
-  '::': '::1',
-};
+const loopbackOf: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };

@@ -1,7 +1,4 @@
-/**
- * When the daemons that muster knows are ready. The state active is never enough, because pacemaker is active 0.03 s
- * after its fork.
- */
+/** When a daemon is ready. The state active is never enough, because pacemaker is active 0.03 s after its fork. */
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
@@ -18,6 +15,10 @@ export interface ReadinessLook extends Observation {
   readonly cluster?: ClusterFacts;
   /** Some node is to be fenced. */
   readonly fences?: true;
+}
+
+export function unmet(reason: string, more?: Pick<ReadinessLook, 'why' | 'hint' | 'cluster'>): ReadinessLook {
+  return { status: 'unmet', reason, ...more };
 }
 
 /** True if pacemaker has answered, and wants to fence no node. */

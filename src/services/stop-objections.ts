@@ -1,11 +1,19 @@
 /** Finds reasons not to stop the cluster on this node. Every stop without `--force` asks for them first. */
-import { activeOn, askCrmMon, askNodeName, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
+import {
+  activeOn,
+  askCrmMon,
+  askNodeName,
+  type ClusterResource,
+  type CrmView,
+  type Tools,
+} from '../cluster/crm-mon.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import { shortList } from '../lib/words.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { count, shortList } from '../lib/words.ts';
 import type { Coded } from '../messages/entry.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { firstLine, losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
 
 export interface Objection {
   readonly code: keyof typeof objections;
@@ -16,192 +24,127 @@ export interface Objection {
 
 const timeout = 10_000;
 const namePatience = 5000;
-/** Resource agents that hold locks on this node for others. */
+/** Units and resource agents that hold locks on this node for others. */
 const lockUnits = ['dlm.service', 'lvmlockd.service'];
 const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const askTieBreaker = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
- * All of them, those that cannot be known included. Without `votes` those of this node are not looked at. Bounded in time;
- * rejects only on abort or without systemd.
+ * All of them, including what cannot be known. Without `votes`, quorum is not checked. Bounded in time; rejects only on
+ * abort or without systemd.
  */
-export async function objectionsToStop(
-  ports: Ports,
-  signal: AbortSignal,
-  { votes } = { votes: true },
-): Promise<Objection[]> {
-  const [corosync, pacemaker, remote, ...locks] = await ports.systemd.list([
-    'corosync.service',
-    'pacemaker.service',
-    'pacemaker_remote.service',
-    ...lockUnits,
-  ]);
+export async function objectionsToStop(ports: Ports, signal: AbortSignal, { votes = true } = {}): Promise<Objection[]> {
+  const daemons = [corosync, pacemaker, pacemakerRemote];
+  const states = await ports.systemd.list([...daemons, ...lockUnits]);
+  // A daemon counts as running unless it is certainly down.
+  const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(
+    unit => !['inactive', 'failed'].includes(unit.activeState),
+  );
   const [quorum, resources] = await Promise.all([
-    votes && runs(corosync) ? quorumObjections(ports, signal) : undefined,
-    runs(pacemaker) || runs(remote) ? lookAtResources(ports, signal) : undefined,
+    votes && corosyncRuns ? lossOfQuorum(ports, signal) : undefined,
+    pacemakerRuns || remoteRuns ? lookAtResources(ports, signal) : undefined,
   ]);
-  const seen = resources !== undefined && 'here' in resources ? resources : undefined;
-  const lockServices = locks.filter(isUp).map(({ id }) => id);
-  const policy = seen?.view.noQuorumPolicy;
+  const { view, here = [] } = resources && 'here' in resources ? resources : {};
+  const lockServices = states.slice(daemons.length).flatMap(state => (isUp(state) ? state.id : []));
+  const lockResources = here.filter(({ agent }) => lockAgents.includes(agent)).map(one => `${one.id} (${one.agent})`);
   const found = [
-    ...(resources !== undefined && 'reason' in resources ? [unseen(resources.reason)] : []),
-    ...(seen ? unmanaged(seen.here) : []),
-    ...(seen ? fencing(seen.view) : []),
-    ...(quorum?.(policy) ?? []),
-    ...(await lockObjections([...lockServices, ...(seen ? lockResources(seen.here) : [])], ports, signal)),
-  ];
+    resources && 'reason' in resources ? unseen(resources) : undefined,
+    unmanaged(here),
+    view && fencing(view),
+    quorum && ('reason' in quorum ? unseen(quorum) : withoutQuorum(quorum.lack, view?.noQuorumPolicy)),
+    await locks([...lockServices, ...lockResources], ports, signal),
+  ].filter(each => each !== undefined);
   return Promise.all(found.map(async each => ({ ...each, remedy: await inOwnTool(each.remedy, ports.files) })));
 }
 
-export interface ResourcesHere {
-  readonly view: CrmView;
-  /** Active on this node. */
-  readonly here: readonly ClusterResource[];
-}
+type ResourcesHere = { readonly view: CrmView; readonly here: readonly ClusterResource[] };
+type Unseen = { readonly reason: string };
 
-/** The resources that pacemaker runs on this node, or why they are unknown. */
-export async function lookAtResources(
-  ports: Pick<Ports, 'commands'>,
-  signal: AbortSignal,
-): Promise<ResourcesHere | { readonly reason: string }> {
+/** The resources that are active on this node, or why they are unknown. */
+export async function lookAtResources(ports: Tools, signal: AbortSignal): Promise<ResourcesHere | Unseen> {
   const [view, told] = await Promise.all([askCrmMon(ports, signal), askNodeName(ports, signal, namePatience)]);
   if ('reason' in view) return { reason: view.reason };
   if (view.nodes.length === 0) return { reason: 'pacemaker knows no nodes, because its controller has not joined' };
-  const name = told ?? (await nameByCorosync(ports.commands, view, signal));
-  if (name === undefined || name === '') {
-    return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
-  }
+  const name = told ?? (await nameByCorosync(ports, view, signal));
+  if (!name) return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
   return { view, here: activeOn(name, view) };
 }
 
 /** If the controller hangs, the name of the node comes from corosync. */
-async function nameByCorosync(
-  commands: Ports['commands'],
-  { nodes }: CrmView,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const { stdout } = await quorumLook({ commands }, signal, timeout);
-  const id = /^Node ID:\s*(\d+)/m.exec(stdout)?.[1];
+async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSignal): Promise<string | undefined> {
+  const id = /^Node ID:\s*(\d+)/m.exec((await quorumLook(ports, signal, timeout)).stdout)?.[1];
   return id === undefined ? undefined : nodes.find(node => node.id === id)?.name;
 }
 
-/** False only if it is certainly down. */
-function runs(state: UnitState | undefined): boolean {
-  return state !== undefined && state.activeState !== 'inactive' && state.activeState !== 'failed';
-}
-
-async function quorumObjections(
-  { commands }: Ports,
-  signal: AbortSignal,
-): Promise<(policy: string | undefined) => Objection[]> {
-  const result = await quorumLook({ commands }, signal, timeout);
+/** Undefined if the other nodes keep quorum. */
+async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<{ lack: string } | Unseen | undefined> {
+  const result = await quorumLook(ports, signal, timeout);
   const after = quorumAfterLeaving(result);
   if (after === undefined) {
-    const why = result.timedOut
-      ? 'corosync-quorumtool did not answer within 10s: corosync hangs or is stopped'
-      : `corosync-quorumtool does not report the votes: ${firstLine(result.stderr) || 'corosync does not answer'}`;
-    return () => [unseen(why)];
+    if (result.timedOut)
+      return { reason: 'corosync-quorumtool did not answer within 10s: corosync hangs or is stopped' };
+    const said = firstLine(result.stderr) || 'corosync does not answer';
+    return { reason: `corosync-quorumtool does not report the votes: ${said}` };
   }
-  const decider = after.hasTieBreaker
-    ? tieBreakerOf(after, await commands.run(askTieBreaker, { timeout, signal }))
-    : undefined;
-  if (!losesQuorum(after, decider)) return () => [];
-  const { remainingVotes, quorum, own } = after;
-  const tie = decider === own ? ' (auto_tie_breaker prefers this node)' : '';
-  return policy => {
-    if (policy === 'ignore') return [];
-    return [
-      {
-        code: 'quorum',
-        message: `without this node the rest of the cluster has ${plural(remainingVotes, 'vote')} and needs ${quorum}${tie}, so it loses quorum and ${withoutQuorum(policy)}`,
-        remedy:
-          'start another node first (corosync-quorumtool -s lists them), or stop the whole cluster: pcs cluster stop --all',
-      },
-    ];
-  };
+  const setting = after.hasTieBreaker ? await ports.commands.run(askTieBreaker, { timeout, signal }) : undefined;
+  const decider = setting && tieBreakerOf(after, setting);
+  if (!losesQuorum(after, decider)) return undefined;
+  const tie = decider === after.own ? ' (auto_tie_breaker prefers this node)' : '';
+  return { lack: `has ${count(after.remainingVotes, 'vote')} and needs ${after.quorum}${tie}` };
 }
 
-function withoutQuorum(policy: string | undefined): string {
-  switch (policy) {
-    case 'freeze':
-      return 'cannot start, move or recover anything (no-quorum-policy: freeze)';
-    case 'suicide':
-    case 'fence':
-      return `fences itself (no-quorum-policy: ${policy})`;
-    case 'demote':
-      return 'demotes its promotable resources and stops all others (no-quorum-policy: demote)';
-    default:
-      return `stops all its resources (no-quorum-policy: ${policy ?? 'stop'})`;
-  }
+const policyEffects: Readonly<Record<string, string>> = {
+  freeze: 'cannot start, move or recover anything',
+  suicide: 'fences itself',
+  fence: 'fences itself',
+  demote: 'demotes its promotable resources and stops all others',
+};
+
+function withoutQuorum(lack: string, policy = 'stop'): Objection | undefined {
+  if (policy === 'ignore') return undefined;
+  const effect = `${policyEffects[policy] ?? 'stops all its resources'} (no-quorum-policy: ${policy})`;
+  const message = `without this node the rest of the cluster ${lack}, so it loses quorum and ${effect}`;
+  const remedy =
+    'start another node first (corosync-quorumtool -s lists them), or stop the whole cluster: pcs cluster stop --all';
+  return { code: 'quorum', message, remedy };
 }
 
-function unmanaged(here: readonly ClusterResource[]): Objection[] {
+function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
   const unseenLater = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
-  if (unseenLater.length === 0) return [];
-  return [
-    {
-      code: 'unmanaged',
-      message: `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`,
-      remedy:
-        'let the cluster manage them again (pcs resource manage …; pcs property set maintenance-mode=false; pcs node unmaintenance …; if the resource itself is in maintenance: crm_resource --resource … --meta --delete-parameter maintenance), or stop them by hand',
-    },
-  ];
+  if (unseenLater.length === 0) return undefined;
+  const message = `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
+  const remedy =
+    'let the cluster manage them again (pcs resource manage …; pcs property set maintenance-mode=false; pcs node unmaintenance …; if the resource itself is in maintenance: crm_resource --resource … --meta --delete-parameter maintenance), or stop them by hand';
+  return { code: 'unmanaged', message, remedy };
 }
 
-function fencing({ toBeFenced }: CrmView): Objection[] {
-  if (toBeFenced.length === 0) return [];
-  const who = names(toBeFenced);
-  return [
-    {
-      code: 'fencing',
-      message: `fencing of ${who} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`,
-      remedy: `wait until it is done (crm_mon; stonith_admin --history "*"). If it cannot succeed, first make sure that the peer is powered off, then run: stonith_admin --confirm ${toBeFenced[0] ?? 'NODE'}`,
-    },
-  ];
+function fencing({ toBeFenced }: CrmView): Objection | undefined {
+  if (toBeFenced.length === 0) return undefined;
+  const message = `fencing of ${names(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
+  const remedy = `wait until it is done (crm_mon; stonith_admin --history "*"). If it cannot succeed, first make sure that the peer is powered off, then run: stonith_admin --confirm ${toBeFenced[0] ?? 'NODE'}`;
+  return { code: 'fencing', message, remedy };
 }
 
-function lockResources(here: readonly ClusterResource[]): string[] {
-  return here.filter(({ agent }) => lockAgents.includes(agent)).map(({ id, agent }) => `${id} (${agent})`);
-}
-
-async function lockObjections(
-  holders: readonly string[],
-  { commands }: Ports,
-  signal: AbortSignal,
-): Promise<Objection[]> {
-  if (holders.length === 0) return [];
-  const { exitCode, stdout } = await commands.run(['dlm_tool', 'ls'], { timeout, signal });
+async function locks(holders: readonly string[], ports: Tools, signal: AbortSignal): Promise<Objection | undefined> {
+  if (holders.length === 0) return undefined;
+  const { exitCode, stdout } = await ports.commands.run(['dlm_tool', 'ls'], { timeout, signal });
   const spaces = exitCode === 0 ? [...stdout.matchAll(/^name\s+(\S+)/gm)].map(match => match[1] ?? '') : [];
   const inUse = spaces.length > 0 ? ` (lockspaces: ${names(spaces)})` : '';
-  return [
-    {
-      code: 'locks',
-      message: `${names(holders)}${inUse} may hold locks of the cluster here. A GFS2 mounted by hand or a volume activated by hand would keep them from stopping, and then this node would be fenced`,
-      remedy:
-        'move everything away first: pcs node standby, and wait until crm_mon shows nothing here; if only resources use the locks: --force',
-    },
-  ];
+  const message = `${names(holders)}${inUse} may hold locks of the cluster here. A GFS2 mounted by hand or a volume activated by hand would keep them from stopping, and then this node would be fenced`;
+  const remedy =
+    'move everything away first: pcs node standby, and wait until crm_mon shows nothing here; if only resources use the locks: --force';
+  return { code: 'locks', message, remedy };
 }
 
-function unseen(reason: string): Objection {
-  return {
-    code: 'unseen',
-    message: `muster cannot find out what a stop would do to the cluster: ${reason}`,
-    remedy:
-      'check systemctl status corosync pacemaker, and what is running here (processes, mounts, addresses); if it may be stopped: --force',
-  };
+function unseen({ reason }: Unseen): Objection {
+  const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
+  const remedy =
+    'check systemctl status corosync pacemaker, and what is running here (processes, mounts, addresses); if it may be stopped: --force';
+  return { code: 'unseen', message, remedy };
 }
 
 function names(all: readonly string[]): string {
   return shortList([...new Set(all)]);
-}
-
-function plural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`;
-}
-
-function firstLine(text: string): string {
-  return text.trim().split('\n')[0] ?? '';
 }
 
 /** Every reason why `muster down` and `muster up --recover` refuse to stop this node. */

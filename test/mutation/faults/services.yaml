@@ -2,12 +2,12 @@ src/services/corosync.ts:
   test: test/services/quorum.test.ts
   ready-without-membership:
     means: pacemaker is started on a corosync that has not joined any membership
-    code: if (!/\(local\)\s*$/m.test(result.stdout)) {
-    becomes: if (false) {
+    code: if (!/\(local\)\s*$/m.test(stdout))
+    becomes: if (false)
   no-answer-is-ready:
     means: a corosync that does not answer counts as ready
-    code: if (result.exitCode !== 0 && result.exitCode !== notQuorate) {
-    becomes: if (false) {
+    code: if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer
+    becomes: if (false) return noAnswer
   quorum-not-required:
     means: '`requireQuorum: true` is not heard, and a run without quorum ends ready'
     code: "requireQuorum ? 'unmet' : 'met'"
@@ -31,15 +31,15 @@ src/services/pacemaker.ts:
     becomes: if (false) return
   unclean-is-online:
     means: the run ends ready on a node that its peers are about to fence
-    code: if (node.unclean) {
-    becomes: if (false) {
+    code: if (node.unclean)
+    becomes: if (false)
   online-without-dc:
     means: a node counts as online before any DC has judged it
     code: if (dc === undefined) {
     becomes: if (false) {
   other-node-judged:
     means: a node counts as online because another one is
-    code: 'nodes.find(({ name }) => name === nodeName)'
+    code: 'nodes.find(each => each.name === name)'
     becomes: nodes[0]
 
 src/services/pcsd.ts:
