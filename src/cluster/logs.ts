@@ -1,8 +1,8 @@
 /** What the daemons have logged, in the journal and in their own files. */
-import type { Milliseconds } from '../lib/duration.ts';
-import type { CommandOptions, CommandResult, Files, Ports } from '../ports.ts';
+import type { CommandOptions, Files, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 import { confSections, readCorosyncConf } from './corosync-conf.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice } from './units.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -16,9 +16,11 @@ export function isSince(line: string, since: Date): boolean {
   return `${day.padStart(2, '0')} ${time}` >= since.toLocaleString('sv-SE').slice('2026-12-'.length);
 }
 
-// corosync's own log file. With `to_syslog: no`, only this file has the reason for its exit.
+export interface LogPorts extends Pick<Ports, 'commands'> {
+  readonly files: Pick<Files, 'read'>;
+}
 
-/** Undefined if corosync logs to the journal, as usual. */
+/** With `to_syslog: no`, only this file has the reason for an exit. Undefined if corosync logs to the journal. */
 async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | undefined> {
   const text = await readCorosyncConf(files).catch(() => undefined);
   const logging = confSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
@@ -26,42 +28,28 @@ async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | und
   return logging?.get('to_syslog') === 'no' && path?.startsWith('/') ? path : undefined;
 }
 
-/** `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`, with parts of a second in corosync 3. */
-const form = /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/;
-
-/** The line as the journal would have it. Undefined if it is older than `since`. */
-function corosyncLine(line: string, since: Date): string | undefined {
-  return isSince(line, since) ? form.exec(line)?.[1] : undefined;
-}
-
-export interface LogPorts extends Pick<Ports, 'commands'> {
-  readonly files: Pick<Ports['files'], 'read'>;
-}
-
 interface OwnFile {
-  path(files: LogPorts['files']): Promise<string | undefined>;
-  /** What a line of this run tells. Undefined for any other. */
-  telling(line: string, since: Date): string | undefined;
+  readonly path: string | typeof corosyncLogFile;
+  /** Matches the lines that matter. Its group is the line as the journal would have it. */
+  readonly form: RegExp;
+  readonly isSince: typeof isSince;
 }
 
 /** Daemons that log the reason for their exit only in a file of their own. */
 const ownFiles: Readonly<Record<string, OwnFile>> = {
-  'corosync.service': { path: corosyncLogFile, telling: corosyncLine },
+  // `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`, with parts of a second in corosync 3.
+  [corosync]: { path: corosyncLogFile, form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/, isSince },
   // Since Pacemaker 2.1.6, this daemon logs nothing to the journal.
-  'pacemaker_remote.service': {
-    path: () => Promise.resolve('/var/log/pacemaker/pacemaker.log'),
-    telling: (line, since) =>
-      isSince(line, since)
-        ? /\bpacemaker-remoted *\[\d+\] .*?\t((?:warning|error|crit): .*)/.exec(line)?.[1]
-        : undefined,
+  [pacemakerRemote]: {
+    path: '/var/log/pacemaker/pacemaker.log',
+    form: /\bpacemaker-remoted *\[\d+\] .*?\t((?:warning|error|crit): .*)/,
+    isSince,
   },
   'pcsd.service': {
-    path: () => Promise.resolve('/var/log/pcsd/pcsd.log'),
-    telling(line, since) {
-      const time = /^\w, \[(\S+) #\d+\] +(?:ERROR|FATAL) -- :/.exec(line)?.[1];
-      // Local time without a zone: `2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
-      return time !== undefined && time.replace('T', ' ') >= since.toLocaleString('sv-SE') ? line.trim() : undefined;
-    },
+    path: '/var/log/pcsd/pcsd.log',
+    form: /^(\w, \[\S+ #\d+\] +(?:ERROR|FATAL) -- :(?:.*\S)?)/s,
+    // Local time without a zone: `E, [2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
+    isSince: (line, since) => line.slice('E, ['.length).replace('T', ' ') >= since.toLocaleString('sv-SE'),
   },
 };
 
@@ -74,21 +62,13 @@ export interface Invocation {
   readonly bootId?: string;
   /** Its main process, which may have exited. 0 if unknown. */
   readonly pid?: number;
-  /**
-   * Earlier lines in a file of the daemon belong to another run. It also limits the journal if the id is unknown. If
-   * undefined, the file is not read.
-   */
+  /** Earlier lines belong to another run. Needed to read the daemon's file. Limits the journal if `id` is unknown. */
   readonly since?: Date;
 }
 
 /** The last one of a unit. */
 export function invocationOf({ name, invocationId, service }: UnitDetails, bootId: string): Invocation {
   return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0 };
-}
-
-export interface LogLimits {
-  readonly timeout: Milliseconds;
-  readonly lines: number;
 }
 
 /** On a busy node, the journal can be a second late. */
@@ -107,7 +87,7 @@ export async function lastLog(
   let log: string[] = [];
   for (let reading = 1; reading <= mostReadings; reading++) {
     const began = ports.clock.now();
-    const { lines, isWhole } = await tryToRead(ports, invocation, signal, { timeout: 5000, lines: 10 });
+    const { lines, isWhole } = await readLog(ports, invocation, signal);
     log = lines;
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayYetSpeak(invocation.unit, log)) break;
@@ -120,42 +100,31 @@ export async function lastLog(
 
 /**
  * The last log lines of one invocation of a unit, those of systemd about it, and then those in a file of the daemon.
- * Empty if nothing can be read. Bounded in time and size.
+ * Empty if nothing can be read. `isWhole`: the journal could be read, even if it is empty. Bounded in time and size.
  */
 export async function readLog(
   ports: LogPorts,
-  invocation: Invocation,
-  signal: AbortSignal,
-  limits: LogLimits,
-): Promise<string[]> {
-  const { lines } = await tryToRead(ports, invocation, signal, limits);
-  return lines;
-}
-
-/** `isWhole`: the journal could be read, even if it is empty. */
-async function tryToRead(
-  ports: LogPorts,
   { unit, id, bootId, pid, since }: Invocation,
   signal: AbortSignal,
-  { timeout, lines }: LogLimits,
+  { timeout, lines } = { timeout: 5000, lines: 10 },
 ): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
   const options = { timeout, signal, maxOutput: 128 * 1024 };
   const boot = bootId?.replaceAll('-', '');
   // In a sandbox inside a container, journalctl takes another boot for the current one.
   const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
-  const during = since ? `--since=@${Math.floor(since.getTime() / 1000)}` : thisBoot;
+  const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
   // On a busy node, the journal cannot tell the unit of a process that exits right after its last line.
   const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`];
   const match =
     id === '' ? ['--unit', unit, during] : [`_SYSTEMD_INVOCATION_ID=${id}`, '+', `INVOCATION_ID=${id}`, ...ofProcess];
-  const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
   const [inJournal, inFile] = await Promise.all([
-    ports.commands.run(journal, options),
+    ports.commands.run(journalctl(lines, ...match), options),
     since ? linesInOwnFile(unit, ports, since, options) : [],
   ]);
-  const told = linesOf(inJournal);
+  const isWhole = inJournal.exitCode === 0;
+  const told = isWhole ? linesOf(inJournal.stdout) : [];
   const more = inFile.filter(line => !told.some(each => each.trim() === line));
-  return { lines: [...told, ...more], isWhole: inJournal.exitCode === 0 };
+  return { lines: [...told, ...more], isWhole };
 }
 
 /** Of the last 50 lines those that the daemon wrote since then. */
@@ -166,15 +135,23 @@ export async function linesInOwnFile(
   options: CommandOptions,
 ): Promise<string[]> {
   const file = ownFiles[unit];
-  const path = await file?.path(files);
+  const path = typeof file?.path === 'function' ? await file.path(files) : file?.path;
   if (file === undefined || path === undefined) return [];
-  const lines = linesOf(await commands.run(['tail', '--lines=50', path], options));
-  return lines.flatMap(line => file.telling(line, since) ?? []);
+  const { exitCode, stdout } = await commands.run(['tail', '--lines=50', path], options);
+  const lines = exitCode === 0 ? linesOf(stdout).filter(line => file.isSince(line, since)) : [];
+  return lines.flatMap(line => file.form.exec(line)?.[1] ?? []);
 }
 
-function linesOf({ exitCode, stdout }: CommandResult): string[] {
-  if (exitCode !== 0) return [];
-  return stdout.split('\n').filter(line => line.trim() !== '');
+export function journalctl(lines: number, ...match: readonly string[]): string[] {
+  return ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
+}
+
+export function secondsOf(time: Date): number {
+  return Math.floor(time.getTime() / 1000);
+}
+
+export function linesOf(text: string): string[] {
+  return text.split('\n').filter(line => line.trim() !== '');
 }
 
 /**
@@ -191,20 +168,19 @@ export function ownWords(unit: string, log: readonly string[]): string | undefin
  */
 export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
   if (known[unit] === undefined || ownWords(unit, log) !== undefined) return false;
-  const hasNone =
-    unit === 'pacemaker.service' ? /: Main process exited/ : /: Main process exited, code=(?:killed|dumped)/;
+  const hasNone = unit === pacemaker ? /: Main process exited/ : /: Main process exited, code=(?:killed|dumped)/;
   return !log.some(line => hasNone.test(line));
 }
 
 /** Lines of systemd begin with the name of the unit, or with what systemd does to it. */
 const systemdSays = /^(?:\S+\.service: |St(?:art|opp)(?:ing|ed) |Failed to start )/;
-
 const systemdEnds = /^\S+\.service: (?:Failed with result|Deactivated|Succeeded)/;
+const pcsdSaysWhy = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
 const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 
 const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
   // It logs the cause just before the line about its exit. Lines of systemd may be between them.
-  'corosync.service': log => {
+  [corosync]: log => {
     const own = log.filter(line => !systemdSays.test(line));
     const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));
     // Without its ring address or port, it ends without that line.
@@ -213,20 +189,15 @@ const known: Readonly<Record<string, (log: readonly string[]) => string | undefi
     return ofService ?? /^\s*\[(?:MAIN|TOTEM) *\] (.*)$/.exec(last)?.[1]?.trim();
   },
   // Its last line after it has exited. On a busy machine, the journal may have it after systemd's lines about the exit.
-  'corosync-qdevice.service': log => {
+  [qdevice]: log => {
     if (!log.some(line => line.startsWith('corosync-qdevice.service: Main process exited'))) return undefined;
     const line = log.findLast(each => !systemdSays.test(each));
     return line?.trim().replace(/\.$/, '');
   },
   // Exit status 100 counts as success, and systemd forgets how a successful unit ended if nothing refers to it.
-  'pacemaker.service': log => {
+  [pacemaker]: log => {
     const last = log.findLast(line => !/^(?:pacemaker\.service: |Stopp(?:ing|ed) )/.test(line));
     return /\b(Shutting down and staying down after fatal error)\s*$/.exec(last ?? '')?.[1];
   },
-  'pcsd.service': log => {
-    const line = log.findLast(text => pcsdSaysWhy.test(text));
-    return pcsdSaysWhy.exec(line ?? '')?.[1]?.trim();
-  },
+  'pcsd.service': log => log.flatMap(line => pcsdSaysWhy.exec(line)?.[1]?.trim() ?? []).at(-1),
 };
-
-const pcsdSaysWhy = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;

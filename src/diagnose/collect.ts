@@ -1,6 +1,6 @@
 /** Collects what an administrator would check after a failure. All checks run at the same time, bounded in time and size. */
 import type { Case, OutputEvidence, Question, UnitEvidence } from '../cluster/evidence.ts';
-import { readLog } from '../cluster/logs.ts';
+import { journalctl, linesOf, readLog, secondsOf } from '../cluster/logs.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -16,6 +16,7 @@ const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
 const mostLines = 40;
 /** Many lines are read for a few, because a daemon that restarts again and again repeats its messages. */
 const logLimits = { timeout: toolLimit, lines: 400 };
+const noLog: { readonly lines: readonly string[] } = { lines: [] };
 const longestLine = 240;
 
 /** Services that some clusters have in addition. */
@@ -78,10 +79,6 @@ async function kernelLog(search: Search): Promise<OutputEvidence[]> {
   ]);
 }
 
-function secondsOf(time: Date): number {
-  return Math.floor(time.getTime() / 1000);
-}
-
 /** Undefined for a companion that was never started. Its log is not read. */
 async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
   const { ports, signal, since, services } = search;
@@ -98,17 +95,13 @@ async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | 
   // On a busy node, the journal cannot tell the unit of a process that exits right after its last line. Only the name
   // of the daemon identifies that line.
   const name = activeState !== 'active' && mainExitCode !== 0 ? identifiers[details.id] : undefined;
-  const [log, byName] = await Promise.all([
+  const [{ lines: log }, byName] = await Promise.all([
     // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
-    readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch((): string[] => []),
+    readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
     name ? run(search, journalctl(50, `--since=@${secondsOf(since)}`, `--identifier=${name}`)) : undefined,
   ]);
   const unowned = linesOf(byName?.stdout ?? '').filter(line => !log.includes(line));
   return { ...state, log: digest([...unowned, ...log]).map(shorten) };
-}
-
-function journalctl(lines: number, ...match: readonly string[]): string[] {
-  return ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
 }
 
 async function askTool(
@@ -131,10 +124,6 @@ function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult
   if (late) return noAnswer;
   if (spawnError !== undefined) return spawnError === 'ENOENT' ? 'not installed' : `cannot be run (${spawnError})`;
   return signal === undefined ? '' : `killed by ${signal}`;
-}
-
-function linesOf(text: string): string[] {
-  return text.split('\n').filter(line => line.trim() !== '');
 }
 
 function shorten(line: string): string {
