@@ -1,17 +1,26 @@
-/** From the evidence to the first cause that fits. */
-import type { Case, Diagnosis, FoundCause, Question, Remedy } from '../cluster/evidence.ts';
+/** Collects the evidence after a failure, and finds the first cause that fits. */
+import type {
+  Case,
+  Diagnosis,
+  FoundCause,
+  OutputEvidence,
+  Question,
+  Remedy,
+  UnitEvidence,
+} from '../cluster/evidence.ts';
+import { journalctl, linesOf, readLog, secondsOf } from '../cluster/logs.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import type { Ports } from '../ports.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
+import { timedOut, within } from '../lib/async.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { redact } from '../lib/redact.ts';
+import type { CommandResult, Ports } from '../ports.ts';
+import { quorumStatus } from '../services/corosync.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { hitStartLimit, type Cause } from './cause.ts';
-import { companionCauses } from './causes/companions.ts';
-import { corosyncCauses } from './causes/corosync.ts';
-import { keyCauses, quorumCauses } from './causes/network.ts';
-import { pacemakerRemoteCauses } from './causes/pacemaker-remote.ts';
-import { pacemakerCauses, pacemakerFileCauses } from './causes/pacemaker.ts';
-import { pcsdCauses } from './causes/pcsd.ts';
-import { systemdCauses } from './causes/systemd.ts';
-import { collect } from './collect.ts';
+import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
+import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
+import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
 
 /** Collects the evidence and finds the cause. Bounded in time and size; rejects only on abort. */
 export async function diagnose(
@@ -62,3 +71,158 @@ export const catalogue: readonly Cause[] = [
   ...pacemakerCauses,
   ...quorumCauses,
 ];
+
+// What an administrator would check after a failure. All checks run at the same time, bounded in time and size.
+
+/** Limits for systemd and for each tool. The tools of a stopped corosync never end. */
+const answerLimit: Milliseconds = 1500;
+export const toolLimit: Milliseconds = 3000;
+const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
+
+const mostLines = 40;
+/** Many lines are read for a few, because a daemon that restarts again and again repeats its messages. */
+const logLimits = { timeout: toolLimit, lines: 400 };
+const noLog: { readonly lines: readonly string[] } = { lines: [] };
+const longestLine = 240;
+
+/** Services that some clusters have in addition. */
+const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
+
+const tools: readonly (readonly string[])[] = [
+  quorumStatus,
+  ['corosync-cfgtool', '-s'],
+  ['crm_mon', '--one-shot', '--inactive'],
+  ['ip', '-brief', 'address'],
+  ['df', '--output=target,avail,iavail', '/var', '/run', '/dev/shm'],
+];
+
+/** The names of the daemons in the journal. */
+const identifiers: Readonly<Record<string, string>> = {
+  [corosync]: 'corosync',
+  [pacemaker]: 'pacemakerd',
+  [pacemakerRemote]: 'pacemaker-remoted',
+};
+
+interface Search extends Question {
+  readonly ports: Ports;
+  readonly signal: AbortSignal;
+}
+
+/** Never rejects. The evidence says which tool did not answer. */
+export async function collect(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
+  const { reason, why, culprit, services } = question;
+  const search = { ...question, ports, signal };
+  const names = [...services, ...companions.filter(unit => !services.includes(unit))];
+  const [units, told, kernel] = await Promise.all([
+    Promise.all(names.map(unit => lookAtUnit(search, unit))),
+    Promise.all(tools.map(argv => askTool(search, argv))),
+    kernelLog(search),
+  ]);
+  const outputs = [...told, ...kernel];
+  const silent = outputs.filter(({ problem }) => problem === noAnswer).map(({ command }) => command);
+  return { reason: redact(reason), why, culprit, units: units.filter(unit => unit !== undefined), outputs, silent };
+}
+
+/** What the kernel denied or killed since the run began. */
+async function kernelLog(search: Search): Promise<OutputEvidence[]> {
+  const exists = async (path: string) => (await search.ports.files.read(path).catch(() => undefined)) !== undefined;
+  // The kernel log of a container is that of the host and of all other containers, whose daemons have the same names.
+  if (await exists('/run/systemd/container')) return [];
+  const since = secondsOf(search.since);
+  // With --grep, exit status 1 means that no line matches.
+  const grep = '--grep=apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
+  const dmesg = ['journalctl', '--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', `--since=@${since}`];
+  // A permissive SELinux only reports a denial and allows the access. It says so at the end of a long line.
+  const enforced = (lines: string[]) => lines.filter(line => !line.includes('permissive=1'));
+  // With auditd (RHEL and relatives), denials are only in its log. `recent` means ten minutes.
+  const isAudited = await exists('/etc/audit/auditd.conf');
+  const ausearch = ['ausearch', '--input-logs', '--message', 'AVC,USER_AVC', '--start', 'recent'];
+  // Its times are `msg=audit(1766085600.123:42)`.
+  const isNewDenial = (line: string) => /denied/i.test(line) && Number(/\bmsg=audit\((\d+)/.exec(line)?.[1]) >= since;
+  return Promise.all([
+    askTool(search, [...dmesg, grep], enforced),
+    ...(isAudited ? [askTool(search, ausearch, lines => enforced(lines).filter(isNewDenial).slice(-10))] : []),
+  ]);
+}
+
+/** Undefined for a companion that was never started. Its log is not read. */
+async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
+  const { ports, signal, since, services } = search;
+  const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(() => undefined);
+  const details = answer === timedOut ? undefined : answer;
+  const { loadState = 'unknown', activeState = 'unknown', subState = '', service } = details ?? {};
+  const { result = '', mainPid, mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
+  const wasStarted = loadState === 'loaded' && (activeState !== 'inactive' || (result !== 'success' && result !== ''));
+  if (!wasStarted && !services.includes(unit)) return undefined;
+  const status = mainPid === 0 ? mainExitStatus : null;
+  const end = { exitStatus: mainExitCode === 1 ? status : null, signal: mainExitCode > 1 ? status : null };
+  const state = { loadState, activeState, subState, result, ...end, ...(failedCommand && { failedCommand }), unit };
+  if (details === undefined) return { ...state, log: [] };
+  // On a busy node, the journal cannot tell the unit of a process that exits right after its last line. Only the name
+  // of the daemon identifies that line.
+  const name = activeState !== 'active' && mainExitCode !== 0 ? identifiers[details.id] : undefined;
+  const [{ lines: log }, byName] = await Promise.all([
+    // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
+    readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
+    name ? run(search, journalctl(50, `--since=@${secondsOf(since)}`, `--identifier=${name}`)) : undefined,
+  ]);
+  const unowned = linesOf(byName?.stdout ?? '').filter(line => !log.includes(line));
+  return { ...state, log: digest([...unowned, ...log]).map(shorten) };
+}
+
+async function askTool(
+  search: Search,
+  argv: readonly string[],
+  keep = (all: string[]) => all,
+): Promise<OutputEvidence> {
+  const { stdout = '', stderr = '', exitCode = null, ...end } = await run(search, argv);
+  const all = keep(linesOf(`${stdout}\n${stderr}`));
+  const lines = all.slice(0, mostLines).map(shorten);
+  return { command: argv.join(' '), exitCode, problem: problemOf(end), lines, cut: all.length - lines.length };
+}
+
+function run({ ports, signal }: Search, argv: readonly string[]): Promise<Partial<CommandResult>> {
+  const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
+  return ports.commands.run(argv, options).catch(() => ({ spawnError: 'aborted' }));
+}
+
+function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult>): string {
+  if (late) return noAnswer;
+  if (spawnError !== undefined) return spawnError === 'ENOENT' ? 'not installed' : `cannot be run (${spawnError})`;
+  return signal === undefined ? '' : `killed by ${signal}`;
+}
+
+function shorten(line: string): string {
+  const safe = redact(line);
+  return safe.length > longestLine ? `${safe.slice(0, longestLine - 1)}…` : safe;
+}
+
+/** Lines that every healthy start of corosync and pacemaker logs. */
+const chatter = new RegExp(
+  [
+    String.raw`^\s*\[(?:SERV|WD|QB) *\] (?:Service engine (?:un)?loaded|Unloading all|server name|withdrawing|resource |no resources|Watchdog not enabled by configuration)`,
+    String.raw`^\s*\[(?:MAIN|KNET|TOTEM) *\] (?:Corosync built-in|pmtud: MTU manually|link: Resetting MTU|Configuring link|totemknet initialized|Initializing transport|Please migrate)`,
+    String.raw`^\s*\[QUORUM\] (?:Sync|Using quorum provider|Members\[0\])`,
+    String.raw`^\s*notice: (?:Starting Pacemaker|Additional logging|Connecting to corosync|OCF resource agent search|Setting #|Recorded local|Calculated transition|Transition \d|Disconnect|Cluster does not have watchdog)`,
+    String.raw`successfully started and accepting connections|Blind faith: not fencing unseen`,
+  ].join('|'),
+);
+
+/** The cause is near the beginning, the end of the process at the end. */
+const firstLines = 15;
+
+/**
+ * Removes lines of healthy starts, and repeated lines that differ only in numbers, so that the messages of a daemon
+ * that restarts again and again do not hide its reason. Keeps 40 lines at most.
+ */
+export function digest(log: readonly string[]): string[] {
+  const told = new Set<string>();
+  const lines = log.filter(line => {
+    const kind = line.replace(/\d+/g, '0');
+    if (chatter.test(line) || told.has(kind)) return false;
+    told.add(kind);
+    return true;
+  });
+  const cut = lines.length - mostLines + 1;
+  return lines.length <= mostLines ? lines : lines.toSpliced(firstLines, cut, `(${cut} lines left out)`);
+}

@@ -1,17 +1,6 @@
 /** All messages by code. A released code keeps its meaning. */
-import { installMessages } from './installs.ts';
-import { recordMessages } from './records.ts';
-import { runMessages } from './runs.ts';
-import { systemMessages } from './systems.ts';
-import { usageMessages } from './usage.ts';
-
-export const messages = {
-  ...usageMessages,
-  ...runMessages,
-  ...installMessages,
-  ...systemMessages,
-  ...recordMessages,
-} as const;
+import { changeMessages } from './changes.ts';
+import { exitsWith, failure, late, misuse, notice } from './entry.ts';
 
 export type MessageCode = keyof typeof messages;
 
@@ -49,3 +38,243 @@ export class ToldError extends Error {
     this.exitCode = messages[this.code].exit ?? 1;
   }
 }
+
+export const messages = {
+  ...changeMessages,
+
+  // Wrong usage. Nothing was changed.
+  'needs-root': misuse(
+    '{what}: run it as root, or only look with: {look}',
+    'This command changes what runs, what is enabled, or a file under /etc. Only root may do that.',
+    'Run it with `sudo`. The command at the end of the message only looks and needs no root.',
+  ),
+  'option-misplaced': misuse(
+    '{what}: leave out {options}',
+    'The option has no meaning together with the rest of the command line.',
+    'Leave it out. `muster VERB --help` shows which options go together.',
+  ),
+  'by-hand-only': misuse(
+    '--recover restarts daemons and cannot be used at boot: remove it from the unit, and run it in a shell',
+    '`--recover` asks before it restarts daemons. At boot nobody can answer, and a restart at every boot would hide the real fault.',
+    'Remove `--recover` from the unit and use it in a shell.',
+  ),
+  'no-terminal': misuse(
+    '--recover asks before it restarts anything, and there is no terminal: run it in one, or add --yes',
+    'The question before a restart needs a terminal on stdin and stderr. A pipe, cron and `ssh` without `-t` have none.',
+    'Run it in a terminal, or add `--yes`. `--dry-run` shows what it would do.',
+  ),
+  'no-shell': misuse(
+    'muster completion needs the name of a shell: bash, zsh or fish',
+    'Each shell has its own completion script.',
+    'Name the shell. `muster completion --help` shows where each shell looks for the script.',
+  ),
+  'unknown-name': misuse(
+    'no such {what}: {names}',
+    'The name is misspelt or stands in another file, or the run in progress started with an older version of the file. Nothing was done, not even for the names that exist.',
+    'Use one of the names in the message.',
+  ),
+  'option-value': misuse(
+    '{option} needs {what}, not {given}',
+    'muster cannot read the value. Times need a unit (`500ms`, `30s`, `2min`, `1h`), and numbers are whole.',
+    'Write the value as the message says.',
+  ),
+  'value-missing': misuse(
+    '{option} needs a value: {option} <{what}>',
+    'The option is the last word of the command line, so its value is missing.',
+    'Add the value. `muster VERB --help` shows what is allowed.',
+  ),
+  'argument-missing': misuse(
+    '{verb} needs at least one {what}; see: {verb} --help',
+    'The command acts on names, and none was given.',
+    'Add a name. For `muster skip`, `muster status` shows what the run waits for.',
+  ),
+  'arguments-left': misuse(
+    '{verb} takes {most}: leave out {extra}',
+    'There are more words than the command takes. A value with a space in it needs quotes.',
+    'Remove the extra words. `muster VERB --help` shows what the command takes.',
+  ),
+  'wrong-usage': misuse(
+    '{reason}; see: muster --help',
+    'muster does not understand the command line, for the reason in the message.',
+    '`muster VERB --help` shows what the command takes, with examples.',
+  ),
+  'boot-name': misuse(
+    'no boot matches {name}: use {what}; see: muster report --list',
+    '`--boot` takes 0 for this boot, -1 for the previous one and so on, or the start of a boot id.',
+    '`muster report --list` shows the boots that are kept.',
+  ),
+  'boot-ambiguous': misuse(
+    '{name} matches {count} boots: type more of the boot id; see: muster report --list',
+    'Several boot ids start with these characters.',
+    'Type more of the id. `muster report --list` shows all of them.',
+  ),
+  'run-name': misuse(
+    'there is no run {name}: use 1 (the oldest one kept of that boot) to {most}',
+    '`--run` counts the runs of one boot. 1 is the oldest one that is kept.',
+    '`muster report --list` shows the runs.',
+  ),
+  'file-exists': misuse(
+    '{file} already exists and was not changed; to replace it: muster init --force; to compare first: muster init --stdout',
+    '`muster init` replaces a file only if it is the starter file and nobody has changed it.',
+    'Compare it with `muster init --stdout`. `muster init --force` replaces it.',
+  ),
+  'explore-alone': misuse(
+    '--explore makes its own scenarios: remove it or {option}',
+    '`--explore` makes up random events for the node, so the other option would have no effect.',
+    'Remove one of the two options.',
+  ),
+  'scenario-unreadable': misuse(
+    'the scenario {file} cannot be read: {reason}',
+    'The file given with `--scenario` does not exist, is not a regular file, or may not be read.',
+    'Check the path. It is relative to the current directory.',
+  ),
+
+  // systemd or its bus is missing, does not answer, or refuses a request.
+  'bus-unknown': failure(
+    "the user's systemd cannot be found: neither DBUS_SESSION_BUS_ADDRESS nor XDG_RUNTIME_DIR is set; log in as that user (su and sudo do not set them), or use: machinectl shell USER@",
+    "`su` and `sudo` do not set the variables that lead to the user's systemd.",
+    'Log in as that user, or use `machinectl shell USER@`. Without `--user`, muster works on the system.',
+  ),
+  'bus-address': failure(
+    '{source} is "{address}", but muster can use a unix:path=/… address only: unset the variable to use the default socket',
+    'The variable holds a type of address that muster does not support, such as `tcp:` or `unix:abstract=`.',
+    'Unset the variable. muster then finds the default socket.',
+  ),
+  'bus-path': failure(
+    '{source} names the socket "{path}", but its path must not contain ";", ":" or ",": unset the variable to use the default socket',
+    'These characters have a meaning of their own in an address.',
+    'Unset the variable, or give the socket another path.',
+  ),
+  'bus-silent': failure(
+    'systemd cannot be reached for {call}: the bus at {socket} did not work for {waited} ({reason}); see: systemctl status dbus.socket dbus.service',
+    'The D-Bus socket refuses connections, or accepts them and does not answer. muster needs it for every request to systemd.',
+    'See `systemctl status dbus.socket dbus.service`. `systemctl is-system-running` works without the bus.',
+  ),
+  'not-booted': failure(
+    'systemd is not running here (there is no /run/systemd/system), so muster can neither start nor check any service',
+    'This is a chroot, a container without systemd, or a rescue shell.',
+    'Boot the system, or use `systemd-nspawn --boot` instead of `chroot`. `muster rehearse`, `muster report`, `muster explain` and `muster schema` need no systemd.',
+  ),
+  'systemd-silent': failure(
+    'systemd did not answer {call} within {waited} (over {socket}): it is stuck or overloaded; see: journalctl -b _PID=1',
+    'systemd is stuck, for example on a mount that hangs, or the machine is overloaded. A run then ends as `late` (124). At boot it starts again.',
+    'See `journalctl -b _PID=1 -e`, `uptime` and `ps -eo pid,stat,wchan:20,args | grep " D"`.',
+  ),
+  'bus-lost': failure(
+    'the connection to systemd broke before it answered, so the request may or may not have been carried out: run the command again',
+    'systemd or the bus was restarted during a request.',
+    'Repeat the command. It keeps what is already done.',
+  ),
+  'bus-closed': failure(
+    'muster closed its connection before systemd answered: run the command again',
+    'muster was about to end and had closed its connection.',
+    'Repeat the command. If it happens again, report it.',
+  ),
+  'systemd-refused': failure(
+    'systemd refused to {purpose}: {reason}',
+    'The message ends with the words of systemd and the name of its error.',
+    'Follow them, and see `systemctl status UNIT`.',
+  ),
+  'systemd-late': exitsWith(late)(
+    'systemd did not report the state of the units within the deadline; see: systemctl status dbus.socket dbus.service',
+    'muster could not read the state of the cluster services within `deadline:`.',
+    'See `systemctl status dbus.socket dbus.service`.',
+  ),
+  'systemd-strange': failure(
+    'systemd gave an answer that muster does not understand: {answer}; report it with the output of: systemctl --version',
+    'The answer has a form that no supported systemd (239 or newer) uses.',
+    'Report the message together with `systemctl --version`.',
+  ),
+  'unit-name-invalid': failure(
+    '"{unit}" is not a valid unit name: it needs a type, such as .service, and no spaces',
+    'A unit name needs a type, such as `.service`, and has no spaces.',
+    'Correct the name where it is written.',
+  ),
+  'daemons-unseen': notice(
+    'the state of the daemons is unknown: {reason}',
+    'systemd did not answer, so `muster status` shows the last run only.',
+    'Look up the code in the reason with `muster explain`.',
+  ),
+
+  // Reports of runs. None of these messages makes a run fail.
+  'reports-unreadable': failure(
+    'the reports in {folder} cannot be read: {reason}',
+    'This user may not read the folder, or its disk is broken.',
+    'Run the command as root. Check `ls -ld /var/lib/muster/boots` and `findmnt -T /var/lib/muster/boots`.',
+  ),
+  'no-report': failure(
+    'no finished run is recorded in {folder}; see whether one is in progress: muster status',
+    'No run has finished on this node since muster was installed, or none could be saved. A dry run leaves no report.',
+    '`muster up` makes a report. For a run in progress, see `muster status`.',
+  ),
+  'boot-not-kept': failure(
+    '{what}; see: muster report --list',
+    'muster did not run in that boot, or the boot is older than the 50 that are kept.',
+    '`muster report --list` shows the boots that are kept.',
+  ),
+  'run-not-kept': failure(
+    'there is no run {name} in {boot}, which has {has}; see: muster report --list',
+    'The boot had fewer runs, or the run is older than the 20 that are kept of each boot.',
+    '`muster report --list` shows the runs that are kept.',
+  ),
+  'nothing-to-compare': failure(
+    'there is nothing to compare with: {why}; see: muster report --list',
+    'A comparison needs a run of another boot. `--compare all` uses only runs that were started in the same way and, like this one, started services or did not.',
+    '`muster report --list` shows what is kept. `muster report --compare -1` compares with the previous boot, whatever happened in it.',
+  ),
+  'compared-with-itself': failure(
+    '{boot} cannot be compared with itself: name another boot; see: muster report --list',
+    '`--boot` and `--compare` name the same boot.',
+    'Name another boot. `muster report --list` shows them.',
+  ),
+  'report-not-kept': notice(
+    'the report could not be saved: {reason}; until the next run starts, muster report still shows it',
+    '/var/lib/muster is full or read-only. The run itself is not affected.',
+    'Check `df /var/lib/muster` and `findmnt -T /var/lib/muster`.',
+  ),
+  'record-skipped': notice(
+    '{file} is skipped: {reason}',
+    'The file is damaged, may not be read, or was written by a newer muster. The other reports are shown.',
+    'Nothing, or delete the file.',
+  ),
+  'runs-skipped': notice(
+    '{file}: {lost} of {all} runs are damaged and are not shown',
+    'A crash or a broken disk has damaged part of the file.',
+    'Nothing.',
+  ),
+  'record-not-removed': notice(
+    'the old report {file} could not be removed, which does no harm: {reason}',
+    'The disk is read-only or broken. Nothing depends on the old report.',
+    'Check `ls -l /var/lib/muster/boots` and `findmnt -T /var/lib/muster/boots`.',
+  ),
+  'records-unlisted': notice(
+    'earlier reports are not shown, because their folder cannot be read: {reason}',
+    'This user may not read the folder, or its disk is broken.',
+    'Run the command as root. Check `ls -ld /var/lib/muster/boots`.',
+  ),
+  'state-unwritable': notice(
+    'muster status and muster skip cannot see this run, because {file} cannot be written: {reason}',
+    '/run is full or read-only. The run continues.',
+    'Check `df /run`. To follow the run: `journalctl -b -u muster`.',
+  ),
+  'run-unseen': notice(
+    'the state of the run in progress cannot be read: {reason}',
+    'This user may not read the file of the run in progress.',
+    'Run the command as root. Check `ls -l /run/muster`.',
+  ),
+  'report-earlier-boot': notice(
+    'this report is from an earlier boot ({boot}), because no run has finished in this one; for the state now: muster status',
+    'The newest report comes from an earlier boot. In a report as text, the message stands at the top as `NOTE`.',
+    '`muster status` shows whether a run started in this boot.',
+  ),
+  'report-older': notice(
+    'this is an earlier report: the run started at {begun} {what}; see how far it got: muster status',
+    'The newer run is still in progress, or was killed before it could save its report.',
+    '`muster status` shows how far it got.',
+  ),
+  'release-untold': notice(
+    'the node was released, but the journal does not say by whom',
+    '`systemd-cat` could not write to the journal.',
+    'Record the release elsewhere if your site needs that.',
+  ),
+};

@@ -1,10 +1,10 @@
-/** The daemons whose readiness muster can check. */
-import type { Ports } from '../ports.ts';
+/** The daemons whose readiness muster can check, and the check of pcsd. */
+import type { Files, Ports } from '../ports.ts';
+import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { corosyncReadiness, qdeviceReadiness } from './corosync.ts';
 import { pacemakerRemoteReadiness } from './pacemaker-remote.ts';
 import { pacemakerReadiness } from './pacemaker.ts';
-import { pcsdReadiness } from './pcsd.ts';
-import type { Readiness, ReadinessOptions } from './readiness.ts';
+import { unmet, type Readiness, type ReadinessOptions } from './readiness.ts';
 
 const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) => Readiness>> = {
   'corosync.service': corosyncReadiness,
@@ -18,3 +18,35 @@ const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) =
 export function readinessOf(unit: string, ports: Ports, options: ReadinessOptions): Readiness | undefined {
   return known[unit]?.(ports, options);
 }
+
+const socket = '/run/pcsd.socket';
+const defaultPort = 2224;
+const timeout = 5000;
+
+/**
+ * Ready when pcsd answers on its unix socket, or else on its TLS port, where "not authorised" is an answer too. `pcs
+ * status pcsd` does not help, because it calls a node without known-hosts offline.
+ */
+export function pcsdReadiness({ files, network }: Ports): Readiness {
+  const look: Readiness['look'] = async signal => {
+    const hasSocket = (await files.type(socket).catch(() => undefined)) === 'socket';
+    const target = hasSocket ? { socket } : await readEndpoint(files);
+    const where = 'socket' in target ? socket : `port ${target.tlsPort}`;
+    const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
+    if (typeof answer === 'string') return unmet(`pcsd does not answer on ${where}: ${answer}`);
+    if (answer.status >= 500) return unmet(`pcsd answers on ${where} with HTTP status ${answer.status}`);
+    return { status: 'met', reason: `answers on ${where}` };
+  };
+  return { every: 250, look };
+}
+
+/** The first address of pcsd without the socket, as before pcs 0.11. */
+async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; readonly host: string }> {
+  const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
+  const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
+  const [port] = /^\d+/.exec(values.get('PCSD_PORT') ?? '') ?? [];
+  return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };
+}
+
+/** The address to ask if pcsd listens on all addresses of a family. pcsd takes `::` for IPv6 only. */
+const loopbackOf: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };

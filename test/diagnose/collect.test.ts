@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { collect, digest, toolLimit } from '../../src/diagnose/collect.ts';
+import { collect, digest, toolLimit } from '../../src/diagnose/diagnosis.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
 import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
 import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';

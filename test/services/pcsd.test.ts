@@ -7,7 +7,7 @@ import {
   type LocalAnswer,
   type VirtualFiles,
 } from '../../src/rehearsal/virtual/host.ts';
-import { pcsdReadiness } from '../../src/services/pcsd.ts';
+import { pcsdReadiness } from '../../src/services/known-services.ts';
 
 const page = '/remote/check_auth';
 const socket = '/run/pcsd.socket';

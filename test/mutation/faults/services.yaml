@@ -42,7 +42,7 @@ src/services/pacemaker.ts:
     code: 'nodes.find(each => each.name === name)'
     becomes: nodes[0]
 
-src/services/pcsd.ts:
+src/services/known-services.ts:
   test: test/services/pcsd.test.ts
   error-is-an-answer:
     means: a pcsd that answers each request with an error counts as working
