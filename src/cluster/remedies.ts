@@ -1,8 +1,6 @@
 /** Remedies that several messages share, in the commands that this node has. */
 import type { Files } from '../ports.ts';
 
-// Remedies for corosync.conf that findings, causes and readiness share.
-
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
 
 export const addQuorumProvider =
@@ -14,6 +12,19 @@ export const getCorosyncConf =
 /** Debian's installer writes `127.0.1.1 NAME`, and that line wins over a correct one. */
 export const correctHosts =
   'remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address';
+
+/** The log of the unit names the error. */
+export function fixErrorIn(unit: string): string {
+  return `find the error and fix it: journalctl -b -u ${unit} | tail -30`;
+}
+
+export const addListenAddress =
+  'configure the address or correct the setting; if the address appears late at boot, add an `address` prerequisite for it';
+
+/** For a daemon that runs but does not answer. `ps` shows the state T for a stopped process. */
+export function resumeOrFindLoad(processes: string): string {
+  return `check its state: ps -o pid,stat,wchan:20,args ${processes}; if it is stopped (T), resume it: kill -CONT PID; otherwise check load and I/O: uptime; dmesg | tail`;
+}
 
 /** Remedies for programs that are missing. */
 export const installHints = {
@@ -54,11 +65,9 @@ export async function inOwnTool(text: string, files: Pick<Files, 'type'>): Promi
 }
 
 /** False if it cannot be known. */
-export function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean> {
-  return Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).then(
-    ([pcs, crm]) => pcs === undefined && crm !== undefined,
-    () => false,
-  );
+export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean> {
+  const [pcs, crm] = await Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).catch(() => []);
+  return pcs === undefined && crm !== undefined;
 }
 
 /** An explanation with the commands of both, for readers on any node. */

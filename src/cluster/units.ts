@@ -22,7 +22,7 @@ export function lastOfTheCluster(units: readonly string[]): string | undefined {
 }
 
 /** Those behind pacemaker (or pacemaker_remote; without both, behind corosync), of a list in the order of its start. */
-export function behindTheCluster<Service extends Services[number]>(services: readonly Service[]): readonly Service[] {
+export function behindTheCluster<Service extends Services[number]>(services: readonly Service[]): Service[] {
   const units = services.map(({ unit }) => unit);
   const last = lastOfTheCluster(units);
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);

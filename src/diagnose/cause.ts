@@ -70,7 +70,7 @@ export function anyOf(...finds: readonly Find[]): Find {
 }
 
 /** Holds if it returns true or a sign. */
-export type Test = (evidence: Case) => boolean | Sign | undefined;
+type Test = (evidence: Case) => boolean | Sign | undefined;
 
 export function when(test: Test, find: Find): Find {
   return evidence => (test(evidence) ? find(evidence) : undefined);
@@ -82,19 +82,4 @@ export function unless(test: Test, find: Find): Find {
 
 export function isActive(unit: string): Test {
   return ({ units }) => units.find(each => each.unit === unit)?.activeState === 'active';
-}
-
-// Remedies that several causes share.
-
-/** The log of the unit names the error. */
-export function fixErrorIn(unit: string): string {
-  return `find the error and fix it: journalctl -b -u ${unit} | tail -30`;
-}
-
-export const addListenAddress =
-  'configure the address or correct the setting; if the address appears late at boot, add an `address` prerequisite for it';
-
-/** For a daemon that runs but does not answer. `ps` shows the state T for a stopped process. */
-export function resumeOrFindLoad(processes: string): string {
-  return `check its state: ps -o pid,stat,wchan:20,args ${processes}; if it is stopped (T), resume it: kill -CONT PID; otherwise check load and I/O: uptime; dmesg | tail`;
 }

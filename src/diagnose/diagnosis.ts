@@ -22,12 +22,10 @@ import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
 import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
 import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
 
+type Answer = { readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined };
+
 /** Collects the evidence and finds the cause. Bounded in time and size; rejects only on abort. */
-export async function diagnose(
-  ports: Ports,
-  question: Question,
-  signal: AbortSignal,
-): Promise<{ readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined }> {
+export async function diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Answer> {
   const collected = await collect(ports, question, signal);
   signal.throwIfAborted();
   const { reason, culprit, units, outputs } = collected;
@@ -88,7 +86,8 @@ const longestLine = 240;
 /** Services that some clusters have in addition. */
 const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
 
-const tools: readonly (readonly string[])[] = [
+type Argv = readonly string[];
+const tools: readonly Argv[] = [
   quorumStatus,
   ['corosync-cfgtool', '-s'],
   ['crm_mon', '--one-shot', '--inactive'],
@@ -170,18 +169,14 @@ async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | 
   return { ...state, log: digest([...unowned, ...log]).map(shorten) };
 }
 
-async function askTool(
-  search: Search,
-  argv: readonly string[],
-  keep = (all: string[]) => all,
-): Promise<OutputEvidence> {
+async function askTool(search: Search, argv: Argv, keep = (all: string[]) => all): Promise<OutputEvidence> {
   const { stdout = '', stderr = '', exitCode = null, ...end } = await run(search, argv);
   const all = keep(linesOf(`${stdout}\n${stderr}`));
   const lines = all.slice(0, mostLines).map(shorten);
   return { command: argv.join(' '), exitCode, problem: problemOf(end), lines, cut: all.length - lines.length };
 }
 
-function run({ ports, signal }: Search, argv: readonly string[]): Promise<Partial<CommandResult>> {
+function run({ ports, signal }: Search, argv: Argv): Promise<Partial<CommandResult>> {
   const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
   return ports.commands.run(argv, options).catch(() => ({ spawnError: 'aborted' }));
 }

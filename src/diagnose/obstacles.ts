@@ -36,8 +36,6 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
   return Promise.all(found.map(async one => ({ ...one, remedy: await inOwnTool(one.remedy, ports.files) })));
 }
 
-type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
-
 /** Both signs are needed: the log line stays after a repair, and `cibadmin --bump` raises the epoch without a write. */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
@@ -165,6 +163,8 @@ function judge(scene: Scene): Obstacle | undefined {
   const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
   return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
 }
+
+type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
 
 function onLoopback({ votes, peers }: Scene): Found | undefined {
   const nodes = [{ name: 'this node', addresses: [votes.address] }, ...peers];

@@ -37,9 +37,8 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
   const daemons = [corosync, pacemaker, pacemakerRemote];
   const states = await ports.systemd.list([...daemons, ...lockUnits]);
   // A daemon counts as running unless it is certainly down.
-  const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(
-    unit => !['inactive', 'failed'].includes(unit.activeState),
-  );
+  const down = ['inactive', 'failed'];
+  const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(unit => !down.includes(unit.activeState));
   const [quorum, resources] = await Promise.all([
     votes && corosyncRuns ? lossOfQuorum(ports, signal) : undefined,
     pacemakerRuns || remoteRuns ? lookAtResources(ports, signal) : undefined,

@@ -1,6 +1,6 @@
 /** Why corosync does not start, does not answer, or does not find its peers. */
 import type { Evidence } from '../../cluster/evidence.ts';
-import { addQuorumProvider, correctHosts, getCorosyncConf } from '../../cluster/remedies.ts';
+import { addQuorumProvider, correctHosts, getCorosyncConf, resumeOrFindLoad } from '../../cluster/remedies.ts';
 import { corosync, pacemaker } from '../../cluster/units.ts';
 import {
   anyOf,
@@ -11,7 +11,6 @@ import {
   ofCluster,
   outputOf,
   printed,
-  resumeOrFindLoad,
   unless,
   when,
   withoutQuorum,

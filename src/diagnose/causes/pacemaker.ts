@@ -1,27 +1,23 @@
 /** Why pacemaker or pacemaker_remote does not start, does not stay, or does not join. */
+import { addListenAddress, fixErrorIn, resumeOrFindLoad } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote as remote } from '../../cluster/units.ts';
 import {
-  addListenAddress,
   anyOf,
   causes,
   culpritIs,
   endsFor,
-  fixErrorIn,
   isActive,
   logged,
   ofCluster,
   printed,
-  resumeOrFindLoad,
   unless,
   when,
   withoutQuorum,
   type Find,
 } from '../cause.ts';
 
-const notOnline = {
-  ...ofCluster,
-  why: 'pacemaker is running, but this node has not joined the cluster and runs no resources',
-};
+const runsNothing = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
+const notOnline = { ...ofCluster, why: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
 /** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';

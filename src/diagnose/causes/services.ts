@@ -1,14 +1,12 @@
 /** Why the other services fail, and failures that any service can have. */
-import { addQuorumDevice } from '../../cluster/remedies.ts';
+import { addListenAddress, addQuorumDevice, fixErrorIn } from '../../cluster/remedies.ts';
 import { qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { downs, factOf, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
 import {
-  addListenAddress,
   anyOf,
   causes,
   culpritIs,
-  fixErrorIn,
   hitStartLimit,
   isActive,
   lastMatch,
@@ -21,13 +19,13 @@ import {
   type Find,
 } from '../cause.ts';
 
-const withoutSbd = 'pacemaker does not start without sbd, because the watchdog must be able to reset this node';
+const needsSbd = 'pacemaker does not start without sbd, because the watchdog must be able to reset this node';
+const withoutSbd = { ...ofCluster, why: needsSbd };
 
 /** Failures of sbd, corosync-qdevice and dlm, which pacemaker may need. */
-export const companionCauses = causes(ofCluster, {
+export const companionCauses = causes(withoutSbd, {
   'sbd-watchdog': {
     message: 'sbd cannot open its watchdog',
-    why: withoutSbd,
     todo: 'check the watchdog and what uses it: ls -l /dev/watchdog*; fuser -v /dev/watchdog*; correct SBD_WATCHDOG_DEV, or load the driver (softdog only if there is no hardware watchdog)',
     find: sbdSays(
       /Cannot open watchdog device|isn't a valid watchdog-device|No watchdog device|watchdog device .*(?:busy|not exist)/i,
@@ -41,7 +39,6 @@ export const companionCauses = causes(ofCluster, {
   },
   'sbd-device': {
     message: 'sbd cannot open its device',
-    why: withoutSbd,
     todo: 'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; connect the disk or correct SBD_DEVICE; if the disk appears late at boot, add a `device` prerequisite for it',
     find: anyOf(
       sbdSays(
@@ -52,13 +49,11 @@ export const companionCauses = causes(ofCluster, {
   },
   'sbd-start-timeout': {
     message: 'sbd took longer to start than systemd allows',
-    why: withoutSbd,
     todo: 'if SBD_DELAY_START is set, raise TimeoutStartSec= to at least 1.2 times the delay: systemctl edit {unit}',
     find: inState(sbds, 'result', 'timeout'),
   },
   'sbd-failed': {
     message: 'sbd did not start',
-    why: withoutSbd,
     todo: fixErrorIn('{unit}'),
     find: inState(sbds, 'activeState', 'failed'),
   },
