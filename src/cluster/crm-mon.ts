@@ -23,28 +23,31 @@ const primitive = mapped(
   z.object({
     id: z.string(),
     resource_agent: text,
-    /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
     role: text,
     target_role: text,
     active: flag,
     managed: text,
     locked_to: optional,
     failed: flag,
-    /** Pacemaker will do nothing more about it by itself. */
     blocked: flag,
     node: list(z.object({ name: z.string() })),
   }),
-  ({ resource_agent, target_role, active, locked_to, node, ...each }) => ({
-    ...each,
+  each => ({
+    id: each.id,
+    /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
+    role: each.role,
+    failed: each.failed,
+    /** Pacemaker will do nothing more about it by itself. */
+    blocked: each.blocked,
     /** `ocf:pacemaker:controld`. Before 2.1, and on RHEL 8 always, crm_mon writes `ocf::pacemaker:controld`. */
-    agent: resource_agent.replace('::', ':'),
+    agent: each.resource_agent.replace('::', ':'),
     /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
-    disabled: target_role.toLowerCase() === 'stopped',
+    disabled: each.target_role.toLowerCase() === 'stopped',
     managed: each.managed !== 'false',
     /** The only node that it may run on, until that one is back from its shutdown (shutdown-lock). */
-    lockedTo: locked_to,
+    lockedTo: each.locked_to,
     /** The nodes where it is active. One that is `Starting` counts as active too. */
-    nodes: active ? node.map(({ name }) => name) : [],
+    nodes: each.active ? each.node.map(({ name }) => name) : [],
     /** It is being stopped. crm_mon does not say where. */
     stopping: each.role === 'Stopping',
   }),
@@ -73,7 +76,7 @@ function instancesOf(whole: Container, partOf: readonly string[] = [], replica?:
   return [
     ...[...whole.clone, ...whole.group, ...whole.bundle].flatMap(part => instancesOf(part, within(part), replica)),
     ...whole.replica.flatMap(part => instancesOf(part, within(part), within(part).join('/'))),
-    ...whole.resource.map(each => ({ ...each, partOf, replica })),
+    ...whole.resource.map(each => ({ partOf, replica, ...each })),
   ];
 }
 
@@ -115,7 +118,7 @@ const options = element({
 const attribute = mapped(z.object({ name: z.string(), value: text }), ({ name, value }) => [name, value] as const);
 const fenceEvent = z.object({ target: optional, status: text, action: text, completed: text, delegate: text });
 const document = z.object({
-  summary: element({ current_dc: element({ present: flag, name: optional }), cluster_options: options }),
+  summary: element({ current_dc: z.optional(z.object({ present: flag, name: optional })), cluster_options: options }),
   nodes: element({ node: list(crmNode) }),
   resources: container,
   node_attributes: element({ node: list(z.object({ name: z.string(), attribute: list(attribute) })) }),
@@ -128,7 +131,7 @@ const crmMon = mapped(document, ({ summary, nodes, resources, node_attributes, f
   const [error] = status.errors.error;
   if (nodes.node.length === 0 && error !== undefined) return withoutCluster(error);
   const { current_dc, cluster_options: options } = summary;
-  const dc = current_dc.present ? current_dc.name : undefined;
+  const dc = current_dc?.present ? current_dc.name : undefined;
   const fences = options['stonith-enabled'] !== 'false' && options['fencing-enabled'] !== 'false';
   // Without a DC, crm_mon reports every node as unclean. Without fencing, a node can stay unclean.
   const wanted = dc === undefined || !fences ? [] : nodes.node.filter(({ unclean }) => unclean).map(({ name }) => name);
