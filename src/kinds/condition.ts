@@ -1,7 +1,8 @@
 /** What every kind of prerequisite provides. The same kinds serve `ready:` of a service. */
 import type * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { NetworkWhy, Why } from '../lib/why.ts';
+import type { Why } from '../lib/why.ts';
+import { messageOf } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
 
 /**
@@ -20,13 +21,37 @@ export interface Observation {
   readonly why?: Why | undefined;
 }
 
+const observing =
+  (status: ObservationStatus) =>
+  (reason: string, hint?: string, why?: Why): Observation => ({
+    status,
+    reason,
+    ...withHint(hint),
+    ...(why && { why }),
+  });
+
+export const met = observing('met');
+export const unmet = observing('unmet');
+export const broken = observing('broken');
+export const unknown = observing('unknown');
+
+/** For `catch`: the observation of a check that has thrown. */
+export function asUnknown(what: string): (error: unknown) => Observation {
+  return error => unknown(`${what}: ${messageOf(error)}`);
+}
+
+/** For an observation: nothing where there is no hint. */
+export function withHint(hint: string | undefined): { readonly hint?: string } {
+  return hint === undefined ? {} : { hint };
+}
+
 export interface Condition {
   /** One look, now. Rejects only on abort. */
   look(signal: AbortSignal): Promise<Observation>;
   /** Reports the first observation as soon as it is known, and then every change, until abort. Repeats are allowed. */
   watch(tell: Tell, signal: AbortSignal): void;
   /** For polled kinds: how old an observation may be at the gate. Undefined for kinds that live on events. */
-  readonly freshFor: Milliseconds | undefined;
+  readonly freshFor?: Milliseconds | undefined;
   /**
    * Resolves when the watch has reported the current state, after another check if needed. Called before a start, for
    * kinds whose own event may come late (a mount hides the path under it, a disk error makes a mount read-only) and for
@@ -67,12 +92,7 @@ export interface Kind<Settings> {
   readonly schema: z.ZodMiniType<Settings>;
   /** How a person names it in one line: `tcp nas.example.com:2049`. */
   describe(settings: Settings, describePart: (part: PartSpec) => string): string;
-  condition(
-    settings: Settings,
-    polling: Polling,
-    ports: Ports,
-    conditionOfPart: (part: PartSpec) => Condition,
-  ): Condition;
+  condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;
 }
 
 /** The pauses between checks of polled kinds: from `initial` by `factor` up to `every`, with jitter. */
@@ -81,30 +101,4 @@ export interface Polling {
   readonly factor: number;
   readonly every: Milliseconds;
   readonly jitter: boolean;
-}
-
-// What to do about a host that does not answer, by the reason.
-
-export const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
-export const checkCarrier = 'check the cable, the switch port or the lower interface';
-const nameServers = 'check the name servers in /etc/resolv.conf and the route to them: ip route';
-
-const hints: Readonly<Partial<Record<NetworkWhy, (host: string) => string>>> = {
-  refused: () => 'the host answers, but nothing listens on that port yet',
-  silent: host => `${host} is down or unreachable, or a firewall drops the packets`,
-  'no-route': host => `${host} does not answer on its network, or a firewall rejects it; see: ip neigh`,
-  unreachable: host => `there is no route to ${host} yet; see: ip route`,
-  'unknown-name': host => `${checkNames}: getent ahosts ${host}`,
-  'name-server-silent': () => nameServers,
-  'name-server-failed': () => nameServers,
-};
-
-/** `host` as in the file. Undefined if the reason already says enough. */
-export function networkHint(why: NetworkWhy | undefined, host: string): string | undefined {
-  return why && hints[why]?.(host);
-}
-
-/** For an observation: nothing where there is no hint. */
-export function withHint(hint: string | undefined): { readonly hint?: string } {
-  return hint === undefined ? {} : { hint };
 }

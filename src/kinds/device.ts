@@ -1,119 +1,77 @@
 /** `device: PATH`: a block device is there, and udev is done with it. Lives on D-Bus signals and inotify. */
 import * as z from 'zod/mini';
-import { ignoreAbort, oneAtATime, untilAborted } from '../lib/async.ts';
-import { noted } from '../lib/schema.ts';
-import { messageOf } from '../lib/words.ts';
+import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
-import type { Condition, Kind, Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { textField, withRules } from './fields.ts';
 import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
-
-export interface DeviceSettings {
-  /** Without doubled or trailing slashes. */
-  readonly device: string;
-  readonly count?: number | undefined;
-}
+import { checker, eventKind } from './poll.ts';
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
-const retryAfter = 2000;
 
-const devicePath = z.pipe(
-  noted(
-    z.string({ error: 'must be the path of a block device, such as `/dev/mapper/data`' }).check(
-      z.refine(text => isDevicePath(text), {
-        error: issue => badDevice(String(issue.input)),
-      }),
-    ),
-    { pattern: '^/+dev/', examples: ['/dev/mapper/data', '/dev/disk/by-id/wwn-0x5000c500a1b2c3d4', '/dev/drbd0'] },
-  ),
-  z.transform(text => simplifyPath(text) ?? text),
-);
+const devicePath = textField({
+  error: 'must be the path of a block device, such as `/dev/mapper/data`',
+  read(text) {
+    const path = simplifyPath(text) ?? '';
+    return /^\/dev\/./.test(path) && deviceUnitName(path) !== undefined ? path : undefined;
+  },
+  explain(text, shown) {
+    const [, tag, value = ''] = /^(UUID|LABEL|PARTUUID|PARTLABEL)="?([^"]+?)"?$/.exec(shown) ?? [];
+    const meant = tag === undefined ? `/dev/${shown}` : `/dev/disk/by-${tag.toLowerCase()}/${nameByUdev(value)}`;
+    const example = tag !== undefined || /^[a-z]+[\w-]*$/.test(text) ? meant : '/dev/mapper/data';
+    return `\`${shown}\` cannot be a device: write its path below \`/dev\`, such as \`${example}\``;
+  },
+  pattern: '^/+dev/',
+  examples: ['/dev/mapper/data', '/dev/disk/by-id/wwn-0x5000c500a1b2c3d4', '/dev/drbd0'],
+});
 
-export const device: Kind<DeviceSettings> = {
+export const device = eventKind({
   key: 'device',
   metWhen: 'the block device exists and udev has finished with it',
-  polled: false,
-  schema: z
-    .strictObject({ device: devicePath, count: countField })
-    .check(z.refine(({ device, count }) => count === undefined || device.includes('*'), needsPattern)),
+  schema: withRules(z.strictObject({ device: devicePath, count: countField }), ({ device, count }, refuse) => {
+    if (count !== undefined && !device.includes('*')) refuse('count', needsPattern);
+  }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
-  condition: (settings, _polling, ports) => deviceCondition(settings, ports),
-};
-
-function badDevice(text: string): string {
-  const shown = text.slice(0, 60);
-  const [, tag, value = ''] = /^(UUID|LABEL|PARTUUID|PARTLABEL)="?([^"]+?)"?$/.exec(shown) ?? [];
-  const meant = tag === undefined ? `/dev/${shown}` : `/dev/disk/by-${tag.toLowerCase()}/${nameByUdev(value)}`;
-  const example = tag !== undefined || /^[a-z]+[\w-]*$/.test(text) ? meant : '/dev/mapper/data';
-  return `\`${shown}\` cannot be a device: write its path below \`/dev\`, such as \`${example}\``;
-}
+  condition({ device, count }, ports) {
+    const { look, watchEach } = pathsOf(device, count, ports.files, path => observe(path, ports));
+    return {
+      look: signal => untilAborted(look(), signal),
+      watch(tell, signal) {
+        const check = checker({ look, tell, needsRetry: seen => seen.status === 'unknown' }, ports.clock, signal);
+        ports.files.watch(udevSocket, check, signal);
+        watchEach((path, until) => {
+          const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
+          ports.files.watch(path, check, until);
+          if (unit !== undefined) ports.systemd.watch(unit, check, until);
+        }, signal);
+        check();
+      },
+    };
+  },
+});
 
 /** udev escapes characters that a device name must not contain: `my\x20data`. */
 export function nameByUdev(label: string): string {
-  return label.replaceAll(
-    /[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu,
-    sign => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`,
-  );
-}
-
-function isDevicePath(text: string): boolean {
-  const simple = simplifyPath(text);
-  return simple !== undefined && /^\/dev\/./.test(simple) && deviceUnitName(simple) !== undefined;
-}
-
-function deviceCondition({ device, count }: DeviceSettings, ports: Ports): Condition {
-  const paths = pathsOf(device, count, ports.files);
-  const look = () => paths.observe(path => observe(path, ports));
-  return {
-    look: signal => untilAborted(look(), signal),
-    watch(tell, signal) {
-      const lookNow = oneAtATime(async () => {
-        const observation = await look();
-        if (signal.aborted) return;
-        tell(observation);
-        if (observation.status === 'unknown')
-          void ports.clock.sleep(retryAfter, signal).then(lookNow, ignoreAbort(signal));
-      });
-      ports.files.watch(udevSocket, lookNow, signal);
-      paths.watch((path, until) => {
-        const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
-        ports.files.watch(path, lookNow, until);
-        if (unit !== undefined) ports.systemd.watch(unit, lookNow, until);
-      }, signal);
-      lookNow();
-    },
-    freshFor: undefined,
-  };
+  const escape = (sign: string) => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
 async function observe(path: string, { files, systemd }: Ports): Promise<Observation> {
-  try {
-    const type = await files.type(path);
-    if (type === undefined) {
-      return {
-        status: 'unmet',
-        reason: `${path} does not exist`,
-        hint: /[*?[]/.test(path)
-          ? 'a pattern has only `*`, and needs `count:` with the number of devices'
-          : 'its disk or the path to it is missing; see: lsblk',
-      };
-    }
-    if (type !== 'block') return { status: 'unmet', reason: `${path} is a ${type}, not a block device` };
-    if ((await files.type(udevSocket)) === undefined) {
-      return { status: 'met', reason: `${path} exists (there is no udev to say whether it is ready)` };
-    }
-    // A match of a pattern may be too long for the name of a unit.
-    const unit = deviceUnitName(path);
-    if (unit === undefined || isUp((await systemd.list([unit]))[0])) return { status: 'met', reason: `${path} exists` };
-    return {
-      status: 'unmet',
-      reason: `${path} exists, but udev has not finished with it`,
-      hint: `see: udevadm info ${path}; SYSTEMD_READY=0 means that it must not be used yet`,
-    };
-  } catch (error) {
-    const why = messageOf(error);
-    return { status: 'unknown', reason: `${path} cannot be checked: ${why}` };
-  }
+  const type = await files.type(path);
+  if (type === undefined && /[*?[]/.test(path))
+    return unmet(`${path} does not exist`, 'a pattern has only `*`, and needs `count:` with the number of devices');
+  if (type === undefined) return unmet(`${path} does not exist`, 'its disk or the path to it is missing; see: lsblk');
+  if (type !== 'block') return unmet(`${path} is a ${type}, not a block device`);
+  if ((await files.type(udevSocket)) === undefined)
+    return met(`${path} exists (there is no udev to say whether it is ready)`);
+  // A match of a pattern may be too long for the name of a unit.
+  const unit = deviceUnitName(path);
+  if (unit === undefined || isUp((await systemd.list([unit]))[0])) return met(`${path} exists`);
+  return unmet(
+    `${path} exists, but udev has not finished with it`,
+    `see: udevadm info ${path}; SYSTEMD_READY=0 means that it must not be used yet`,
+  );
 }

@@ -3,137 +3,92 @@
  * URL, a header, or what the server says.
  */
 import * as z from 'zod/mini';
-import type { Milliseconds } from '../lib/duration.ts';
-import { noted } from '../lib/schema.ts';
-import { messageOf } from '../lib/words.ts';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
-import { networkHint, withHint, type Kind, type Observation } from './condition.ts';
-import { absolutePathPattern, expression, matches, tryTimeoutField } from './fields.ts';
-import { pollingCondition } from './poll.ts';
-
-export interface HttpSettings {
-  /** Includes its secrets. */
-  readonly http: string;
-  readonly method?: (typeof methods)[number] | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Undefined: 200 to 299. */
-  readonly status: readonly number[] | undefined;
-  readonly contains: string | undefined;
-  /** Path of a PEM file with the only authorities to trust. */
-  readonly ca: string | undefined;
-  readonly tryTimeout?: Milliseconds | undefined;
-}
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
+import { polledKind } from './poll.ts';
+import { unanswered } from './sockets.ts';
 
 const normally = 10_000;
 const example = '`https://nas.example.com:8443/health`';
 
-const url = z.pipe(
-  noted(
-    z
-      .string({ error: `must be a URL, such as ${example}` })
-      .check(z.refine(text => problemOf(text) === undefined, { error: issue => problemOf(String(issue.input)) ?? '' })),
-    { pattern: '^[Hh][Tt][Tt][Pp][Ss]?://', examples: ['https://nas.example.com:8443/health'] },
-  ),
-  z.transform(text => URL.parse(text)?.href ?? text),
-);
+/** The value includes its secrets. */
+const url = textField({
+  error: `must be a URL, such as ${example}`,
+  read: text => (problemOf(text) === undefined ? new URL(text).href : undefined),
+  explain: problemOf,
+  pattern: '^[Hh][Tt][Tt][Pp][Ss]?://',
+  examples: ['https://nas.example.com:8443/health'],
+});
 
 const badStatus = 'must be an HTTP status from 100 to 599, or a list of them';
-const status = z
-  .number({ error: badStatus })
-  .check(z.refine(code => Number.isInteger(code) && code >= 100 && code <= 599, { error: badStatus }));
-
-const methods = ['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS'] as const;
+const isStatus = (code: number) => Number.isInteger(code) && code >= 100 && code <= 599;
+const status = z.number(badStatus).check(z.refine(isStatus, badStatus));
+const statuses = mapped(z.union([status, z.array(status).check(z.minLength(1))], badStatus), codes => [codes].flat());
 
 /** A token of RFC 9110. With a length of its own, the server would wait for a body. */
 const headerName = /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i;
-
+const badName =
+  'a name cannot be sent: write `Name: value` with a space, and leave the length of the request to muster';
 /** YAML makes a boolean of `Metadata: true`. It would turn `1.10` into 1.1, so that needs quotes. */
-function isHeaderValue(value: unknown): boolean {
-  return typeof value === 'string'
-    ? /^[\t -~]*$/.test(value)
-    : typeof value === 'boolean' || Number.isSafeInteger(value);
-}
+const isHeaderValue = (value: unknown) =>
+  typeof value === 'string' ? /^[\t -~]*$/.test(value) : typeof value === 'boolean' || Number.isSafeInteger(value);
 
 /** No message repeats a name or a value: in `{ key:SECRET }`, YAML takes the secret for a part of the name. */
-const headers = z.pipe(
-  z
-    .record(z.string(), z.unknown(), { error: 'must be a mapping of names to values, such as `{ Metadata: "true" }`' })
-    .check(
-      z.refine(
-        given => Object.keys(given).every(name => headerName.test(name)),
-        'a name cannot be sent: write `Name: value` with a space, and leave the length of the request to muster',
-      ),
-      z.refine(
-        given => Object.values(given).every(isHeaderValue),
-        'each value must be one line of ASCII text, in quotes',
-      ),
+const headers = mapped(
+  z.record(z.string(), z.unknown(), 'must be a mapping of names to values, such as `{ Metadata: "true" }`').check(
+    z.refine(given => Object.keys(given).every(name => headerName.test(name)), badName),
+    z.refine(
+      given => Object.values(given).every(isHeaderValue),
+      'each value must be one line of ASCII text, in quotes',
     ),
-  z.transform(given => Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]))),
-);
-
-const pemPath = z.pipe(
-  noted(
-    z.string({ error: 'must be the path of a PEM file, such as `/etc/ssl/site-ca.pem`' }).check(
-      z.refine(text => simplifyPath(text) !== undefined, {
-        error: 'must be a path from the root without `..`, such as `/etc/ssl/site-ca.pem`',
-      }),
-    ),
-    { pattern: absolutePathPattern },
   ),
-  z.transform(text => simplifyPath(text) ?? text),
+  given => Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)])),
 );
 
-const schema = z.pipe(
-  z
-    .strictObject({
-      http: url,
-      method: noted(z.optional(z.enum(methods)), { description: 'the request, which has no body', default: 'GET' }),
-      headers: noted(z.optional(headers), { description: 'headers of the request', examples: [{ Metadata: 'true' }] }),
-      status: noted(z.optional(z.union([status, z.array(status).check(z.minLength(1))], { error: badStatus })), {
-        description: 'the expected status, or a list; without it 200 to 299',
-        examples: [[200, 401]],
-      }),
-      contains: noted(z.optional(expression('^state: green$')), {
-        description: 'a regular expression for the first MiB of the body',
-        examples: ['^state: green$'],
-      }),
-      ca: noted(z.optional(pemPath), {
-        description: 'a PEM file with the authorities to trust; without it, those of the system',
-        examples: ['/etc/ssl/site-ca.pem'],
-      }),
-      tryTimeout: tryTimeoutField(normally),
-    })
-    .check(
-      z.refine(({ method, contains }) => method !== 'HEAD' || contains === undefined, {
-        path: ['contains'],
-        error: 'the answer to HEAD has no body: leave out `contains` or `method`',
-      }),
-      z.refine(({ http, ca }) => ca === undefined || http.startsWith('https:'), {
-        path: ['ca'],
-        error: 'means nothing without TLS: write `https://` in the URL, or leave out `ca`',
-      }),
-    ),
-  z.transform((raw): HttpSettings => ({
-    ...raw,
-    status: typeof raw.status === 'number' ? [raw.status] : raw.status,
-    contains: raw.contains,
-    ca: raw.ca,
-  })),
-);
+const pemPath = textField({
+  error: 'must be the path of a PEM file, such as `/etc/ssl/site-ca.pem`',
+  read: simplifyPath,
+  explain: () => 'must be a path from the root without `..`, such as `/etc/ssl/site-ca.pem`',
+  pattern: '^/',
+});
 
-export const http: Kind<HttpSettings> = {
+const method = z.enum(['GET', 'HEAD', 'POST', 'PUT', 'OPTIONS']);
+const fields = z.strictObject({
+  http: url,
+  method: optional(method, 'the request, which has no body', { default: 'GET' }),
+  headers: optional(headers, 'headers of the request', { examples: [{ Metadata: 'true' }] }),
+  status: optional(statuses, 'the expected status, or a list; without it 200 to 299', { examples: [[200, 401]] }),
+  contains: containsField('the first MiB of the body', '^state: green$'),
+  ca: optional(pemPath, 'a PEM file with the authorities to trust; without it, those of the system', {
+    examples: ['/etc/ssl/site-ca.pem'],
+  }),
+  tryTimeout: tryTimeoutField(normally),
+});
+type Settings = z.infer<typeof fields>;
+
+export const http = polledKind({
   key: 'http',
   metWhen: 'the server answers with status 2xx, or with `status:`, and the body matches `contains:`',
-  polled: true,
-  schema,
+  schema: withRules(fields, ({ http, method, contains, ca }, refuse) => {
+    if (method === 'HEAD' && contains !== undefined)
+      refuse('contains', 'the answer to HEAD has no body: leave out `contains` or `method`');
+    if (ca !== undefined && !http.startsWith('https:'))
+      refuse('ca', 'means nothing without TLS: write `https://` in the URL, or leave out `ca`');
+  }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
-  condition: (settings, polling, ports) => {
-    const { tryTimeout = normally } = settings;
-    const look = (signal: AbortSignal) => ask({ ...settings, tryTimeout }, ports, signal);
-    return pollingCondition({ look, tryTimeout, polling }, ports);
-  },
-};
+  poll: ({ tryTimeout = normally, ...settings }, ports) => ({
+    tryTimeout,
+    async look(signal) {
+      const { http: url, method, headers, contains } = settings;
+      const ca = settings.ca && (await readAuthorities(settings.ca, ports));
+      if (typeof ca === 'object') return ca;
+      const request = { url, method, headers, ca, wantsBody: contains !== undefined };
+      return judge(settings, await ports.network.get(request, tryTimeout, signal));
+    },
+  }),
+});
 
 /** No message repeats the URL: there may be a password in it. */
 function problemOf(text: string): string | undefined {
@@ -144,100 +99,50 @@ function problemOf(text: string): string | undefined {
   const parsed = URL.parse(text);
   if (parsed === null || /\s/.test(text))
     return `is not a URL: look at the host, the port (1 to 65535) and for spaces; ${example} is one`;
-  return isEncoded(parsed.username) && isEncoded(parsed.password)
-    ? undefined
-    : 'has a `%` in its user or password that begins no code: write `%25` for the sign itself';
-}
-
-/** True if all `%` codes can be decoded, which is needed to send user and password. */
-function isEncoded(text: string): boolean {
   try {
-    decodeURIComponent(text);
-    return true;
+    // To send user and password, muster must decode them.
+    decodeURIComponent(`${parsed.username}:${parsed.password}`);
+    return undefined;
   } catch {
-    return false;
+    return 'has a `%` in its user or password that begins no code: write `%25` for the sign itself';
   }
 }
 
 function shown(url: string): string {
   const { protocol, host, pathname, search } = new URL(url);
-  const text = `${protocol}//${host}${pathname}`;
-  return `${text.length > 100 ? `${text.slice(0, 99)}…` : text}${search === '' ? '' : '?…'}`;
-}
-
-async function ask(
-  settings: HttpSettings & { readonly tryTimeout: Milliseconds },
-  ports: Ports,
-  signal: AbortSignal,
-): Promise<Observation> {
-  const ca = await readAuthorities(settings.ca, ports);
-  if ('status' in ca) return ca;
-  const { http: url, method, headers, contains } = settings;
-  const request = { url, method, headers, ca: ca.pem, wantsBody: contains !== undefined };
-  return judge(settings, await ports.network.get(request, settings.tryTimeout, signal));
+  return `${shorten(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
 }
 
 /** The text of the file, or why there is none. It is read at each check, because it may come with a mount. */
-async function readAuthorities(
-  path: string | undefined,
-  ports: Ports,
-): Promise<{ readonly pem: string | undefined } | Observation> {
-  if (path === undefined) return { pem: undefined };
-  try {
-    const pem = await ports.files.read(path);
-    if (pem === undefined)
-      return { status: 'unmet', reason: `${path} does not exist`, hint: 'copy it there, or correct `ca`' };
-    if (pem.includes('-----BEGIN CERTIFICATE-----')) return { pem };
-    return { status: 'unmet', reason: `${path} contains no certificate`, hint: '`ca` must name a PEM file' };
-  } catch (error) {
-    const why = messageOf(error);
-    return { status: 'unknown', reason: `${path} cannot be read: ${why}` };
-  }
+async function readAuthorities(path: string, { files }: Ports): Promise<string | Observation> {
+  const pem = await files.read(path).catch(asUnknown(`${path} cannot be read`));
+  if (typeof pem !== 'string') return pem ?? unmet(`${path} does not exist`, 'copy it there, or correct `ca`');
+  if (pem.includes('-----BEGIN CERTIFICATE-----')) return pem;
+  return unmet(`${path} contains no certificate`, '`ca` must name a PEM file');
 }
 
-function judge(settings: HttpSettings, answer: HttpAnswer | HttpFailure): Observation {
-  const name = shown(settings.http);
+const certificateHints: Readonly<Record<CertificateProblem, string>> = {
+  untrusted: 'if your own authority signed it, name its PEM file with `ca`',
+  'not-yet-valid': 'the clock of this machine may be slow; wait for it first with `after`',
+  expired: 'renew it on the server, or check whether the clock of this machine is fast',
+  'other-name': 'use a name in the URL that the certificate covers',
+};
+
+function judge({ http, status: wanted, contains, ca }: Settings, answer: HttpAnswer | HttpFailure): Observation {
+  const name = shown(http);
   if ('reason' in answer) {
-    const hint = answer.certificate
-      ? certificateHint(answer.certificate, settings.ca)
-      : networkHint(answer.why, new URL(settings.http).hostname);
-    return { status: 'unmet', reason: `${name}: ${answer.reason}`, why: answer.why, ...withHint(hint) };
+    const seen = unanswered(name, answer, new URL(http).hostname);
+    if (answer.certificate === 'untrusted' && ca !== undefined)
+      return { ...seen, hint: `${ca} does not contain the authority that signed it` };
+    return answer.certificate ? { ...seen, hint: certificateHints[answer.certificate] } : seen;
   }
   const { status, body } = answer;
-  const wanted = settings.status?.includes(status) ?? (status >= 200 && status <= 299);
-  if (!wanted) return unwanted(name, status);
-  if (settings.contains !== undefined && !matches(settings.contains, body)) {
-    const pattern = settings.contains.length > 40 ? `${settings.contains.slice(0, 39)}…` : settings.contains;
-    return {
-      status: 'unmet',
-      reason: `${name} answered with status ${status}, but the body does not match /${pattern}/`,
-    };
+  const answered = `${name} answered with status ${status}`;
+  if (wanted?.includes(status) ?? (status >= 200 && status <= 299)) {
+    if (contains === undefined || matches(contains, body)) return met(answered);
+    return unmet(`${answered}, but the body does not match /${shorten(contains, 40)}/`);
   }
-  return { status: 'met', reason: `${name} answered with status ${status}` };
-}
-
-function unwanted(name: string, status: number): Observation {
-  if (status >= 300 && status <= 399 && status !== 304) {
-    return {
-      status: 'unmet',
-      reason: `${name} answered with a redirect (status ${status})`,
-      hint: `muster does not follow redirects; give the final URL, or set \`status: ${status}\``,
-    };
-  }
-  return { status: 'unmet', reason: `${name} answered with status ${status}` };
-}
-
-function certificateHint(problem: CertificateProblem, ca: string | undefined): string {
-  switch (problem) {
-    case 'untrusted':
-      return ca === undefined
-        ? 'if your own authority signed it, name its PEM file with `ca`'
-        : `${ca} does not contain the authority that signed it`;
-    case 'not-yet-valid':
-      return 'the clock of this machine may be slow; wait for it first with `after`';
-    case 'expired':
-      return 'renew it on the server, or check whether the clock of this machine is fast';
-    case 'other-name':
-      return 'use a name in the URL that the certificate covers';
-  }
+  if (status < 300 || status > 399 || status === 304) return unmet(answered);
+  const hint = `muster does not follow redirects; give the final URL, or set \`status: ${status}\``;
+  return unmet(`${name} answered with a redirect (status ${status})`, hint);
 }

@@ -1,11 +1,11 @@
 /** Reads and watches the links, addresses and routes of this node through `ip`. */
 import * as z from 'zod/mini';
 import { installHints } from '../cluster/remedies.ts';
-import { ignoreAbort, oneAtATime, untilAborted } from '../lib/async.ts';
+import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
-import type { Ports } from '../ports.ts';
-import type { Condition, Observation } from './condition.ts';
-import { onceLater } from './poll.ts';
+import type { Commands, Ports } from '../ports.ts';
+import { unknown, type Condition, type Observation } from './condition.ts';
+import { checker } from './poll.ts';
 
 // One `ip monitor` for all prerequisites about links, addresses and routes. Any line, also one about lost lines (`No
 // buffer space available`), only means that something changed. muster then reads the whole state again.
@@ -13,178 +13,111 @@ import { onceLater } from './poll.ts';
 /** The monitor does not say when it begins to listen, so muster reads again after these delays. */
 const readAgainAfter = [1000, 5000];
 const restartAfter = 1000;
-/** Used after a failed reading, because there is no event when it would work again. */
-const retryAfter = 2000;
 
-/** A route disappears without a line of its own when its nexthop object does. */
+/** A route disappears without a line of its own when its nexthop object, link or address does. */
 const monitorArgv = ['ip', 'monitor', 'label', 'link', 'address', 'route', 'nexthop'];
 /** A routing daemon can cause many lines that change no link. */
 const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
 
-/** What can be read of the network. Rejects only on abort; the function itself is what its watchers share. */
-export type NetworkReader<Reading> = (ports: Pick<Ports, 'commands'>, signal: AbortSignal) => Promise<Reading>;
-
-export interface NetworkSubject<Reading> {
-  readonly read: NetworkReader<Reading>;
-  /** True if lines about routes matter to it. */
-  readonly ofRoutes: boolean;
-}
-
-const watchers = new WeakMap<Ports['commands'], NetworkWatcher>();
-
-/** A condition that judges the whole reading. */
-export function networkCondition<Known extends object>(
-  subject: NetworkSubject<Known | IpProblem>,
-  judge: (known: Known) => Observation,
-  ports: Ports,
-): Condition {
-  const observe = (reading: Known | IpProblem): Observation =>
-    'problem' in reading ? unseen(reading, subject.ofRoutes) : judge(reading);
-  return {
-    look: async signal => observe(await untilAborted(subject.read(ports, signal), signal)),
-    watch: (tell, signal) => watchNetwork(ports, subject, reading => tell(observe(reading)), signal),
-    freshFor: undefined,
-  };
-}
-
-export function unseen({ problem, hint }: IpProblem, ofRoutes = false): Observation {
-  const what = ofRoutes ? 'the routes' : 'the network interfaces';
-  return {
-    status: 'unknown',
-    reason: `muster cannot read ${what}: ${problem}`,
-    ...(hint === undefined ? {} : { hint }),
-  };
-}
-
-/** Reports the current reading, and again after each possible change, until abort. */
-export function watchNetwork<Reading>(
-  ports: Ports,
-  subject: NetworkSubject<Reading>,
-  tell: (reading: Reading) => void,
-  signal: AbortSignal,
-): void {
-  if (signal.aborted) return;
-  const watcher = watchers.get(ports.commands) ?? createWatcher(ports);
-  watchers.set(ports.commands, watcher);
-  watcher.add(subject, tell as Tell);
-  signal.addEventListener('abort', () => watcher.remove(subject.read, tell as Tell), { once: true });
-}
-
-type Tell = (reading: unknown) => void;
-
-/** One reading that watchers share. */
-interface Topic {
-  readonly subject: NetworkSubject<unknown>;
-  readonly listeners: Set<Tell>;
-  readonly abort: AbortController;
-  readonly read: () => void;
-  latest: { readonly reading: unknown } | undefined;
-}
-
-interface NetworkWatcher {
-  add(subject: NetworkSubject<unknown>, tell: Tell): void;
-  remove(read: NetworkReader<unknown>, tell: Tell): void;
-}
-
-function hasFailed(reading: unknown): boolean {
-  return typeof reading === 'object' && reading !== null && 'problem' in reading;
-}
-
-function createWatcher(ports: Ports): NetworkWatcher {
-  const topics = new Map<NetworkReader<unknown>, Topic>();
-  let monitoring: AbortController | undefined;
-
-  function changed(line: string): void {
-    const routesAlone = ofRoutesAlone.test(line);
-    for (const { subject, read } of topics.values()) if (subject.ofRoutes || !routesAlone) read();
-  }
-
-  function begin(subject: NetworkSubject<unknown>): Topic {
-    const abort = new AbortController();
-    const readLater = onceLater(() => topic.read(), retryAfter, ports.clock, abort.signal);
-    const topic: Topic = {
-      subject,
-      listeners: new Set(),
-      abort,
-      latest: undefined,
-      read: oneAtATime(async () => {
-        const reading = await subject.read(ports, abort.signal).catch(ignoreAbort(abort.signal));
-        if (abort.signal.aborted) return;
-        topic.latest = { reading };
-        for (const tell of [...topic.listeners]) tell(reading);
-        if (hasFailed(reading)) readLater();
-      }),
-    };
-    topics.set(subject.read, topic);
-    return topic;
-  }
-
-  /**
-   * A watch that begins before the monitor listens is included in the repeated readings. A later one needs a single
-   * reading.
-   */
-  function start(topic: Topic): void {
-    if (monitoring) {
-      topic.read();
-      return;
+/** Before Linux 5.3, the monitor fails because of `nexthop`. Its restarts then have everything read each second. */
+async function monitor({ commands, clock }: Ports, tell: (line: string) => void, signal: AbortSignal): Promise<void> {
+  const readAll = async (until: AbortSignal) => {
+    tell('');
+    for (const delay of readAgainAfter) {
+      await clock.sleep(delay, until).catch(ignoreAbort(until));
+      if (until.aborted) return;
+      tell('');
     }
-    monitoring = new AbortController();
-    void monitor(ports, { changed, readAll: () => topics.forEach(({ read }) => read()) }, monitoring.signal);
-  }
-
-  return {
-    add(subject, tell) {
-      const known = topics.get(subject.read);
-      const topic = known ?? begin(subject);
-      topic.listeners.add(tell);
-      if (!known) start(topic);
-      else if (topic.latest) tell(topic.latest.reading);
-    },
-    remove(read, tell) {
-      const topic = topics.get(read);
-      if (!topic?.listeners.delete(tell) || topic.listeners.size > 0) return;
-      topic.abort.abort();
-      topics.delete(read);
-      if (topics.size > 0) return;
-      monitoring?.abort();
-      monitoring = undefined;
-    },
   };
-}
-
-interface MonitorEvents {
-  readonly changed: (line: string) => void;
-  readonly readAll: () => void;
-}
-
-async function monitor(ports: Ports, { changed, readAll }: MonitorEvents, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const stream = new AbortController();
-    const ended = ports.commands.follow(monitorArgv, changed, signal).then(() => stream.abort());
-    readAll();
-    void readAgain(ports, readAll, AbortSignal.any([signal, stream.signal]));
+    const ended = commands.follow(monitorArgv, tell, signal).then(() => stream.abort());
+    void readAll(AbortSignal.any([signal, stream.signal]));
     await ended;
-    await ports.clock.sleep(restartAfter, signal).catch(ignoreAbort(signal));
+    await clock.sleep(restartAfter, signal).catch(ignoreAbort(signal));
   }
 }
 
-async function readAgain(ports: Ports, readAll: () => void, signal: AbortSignal): Promise<void> {
-  for (const delay of readAgainAfter) {
-    await ports.clock.sleep(delay, signal).catch(ignoreAbort(signal));
-    if (signal.aborted) return;
-    readAll();
-  }
+const watchMonitor = watchedTogether<string>((ports, tell, signal) => void monitor(ports, tell, signal));
+
+type About = 'network interfaces' | 'routes';
+
+interface IpProblem {
+  readonly problem: string;
+  readonly hint?: string;
 }
+
+export function unseen({ problem, hint }: IpProblem, about: About): Observation {
+  return unknown(`muster cannot read the ${about}: ${problem}`, hint);
+}
+
+export interface Subject<Known> {
+  /** Reports the current reading, and again after each possible change, until abort. */
+  readonly watch: Watch<Known | IpProblem>;
+  /** A condition that judges the whole reading. */
+  condition(ports: Ports, judge: (known: Known) => Observation): Condition;
+}
+
+/** A reading that all its watchers share. `read` rejects only on abort. */
+export function subject<Known extends object>(about: About, read: Ask<Ports, Known | IpProblem>): Subject<Known> {
+  const hasFailed = (reading: Known | IpProblem): reading is IpProblem => 'problem' in reading;
+  const watch = watchedTogether<Known | IpProblem>((ports, tell, signal) => {
+    const check = checker({ look: () => read(ports, signal), tell, needsRetry: hasFailed }, ports.clock, signal);
+    // A watch that joins a running monitor needs one reading of its own, and takes part in the repeated ones.
+    const changed: Listener<string> = (line, hasJoined) => {
+      if (hasJoined || about === 'routes' || !ofRoutesAlone.test(line)) check();
+    };
+    watchMonitor(ports, changed, signal);
+  });
+  return {
+    watch,
+    condition(ports, judge) {
+      const observe = (reading: Known | IpProblem) => (hasFailed(reading) ? unseen(reading, about) : judge(reading));
+      return {
+        look: async signal => observe(await untilAborted(read(ports, signal), signal)),
+        watch: (tell, signal) => watch(ports, reading => tell(observe(reading)), signal),
+      };
+    },
+  };
+}
+
+type Listener<Value> = (value: Value, hasJoined?: true) => void;
+type Watch<Value> = (ports: Ports, tell: Listener<Value>, signal: AbortSignal) => void;
+
+/** Runs one `watch` for all listeners on a node, until the last has left. One that joins gets the latest value. */
+function watchedTogether<Value>(watch: Watch<Value>): Watch<Value> {
+  type Shared = { listeners: Set<Listener<Value>>; over: AbortController; latest?: Value };
+  const running = new WeakMap<Commands, Shared>();
+  return (ports, tell, signal) => {
+    if (signal.aborted) return;
+    const shared: Shared = running.get(ports.commands) ?? { listeners: new Set(), over: new AbortController() };
+    const tellAll = (value: Value) => {
+      shared.latest = value;
+      for (const listener of [...shared.listeners]) listener(value);
+    };
+    const leave = () => {
+      shared.listeners.delete(tell);
+      if (shared.listeners.size > 0) return;
+      running.delete(ports.commands);
+      shared.over.abort();
+    };
+    running.set(ports.commands, shared);
+    shared.listeners.add(tell);
+    signal.addEventListener('abort', leave, { once: true });
+    if (shared.listeners.size === 1) watch(ports, tellAll, shared.over.signal);
+    else if (shared.latest !== undefined) tell(shared.latest, true);
+  };
+}
+
+type Ask<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answer>;
 
 /**
  * Callers that ask the same `Source` at the same time share one answer. A later caller asks again. The question is
  * aborted when all callers have given up.
  */
-export function askedTogether<Source extends object, Answer>(
-  ask: (source: Source, signal: AbortSignal) => Promise<Answer>,
-): (source: Source, signal: AbortSignal) => Promise<Answer> {
-  const open = new WeakMap<Source, Question<Answer>>();
-  const begin = (source: Source): Question<Answer> => {
+export function askedTogether<Source extends object, Answer>(ask: Ask<Source, Answer>): Ask<Source, Answer> {
+  const open = new WeakMap<Source, ReturnType<typeof begin>>();
+  const begin = (source: Source) => {
     const over = new AbortController();
     const question = { answer: ask(source, over.signal), over, waiting: 0 };
     open.set(source, question);
@@ -204,141 +137,98 @@ export function askedTogether<Source extends object, Answer>(
   };
 }
 
-interface Question<Answer> {
-  readonly answer: Promise<Answer>;
-  readonly over: AbortController;
-  waiting: number;
-}
-
-// What `ip -json address show` says, reduced to what prerequisites ask.
-
-export interface Link {
-  readonly name: string;
-  readonly alternativeNames: readonly string[];
-  /** Switched on by the administrator. */
-  readonly up: boolean;
-  readonly carrier: boolean;
-  /** `UP`, `DOWN`, `UNKNOWN` (loopback and tunnels), `DORMANT`, `LOWERLAYERDOWN`, … */
-  readonly operationalState: string;
-  readonly addresses: readonly LinkAddress[];
-}
-
-export interface LinkAddress {
-  readonly local: string;
-  /** Undefined if `ip` does not show it. */
-  readonly prefixLength: number | undefined;
-  /** Duplicate address detection is not over. */
-  readonly tentative: boolean;
-  /** Duplicate address detection found another owner. */
-  readonly duplicate: boolean;
-}
-
-/** All links, or why they could not be read. */
-export type LinkReading = { readonly links: readonly Link[] } | IpProblem;
-
-const row = z.object({
-  ifname: z.optional(z.string()),
-  altnames: z.optional(z.array(z.string())),
-  flags: z.optional(z.array(z.string())),
-  operstate: z.optional(z.string()),
-  addr_info: z.optional(
-    z.array(
-      z.object({
-        local: z.optional(z.string()),
-        prefixlen: z.optional(z.int()),
-        tentative: z.optional(z.boolean()),
-        dadfailed: z.optional(z.boolean()),
-      }),
-    ),
-  ),
-});
-
-const ask = askedTogether(async (commands: Ports['commands'], signal): Promise<LinkReading> => {
-  const answer = await askIp(['address', 'show'], row, { commands }, signal);
-  return 'rows' in answer ? { links: answer.rows.flatMap(toLink) } : answer;
-});
-
-/** Rejects only on abort. */
-export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<LinkReading> {
-  return ask(commands, signal);
-}
-
-export const linksSubject = { read: readLinks, ofRoutes: false };
-
-/** Older versions print an empty object for a link they filtered out. */
-function toLink(raw: z.infer<typeof row>): Link[] {
-  if (raw.ifname === undefined) return [];
-  const flags = raw.flags ?? [];
-  return [
-    {
-      name: raw.ifname,
-      alternativeNames: raw.altnames ?? [],
-      up: flags.includes('UP'),
-      carrier: flags.includes('LOWER_UP'),
-      operationalState: raw.operstate ?? 'UNKNOWN',
-      addresses: (raw.addr_info ?? []).flatMap(({ local, prefixlen, tentative, dadfailed }) =>
-        local === undefined
-          ? []
-          : [
-              {
-                local: canonicalAddress(local) ?? local,
-                prefixLength: prefixlen,
-                tentative: tentative === true,
-                duplicate: dadfailed === true,
-              },
-            ],
-      ),
-    },
-  ];
-}
-
-/** `network`: its address, or any address in it. The interface knows its length. */
-export function isInNetwork({ local, prefixLength }: LinkAddress, network: string): boolean {
-  if (local.includes(':') !== network.includes(':')) return false;
-  return prefixLength === undefined || networkAddress(local, prefixLength) === networkAddress(network, prefixLength);
-}
-
-// Asks `ip -json`, whose output does not depend on the version as its text does.
-
-export interface IpProblem {
-  readonly problem: string;
-  readonly hint?: string;
-}
-
 const timeout = 10_000;
 /** Enough for tens of thousands of routes. */
 const maxOutput = 16 * 1024 * 1024;
 
-/** The rows of the answer, or why there are none. Rejects only on abort. */
+/** Asks `ip -json`, whose output does not depend on the version as its text does. Rejects only on abort. */
 export async function askIp<Row>(
-  question: readonly string[],
+  question: string,
   row: z.ZodMiniType<Row>,
-  ports: Pick<Ports, 'commands'>,
+  commands: Commands,
   signal: AbortSignal,
-): Promise<{ readonly rows: readonly Row[] } | IpProblem> {
-  const result = await ports.commands.run(['ip', '-json', ...question], { timeout, signal, maxOutput });
-  const name = question.filter(word => !word.startsWith('-')).join(' ');
-  if (result.spawnError !== undefined) {
-    return {
-      problem: `ip cannot be run (${result.spawnError})`,
-      hint: installHints.ip,
-    };
-  }
+): Promise<Row[] | IpProblem> {
+  const name = question.replace(/^-\d /, '');
+  const result = await commands.run(['ip', '-json', ...question.split(' ')], { timeout, signal, maxOutput });
+  if (result.spawnError !== undefined)
+    return { problem: `ip cannot be run (${result.spawnError})`, hint: installHints.ip };
   if (result.timedOut) return { problem: `\`ip ${name}\` did not answer` };
   if (result.exitCode !== 0) return { problem: `\`ip ${name}\` failed: ${result.stderr.trim().split('\n')[0] ?? ''}` };
   if (result.stdout.length >= maxOutput) return { problem: `\`ip ${name}\` printed more than 16 MiB` };
-  return parse(result.stdout, name, row);
-}
-
-function parse<Row>(
-  text: string,
-  name: string,
-  row: z.ZodMiniType<Row>,
-): { readonly rows: readonly Row[] } | IpProblem {
   try {
-    const parsed = z.array(row).safeParse(JSON.parse(text.trim() || '[]'));
-    return parsed.success ? { rows: parsed.data } : { problem: `\`ip -json ${name}\` answered in an unknown format` };
+    const rows = z.array(row).safeParse(JSON.parse(result.stdout.trim() || '[]'));
+    return rows.data ?? { problem: `\`ip -json ${name}\` answered in an unknown format` };
   } catch {
     return { problem: `\`ip -json ${name}\` did not answer with JSON`, hint: 'install iproute2 5.0 or newer' };
   }
+}
+
+// What `ip -json address show` says, reduced to what prerequisites ask.
+
+const addressRow = z.object({
+  local: z.optional(z.string()),
+  prefixlen: z.optional(z.int()),
+  /** Duplicate address detection is not over. */
+  tentative: z.optional(z.boolean()),
+  /** Duplicate address detection found another owner. */
+  dadfailed: z.optional(z.boolean()),
+});
+
+const linkRow = z.object({
+  ifname: z.optional(z.string()),
+  altnames: z.optional(z.array(z.string())),
+  flags: z.optional(z.array(z.string())),
+  operstate: z.optional(z.string()),
+  addr_info: z.optional(z.array(addressRow)),
+});
+
+export type LinkAddress = z.infer<typeof addressRow> & { readonly local: string };
+
+export interface Link {
+  readonly name: string;
+  /** Includes the alternative names. */
+  readonly names: readonly string[];
+  /** Switched on by the administrator. */
+  readonly up: boolean;
+  readonly carrier: boolean;
+  /** `UP`, `DOWN`, `UNKNOWN` (loopback and tunnels), `DORMANT`, `LOWERLAYERDOWN`, … */
+  readonly operstate: string;
+  readonly addresses: readonly LinkAddress[];
+}
+
+/** Older versions print an empty object for a link they filtered out. */
+function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typeof linkRow>): Link[] {
+  if (name === undefined) return [];
+  const addresses = (row.addr_info ?? []).flatMap(({ local, ...address }) =>
+    local === undefined ? [] : { ...address, local: canonical(local) },
+  );
+  const state = {
+    up: flags.includes('UP'),
+    carrier: flags.includes('LOWER_UP'),
+    operstate: row.operstate ?? 'UNKNOWN',
+  };
+  return [{ name, names: [name, ...altnames], ...state, addresses }];
+}
+
+const askLinks = askedTogether(async (commands: Commands, signal) => {
+  const rows = await askIp('address show', linkRow, commands, signal);
+  return 'problem' in rows ? rows : { links: rows.flatMap(toLink) };
+});
+
+/** All links, or why they could not be read. Rejects only on abort. */
+export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof askLinks> {
+  return askLinks(commands, signal);
+}
+
+export const localLinks = subject<{ links: Link[] }>('network interfaces', readLinks);
+
+export const isUsable = ({ tentative, dadfailed }: LinkAddress): boolean => !tentative && !dadfailed;
+export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4);
+/** For addresses that the system reports. One in an unknown form stays as it is. */
+export const canonical = (address: string): string => canonicalAddress(address) ?? address;
+
+/** `network`: its address, or any address in it. The interface knows its length, if `ip` shows it. */
+export function isInNetwork({ local, prefixlen }: LinkAddress, network: string): boolean {
+  if (familyOf(local) !== familyOf(network)) return false;
+  return prefixlen === undefined || networkAddress(local, prefixlen) === networkAddress(network, prefixlen);
 }

@@ -1,43 +1,40 @@
-/** `mount: PATH`: something is mounted exactly there. Watched through systemd's .mount unit, which follows the kernel. */
+/**
+ * `mount: PATH`: something is mounted exactly there. muster watches systemd's .mount unit, which follows the kernel.
+ *
+ * The watch goes on after the mount is met. If the mount is lost, systemd signals that the unit is inactive, and
+ * `judgeMount` reports it as unmet, so the engine waits for it again. muster itself mounts nothing.
+ */
 import * as z from 'zod/mini';
-import { lookAgain, oneAtATime, untilAborted, type OneAtATime } from '../lib/async.ts';
-import { noted } from '../lib/schema.ts';
-import { messageOf } from '../lib/words.ts';
+import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath, typed } from '../systemd/unit-name.ts';
 import { lookAt, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/why.ts';
-import type { Condition, Kind, Observation } from './condition.ts';
-import { absolutePathPattern } from './fields.ts';
-import { unitCondition, type UnitContext, type UnitJudge } from './unit.ts';
+import { asUnknown, broken, met, unmet, type Condition, type Observation } from './condition.ts';
+import { absolutePath, optional } from './fields.ts';
+import { checker, eventKind } from './poll.ts';
+import { seeJobsBefore, unitCondition, type UnitContext, type UnitJudge } from './unit.ts';
 
-export interface MountSettings {
-  /** Without doubled or trailing slashes. */
-  readonly mount: string;
-  readonly fstype?: string | undefined;
-  /** All of them, of the mount or of its file system. */
-  readonly options?: readonly string[] | undefined;
-  /** Read from its flags, because a test would write to it. */
-  readonly writable?: boolean | undefined;
-}
+/** Something that is mounted, not a mount point. */
+const devicePath = /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/;
 
-const mountPoint = z.pipe(
-  noted(
-    z.string({ error: 'must be the path of a mount point, such as `/srv/data`' }).check(
-      z.refine(text => unitOf(text) !== undefined && !isDevicePath(text), {
-        error: issue => badMountPoint(String(issue.input)),
-      }),
-    ),
-    { pattern: absolutePathPattern, examples: ['/srv/data'] },
-  ),
-  z.transform(text => simplifyPath(text) ?? text),
-);
+const mountPoint = absolutePath('/srv/data', {
+  error: 'must be the path of a mount point, such as `/srv/data`',
+  read(text) {
+    const path = simplifyPath(text);
+    return path !== undefined && mountUnitName(path) !== undefined && !devicePath.test(text) ? path : undefined;
+  },
+  explain(text, shown) {
+    if (devicePath.test(text))
+      return `\`${shown}\` is a device: write where it is mounted, such as \`/srv/data\`, or \`device: ${shown}\``;
+    if (/^(\w+=|[\w.[\]:-]+:\/|\/\/)/.test(text))
+      return `\`${shown}\` is what is mounted: write where, such as \`/srv/data\``;
+    return `\`${shown}\` cannot be a mount point: write its path from the root without \`..\`, such as \`/srv/data\``;
+  },
+});
 
-const fileSystemType = z.string({ error: 'must be the type of a file system, such as `xfs` or `nfs4`' }).check(
-  z.refine(text => /^[\w.-]{1,64}$/.test(text), {
-    error: 'must be the type of a file system, such as `xfs` or `nfs4`',
-  }),
-);
+const badType = 'must be the type of a file system, such as `xfs` or `nfs4`';
+const fileSystemType = z.string(badType).check(z.refine(text => /^[\w.-]{1,64}$/.test(text), badType));
 
 /** Options that mount(8) and systemd keep to themselves. */
 const notOfTheKernel = /^(defaults|_netdev|nofail|(no)?auto|(no)?users?|owner|group|(X|x)-.*|comment=.*)$/;
@@ -49,159 +46,80 @@ const option = z.string({ error: 'must be a mount option, such as `noatime`' }).
   }),
 );
 
-export const mount: Kind<MountSettings> = {
+const schema = z.strictObject({
+  mount: mountPoint,
+  fstype: optional(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
+  options: optional(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
+  /** Read from its flags, because a test would write to it. */
+  writable: optional(z.boolean(), '`true`: it must not be read-only', { default: false }),
+});
+type Settings = z.infer<typeof schema>;
+
+export const mount = eventKind({
   key: 'mount',
   metWhen: 'something is mounted exactly there',
-  polled: false,
-  schema: z.strictObject({
-    mount: mountPoint,
-    fstype: noted(z.optional(fileSystemType), {
-      description: 'the file system type that findmnt shows',
-      examples: ['xfs', 'nfs4'],
-    }),
-    options: noted(z.optional(z.array(option)), {
-      description: 'mount options that findmnt must show',
-      examples: [['noatime']],
-    }),
-    writable: noted(z.optional(z.boolean()), {
-      description: '`true`: it must not be read-only',
-      default: false,
-    }),
-  }),
+  schema,
   describe: ({ mount, fstype, options = [], writable }) =>
-    ['mount', mount, fstype, ...options, writable === true ? 'writable' : undefined]
-      .filter(word => word !== undefined)
-      .join(' '),
-  condition: (settings, _polling, ports) => {
-    const { mount } = settings;
-    const unit = unitOf(mount);
+    ['mount', mount, fstype, ...options, writable && 'writable'].filter(Boolean).join(' '),
+  condition(settings, ports) {
+    const { mount, fstype, options = [], writable } = settings;
+    const unit = mountUnitName(mount);
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
     const mounted = unitCondition(unit, judgeMount(mount), ports);
-    const { fstype, options = [], writable = false } = settings;
     return fstype === undefined && options.length === 0 && !writable ? mounted : asWanted(settings, mounted, ports);
   },
-};
+});
 
-/** systemd reports whether it is mounted. The kernel's table shows its options, also after a remount. */
-function asWanted(wanted: MountSettings, mounted: Condition, { files }: Ports): Condition {
-  const inspect = (seen: Observation) =>
-    seen.status === 'met' ? judgeByTable(wanted.mount, wanted, files) : Promise.resolve(seen);
-  let lookNow: OneAtATime | undefined;
-  return {
-    look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
-    watch(tell, signal) {
-      let seen: Observation | undefined;
-      const demand = oneAtATime(async () => {
-        const observation = seen && (await inspect(seen));
-        if (observation && !signal.aborted) tell(observation);
-      });
-      mounted.watch(observation => {
-        seen = observation;
-        demand();
-      }, signal);
-      files.watchMounts(demand, signal);
-      lookNow = demand;
-    },
-    freshFor: undefined,
-    catchUp: () => lookAgain(lookNow),
-  };
-}
-
-/** Something that is mounted, not a mount point. */
-function isDevicePath(path: string): boolean {
-  return /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/.test(path);
-}
-
-function badMountPoint(text: string): string {
-  const shown = text.slice(0, 60);
-  if (isDevicePath(text))
-    return `\`${shown}\` is a device: write where it is mounted, such as \`/srv/data\`, or \`device: ${shown}\``;
-  if (/^(\w+=|[\w.[\]:-]+:\/|\/\/)/.test(text))
-    return `\`${shown}\` is what is mounted: write where, such as \`/srv/data\``;
-  return `\`${shown}\` cannot be a mount point: write its path from the root without \`..\`, such as \`/srv/data\``;
-}
-
-function unitOf(path: string): string | undefined {
-  const simple = simplifyPath(path);
-  return simple === undefined ? undefined : mountUnitName(simple);
-}
-
-// What the state of a .mount unit means for `mount:`. Pure. A mount can always be made by hand, so little is broken.
-
+/** What the state of the .mount unit means. Pure. A mount can always be made by hand, so little is broken. */
 export function judgeMount(path: string): UnitJudge {
   return {
-    byState: state => byState(path, state),
-    byDetails: (details, context) => byDetails(path, details, context),
+    byState(state) {
+      const { name, activeState } = state;
+      if (isUp(state)) return met(`${path} is mounted`);
+      if (state.loadState === 'masked') return notLoaded(path, state);
+      if (state.loadState === 'not-found') {
+        return unmet(
+          `${path} is not mounted`,
+          `it has no line in /etc/fstab and no unit ${name}; after adding one: systemctl daemon-reload; if the path has a symbolic link in it, give the real path; if autofs mounts it, use command: [ls, ${path}]`,
+        );
+      }
+      if (activeState === 'activating') return unmet(`${path} is being mounted`);
+      if (activeState === 'deactivating') return unmet(`${path} is being unmounted`);
+      return undefined;
+    },
+    byDetails: (details, context) => notLoaded(path, details) ?? whyNotMounted(path, details, context),
   };
 }
 
-function byState(path: string, state: UnitState): Observation | undefined {
-  const { name, activeState } = state;
-  if (isUp(state)) return { status: 'met', reason: `${path} is mounted` };
-  if (state.loadState === 'masked') return notLoaded(path, state);
-  if (state.loadState === 'not-found') {
-    return unmet(
-      `${path} is not mounted`,
-      `it has no line in /etc/fstab and no unit ${name}; after adding one: systemctl daemon-reload; if the path has a symbolic link in it, give the real path; if autofs mounts it, use command: [ls, ${path}]`,
-    );
-  }
-  if (activeState === 'activating') return unmet(`${path} is being mounted`);
-  if (activeState === 'deactivating') return unmet(`${path} is being unmounted`);
-  return undefined;
-}
-
-function byDetails(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
+function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
   const { name } = details;
+  const absent = `${path} is not mounted`;
+  const start = `systemctl start ${typed(name)}`;
   const device = lacking.find(isDevice);
-  const check = lacking.find(state => !isDevice(state));
-  const unusable = notLoaded(path, details);
-  if (unusable) return unusable;
-  if (startIsQueued(details)) return queued(path, name, device);
+  if (startIsQueued(details) && device) {
+    const hint = 'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk';
+    return unmet(`${absent} yet, because its mount waits for the device ${pathOfUnit(device.name)}`, hint);
+  }
+  if (startIsQueued(details)) return unmet(`${absent} yet, because its mount is queued`, seeJobsBefore(name));
   if (details.activeState === 'failed') {
     const hint = `nothing mounts it again; ${lookAt(name)}; then: systemctl restart ${typed(name)}`;
     return unmet(`${path} could not be mounted`, hint);
   }
   const automount = starters.find(starter => starter.endsWith('.automount'));
-  if (automount !== undefined) {
-    return unmet(
-      `${path} is not mounted`,
-      `${automount} mounts it only at the first access; to mount it now: systemctl start ${typed(name)}`,
-    );
-  }
-  if (unmetConditions(details) !== '') {
-    const { fact, remedy } = whySkipped(details);
-    return unmet(`${path} is not mounted, because ${name} ${fact}`, remedy);
-  }
+  if (automount) return unmet(absent, `${automount} mounts it only at the first access; to mount it now: ${start}`);
+  const skipped = unmetConditions(details) !== '' && whySkipped(details);
+  if (skipped) return unmet(`${absent}, because ${name} ${skipped.fact}`, skipped.remedy);
+  const check = lacking.find(state => !isDevice(state));
   if (check) {
-    return unmet(
-      `${path} is not mounted, because the check of its file system failed`,
-      `see why: journalctl -b -u ${typed(check.name)}; after the repair: systemctl start ${typed(name)}`,
-    );
+    const hint = `see why: journalctl -b -u ${typed(check.name)}; after the repair: ${start}`;
+    return unmet(`${absent}, because the check of its file system failed`, hint);
   }
-  if (device) {
-    return unmet(
-      `${path} is not mounted, because its device ${pathOfUnit(device.name)} is not there`,
-      `systemd will not mount it by itself; once the device is there: systemctl start ${typed(name)}`,
-    );
-  }
-  return unmet(`${path} is not mounted`, `${whyNone(details)}; to mount it: systemctl start ${typed(name)}`);
+  if (!device) return unmet(absent, `${whyNone(details)}; to mount it: ${start}`);
+  const hint = `systemd will not mount it by itself; once the device is there: ${start}`;
+  return unmet(`${absent}, because its device ${pathOfUnit(device.name)} is not there`, hint);
 }
 
-function queued(path: string, name: string, device: UnitState | undefined): Observation {
-  if (!device) {
-    return unmet(
-      `${path} is not mounted yet, because its mount is queued`,
-      `see what it waits for: systemctl list-jobs --before ${typed(name)}`,
-    );
-  }
-  return unmet(
-    `${path} is not mounted yet, because its mount waits for the device ${pathOfUnit(device.name)}`,
-    'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk',
-  );
-}
-
-function whyNone(details: UnitDetails): string {
-  const { wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, activeExitAt } = details;
+function whyNone({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, activeExitAt }: UnitDetails): string {
   const [puller] = [...requiredBy, ...wantedBy, ...boundBy, ...upheldBy];
   const isInFstab = fragmentPath.startsWith('/run/systemd/generator');
   if (puller === undefined)
@@ -211,60 +129,61 @@ function whyNone(details: UnitDetails): string {
   return `${puller} gave up mounting it, or it was added after the boot`;
 }
 
-function unmet(reason: string, hint?: string): Observation {
-  return { status: 'unmet', reason, ...(hint === undefined ? {} : { hint }) };
-}
-
 function notLoaded(path: string, unit: UnitState & { readonly loadError?: string }): Observation | undefined {
   const why = whyNotLoaded(unit.name, unit);
   if (!why) return undefined;
   const fstab = why.code === 'unit-bad' ? '; if it comes from /etc/fstab, correct its line there' : '';
+  return broken(`${path} is not mounted, because ${unit.name} ${why.fact}`, why.remedy + fstab);
+}
+
+/** systemd reports whether it is mounted. The kernel's table shows its options, also after a remount. */
+function asWanted(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
+  const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
+  const inspect = (seen: Observation) =>
+    seen.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(seen);
+  let check: OneAtATime | undefined;
   return {
-    status: 'broken',
-    reason: `${path} is not mounted, because ${unit.name} ${why.fact}`,
-    hint: why.remedy + fstab,
+    look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
+    watch(tell, signal) {
+      let seen: Observation | undefined;
+      const changed = checker({ look: async () => seen && (await inspect(seen)), tell }, clock, signal);
+      mounted.watch(observation => {
+        seen = observation;
+        changed();
+      }, signal);
+      files.watchMounts(changed, signal);
+      check = changed;
+    },
+    catchUp: () => lookAgain(check),
   };
-}
-
-// Compares a mount point in the kernel's mount table with what the file wants.
-
-/** All optional: what is undefined is not asked. */
-export interface WantedOfMount {
-  readonly fstype?: string | undefined;
-  readonly options?: readonly string[] | undefined;
-  readonly writable?: boolean | undefined;
-}
-
-/** The table of systemd counts, but only root can read it. */
-const tables = ['/proc/1/mountinfo', '/proc/self/mountinfo'] as const;
-
-interface MountLine {
-  readonly fstype: string;
-  /** Of the mount and of the file system beneath it. */
-  readonly options: readonly (readonly string[])[];
-}
-
-async function judgeByTable(path: string, wanted: WantedOfMount, files: Files): Promise<Observation> {
-  try {
-    const text =
-      (await files.read(tables[0], mostRead).catch(() => undefined)) ?? (await files.read(tables[1], mostRead));
-    return judge(path, wanted, lineOf(path, text ?? ''));
-  } catch (error) {
-    const why = messageOf(error);
-    return { status: 'unknown', reason: `${path} is mounted, but the table of mounts cannot be read: ${why}` };
-  }
 }
 
 /** Hosts with many containers have thousands of mounts, each about 200 bytes. */
 const mostRead = 16 * 1024 * 1024;
 
-/** proc_pid_mountinfo(5). Of several mounts at the same place the last one is seen. */
-function lineOf(path: string, table: string): MountLine | undefined {
+async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, files: Files): Promise<Observation> {
+  // The table of systemd counts, but only root can read it.
+  const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(() => undefined);
+  const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
+  // proc_pid_mountinfo(5). Of several mounts at the same place, the last one hides the others.
   const line = table.split('\n').findLast(text => unescape(text.split(' ')[4] ?? '') === path);
   const [mount = '', fileSystem = ''] = line?.split(' - ') ?? [];
   const [fstype, , superOptions = ''] = fileSystem.split(' ');
-  if (fstype === undefined || fstype === '') return undefined;
-  return { fstype, options: [(mount.split(' ')[5] ?? '').split(','), superOptions.split(',')] };
+  if (!fstype) return unmet(`${path} is mounted, but not in the table of mounts`);
+  if (wanted.fstype !== undefined && !isCalled(wanted.fstype, fstype)) {
+    const hint = `mount the right file system there, or correct the prerequisite to \`fstype: ${fstype}\``;
+    return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
+  }
+  // Options of the mount count, and those of the file system beneath it.
+  const present = `${mount.split(' ')[5] ?? ''},${superOptions}`.split(',');
+  if ((wanted.writable || options.includes('rw')) && (present.includes('ro') || present.includes('emergency_ro'))) {
+    const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${path}`;
+    return unmet(`${path} is mounted read-only`, hint);
+  }
+  const missing = options.filter(option => !present.includes(option));
+  if (missing.length === 0) return met(`${path} is mounted (${fstype})`);
+  const hint = `correct its options in /etc/fstab, then: mount -o remount ${path}; to see the present ones: findmnt ${path}`;
+  return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
 }
 
 /** Space, tab, newline, backslash and hash come as `\040` and the like. */
@@ -275,32 +194,4 @@ function unescape(text: string): string {
 /** Accepts the names of mount(8) and /etc/fstab too, which say `nfs` for version 4 and leave out `fuse.`. */
 function isCalled(wanted: string, fstype: string): boolean {
   return fstype === wanted || fstype === `fuse.${wanted}` || (wanted === 'nfs' && fstype === 'nfs4');
-}
-
-function judge(path: string, wanted: WantedOfMount, line: MountLine | undefined): Observation {
-  if (!line) return { status: 'unmet', reason: `${path} is mounted, but not in the table of mounts` };
-  if (wanted.fstype !== undefined && !isCalled(wanted.fstype, line.fstype)) {
-    return {
-      status: 'unmet',
-      reason: `${path} is mounted, but as ${line.fstype}, not ${wanted.fstype}`,
-      hint: `mount the right file system there, or correct the prerequisite to \`fstype: ${line.fstype}\``,
-    };
-  }
-  const writable = wanted.writable === true || wanted.options?.includes('rw') === true;
-  if (writable && line.options.flat().some(option => option === 'ro' || option === 'emergency_ro')) {
-    return {
-      status: 'unmet',
-      reason: `${path} is mounted read-only`,
-      hint: `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${path}`,
-    };
-  }
-  const missing = (wanted.options ?? []).filter(option => !line.options.some(options => options.includes(option)));
-  if (missing.length > 0) {
-    return {
-      status: 'unmet',
-      reason: `${path} is mounted without ${missing.join(', ')}`,
-      hint: `correct its options in /etc/fstab, then: mount -o remount ${path}; to see the present ones: findmnt ${path}`,
-    };
-  }
-  return { status: 'met', reason: `${path} is mounted (${line.fstype})` };
 }

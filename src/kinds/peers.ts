@@ -5,104 +5,65 @@
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
-import { clusterNodes, nodeNamed, readCorosyncConf, type ClusterNode } from '../cluster/corosync-conf.ts';
+import { clusterNodes, nodeNamed, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
 import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
-import { messageOf, shortList } from '../lib/words.ts';
+import { count, shortList } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
-import type { Kind, Observation } from './condition.ts';
-import { readLinks, unseen } from './ip.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { canonical, readLinks, unseen } from './ip.ts';
 import { echo } from './ping.ts';
-import { onChange, pollingCondition } from './poll.ts';
+import { polledKind } from './poll.ts';
 
-export interface PeersSettings {
-  readonly peers: number | 'all';
-  /** The TCP port that is tried first. It need not be open. */
-  readonly port: number;
-}
-
-const file = '/etc/corosync/corosync.conf';
-const tryTimeout = 15_000;
 const nameTimeout = 5000;
 const connectTimeout = 2000;
 const mostNamed = 8;
 
 const badCount = 'must be `all` or a number of other nodes, such as `1`';
 const badPort = 'must be a TCP port from 1 to 65535';
+const peerCount = z.int().check(z.gte(1, badCount), z.lte(1000, badCount));
 
-export const peers: Kind<PeersSettings> = {
+export const peers = polledKind({
   key: 'peers',
   metWhen: 'that many other nodes of corosync.conf answer on one of their ring addresses',
-  polled: true,
   schema: z.strictObject({
-    peers: noted(
-      z.union([z.literal('all'), z.int().check(z.gte(1, badCount), z.lte(1000, badCount))], { error: badCount }),
-      {
-        examples: ['all', 1],
-      },
-    ),
+    peers: noted(z.union([z.literal('all'), peerCount], badCount), { examples: ['all', 1] }),
     port: noted(z._default(z.int({ error: badPort }).check(z.gte(1, badPort), z.lte(65_535, badPort)), 2224), {
       description: 'the TCP port to try before ping; a refused connection counts as an answer',
     }),
   }),
   describe: ({ peers }) => `peers ${peers}`,
-  condition: (settings, polling, ports) =>
-    pollingCondition(
-      {
-        look: signal => look(settings, ports, signal),
-        tryTimeout,
-        polling,
-        nudges(again, signal) {
-          const fileAgain = onChange(again);
-          const readAgain = () => void ports.files.read(file).then(fileAgain, again);
-          readAgain();
-          ports.files.watch(file, readAgain, signal);
-        },
-      },
-      ports,
-    ),
-};
-
-async function look({ peers, port }: PeersSettings, ports: Ports, signal: AbortSignal): Promise<Observation> {
-  const nodes = await readNodes(ports);
-  if ('status' in nodes) return nodes;
-  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
-  const named = nodeNamed(hostname?.trim() ?? '', nodes);
-  const unnamed = nodes.filter(node => node !== named);
-  const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
-  // Read after the probes, because an address of this node that appeared meanwhile has answered too.
-  const reading = await readLinks(ports, signal);
-  if (!('links' in reading)) return unseen(reading);
-  const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
-  const isOwn = (address: string) => local.includes(address) || isLoopback(address);
-  return judge(
-    peers,
-    probes.filter(({ addresses }) => !addresses.some(isOwn)),
-  );
-}
+  poll: ({ peers, port }, ports) => ({
+    tryTimeout: 15_000,
+    nudges: (again, signal) => watchConf(ports, again, signal),
+    async look(signal) {
+      const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
+      if ('status' in nodes) return nodes;
+      const named = await nodeByHostname(nodes, ports);
+      const unnamed = nodes.filter(node => node !== named);
+      const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
+      // Read after the probes, because an address of this node that appeared meanwhile has answered too.
+      const reading = await readLinks(ports, signal);
+      if ('problem' in reading) return unseen(reading, 'network interfaces');
+      const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
+      const isOwn = (address: string) => local.includes(address) || isLoopback(address);
+      const others = probes.filter(({ addresses }) => !addresses.some(isOwn));
+      return judge(peers === 'all' ? others.length : peers, others);
+    },
+  }),
+});
 
 async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Observation> {
-  try {
-    const conf = await readCorosyncConf(files);
-    if (conf === undefined) {
-      return { status: 'unmet', reason: `${file} does not exist`, hint: getCorosyncConf };
-    }
-    const nodes = clusterNodes(conf);
-    if (nodes.length > 0) return nodes;
-    // With multicast, the file of corosync 2 names no nodes, but pacemaker knows them.
-    const seen = (await readCib(files).catch(() => undefined))?.nodes ?? [];
-    if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
-    return {
-      status: 'unmet',
-      reason: `${file} lists no nodes`,
-      hint: 'add a `nodelist`, because the nodes in it are the peers',
-    };
-  } catch (error) {
-    const why = messageOf(error);
-    return { status: 'unknown', reason: `${file} cannot be read: ${why}` };
-  }
+  const conf = await readCorosyncConf(files);
+  if (conf === undefined) return unmet(`${usualConf} does not exist`, getCorosyncConf);
+  const nodes = clusterNodes(conf);
+  if (nodes.length > 0) return nodes;
+  // With multicast, the file of corosync 2 names no nodes, but pacemaker knows them.
+  const seen = (await readCib(files).catch(() => undefined))?.nodes ?? [];
+  if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
+  return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
 }
 
 interface Probe {
@@ -120,61 +81,70 @@ export async function probe(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Probe> {
-  const resolved = await Promise.all(
-    node.addresses.map(address => resolve(address, limit ?? nameTimeout, ports, signal)),
-  );
-  const addresses = [...new Set(resolved.flat())];
-  const connections = await Promise.all(
-    addresses.map(host => ports.network.connect({ host, port }, limit ?? connectTimeout, signal)),
-  );
+  const resolve = (name: string) => addressesOf(name, limit ?? nameTimeout, ports, signal);
+  const addresses = [...new Set((await Promise.all(node.addresses.map(resolve))).flat())];
+  const connect = (host: string) => ports.network.connect({ host, port }, limit ?? connectTimeout, signal);
+  const connections = await Promise.all(addresses.map(connect));
   if (connections.some(connection => connection.open || connection.why === 'refused'))
     return { node, addresses, answers: true, withoutPing: false };
   // Each ping is a process, so only hosts that do not answer TCP get one.
   const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal, limit)));
-  const withoutPing = echoes.some(one => !one.answered && one.why === 'missing');
-  return { node, addresses, answers: echoes.some(({ answered }) => answered), withoutPing };
+  const statuses = echoes.map(({ status }) => status);
+  return { node, addresses, answers: statuses.includes('met'), withoutPing: statuses.includes('broken') };
 }
 
-async function resolve(
-  address: string,
+function judge(wanted: number, others: readonly Probe[]): Observation {
+  if (wanted === 0) return met(`${usualConf} has no other node`);
+  const all = count(others.length, 'other node');
+  if (wanted > others.length) {
+    const reason = `${usualConf} has ${all}, but ${wanted} ${wanted === 1 ? 'is' : 'are'} needed`;
+    return unmet(reason, 'correct `peers`, or add the nodes to the cluster');
+  }
+  const there = others.filter(({ answers }) => answers).map(({ node }) => node.name);
+  const share = `${there.length} of ${all} answered`;
+  if (there.length >= wanted) return met(`${share}: ${shortList(there, mostNamed)}`);
+  const missing = others.filter(({ answers }) => !answers);
+  const names = missing.map(
+    ({ node, addresses }) => `${node.name} (${addresses.join(', ') || 'name does not resolve'})`,
+  );
+  const reason = `${share}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
+  if (!missing.some(({ withoutPing }) => withoutPing)) return unmet(reason);
+  return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
+}
+
+// `corosync-config` needs these too.
+
+export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
+  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
+  return nodeNamed(hostname?.trim() ?? '', nodes);
+}
+
+/** What a ring address of corosync.conf resolves to. */
+export async function addressesOf(
+  name: string,
   limit: Milliseconds,
   { network }: Ports,
   signal: AbortSignal,
-): Promise<readonly string[]> {
-  const literal = canonicalAddress(address);
+): Promise<string[]> {
+  const literal = canonicalAddress(name);
   if (literal !== undefined) return [literal];
-  const answer = await network.resolve({ name: address, type: undefined, server: undefined }, limit, signal);
-  return 'answers' in answer ? answer.answers.map(text => canonicalAddress(text) ?? text) : [];
+  const answer = await network.resolve({ name, type: undefined, server: undefined }, limit, signal);
+  return 'answers' in answer ? answer.answers.map(canonical) : [];
 }
 
-function judge(peers: number | 'all', others: readonly Probe[]): Observation {
-  const wanted = peers === 'all' ? others.length : peers;
-  const there = others.filter(({ answers }) => answers);
-  if (others.length === 0 && peers === 'all') return { status: 'met', reason: `${file} has no other node` };
-  if (wanted > others.length) {
-    const reason = `${file} has ${count(others.length)}, but ${wanted} ${wanted === 1 ? 'is' : 'are'} needed`;
-    return { status: 'unmet', reason, hint: 'correct `peers`, or add the nodes to the cluster' };
-  }
-  const share = `${there.length} of ${count(others.length)} answered`;
-  if (there.length >= wanted)
-    return {
-      status: 'met',
-      reason: `${share}: ${shortList(
-        there.map(({ node }) => node.name),
-        mostNamed,
-      )}`,
-    };
-  const missing = others.filter(({ answers }) => !answers);
-  const reason = `${share}, ${wanted} needed; no answer from ${shortList(missing.map(describeMissing), mostNamed)}`;
-  return missing.some(({ withoutPing }) => withoutPing)
-    ? { status: 'unmet', reason, hint: `muster tried only TCP, because ping is missing; ${installHints.ping}` }
-    : { status: 'unmet', reason };
+export function watchConf({ files }: Ports, changed: () => void, signal: AbortSignal): void {
+  const compare = onChange(changed);
+  const read = () => void files.read(usualConf).then(compare, changed);
+  read();
+  files.watch(usualConf, read, signal);
 }
 
-function describeMissing({ node, addresses }: Probe): string {
-  return `${node.name} (${addresses.length === 0 ? 'name does not resolve' : addresses.join(', ')})`;
-}
-
-function count(others: number): string {
-  return `${others} other ${others === 1 ? 'node' : 'nodes'}`;
+/** Calls `again` only if the value differs from the last one, because files and links have more events than changes. */
+export function onChange(again: () => void): (state: unknown) => void {
+  let last: string | undefined;
+  return state => {
+    const text = JSON.stringify([state]);
+    if (last !== undefined && last !== text) again();
+    last = text;
+  };
 }

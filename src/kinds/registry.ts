@@ -1,55 +1,22 @@
-/** All kinds of prerequisites. The schema of the file, the pages and the engine use this list. */
+/** The kinds of list.ts as the schema of the file, the pages and the engine use them. */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
 import { isBlind } from '../lib/why.ts';
 import type { Ports } from '../ports.ts';
-import { clock } from './clock.ts';
-import { all, any, atLeast, not } from './combinations.ts';
-import { command } from './command.ts';
-import type { Condition, Kind, Observation, PartSpec, Polling } from './condition.ts';
-import { corosyncConfig } from './corosync-config.ts';
-import { dbus } from './dbus.ts';
-import { device } from './device.ts';
-import { http } from './http.ts';
-import { address, link } from './links.ts';
-import { mount } from './mount.ts';
-import { path } from './path.ts';
-import { peers } from './peers.ts';
-import { ping } from './ping.ts';
-import { resolve } from './resolve.ts';
-import { resource } from './resource.ts';
-import { route } from './route.ts';
-import { tcp, unix } from './sockets.ts';
-import { space } from './space.ts';
-import { unit } from './unit.ts';
+import { withHint, type Condition, type Kind, type Observation, type PartSpec, type Polling } from './condition.ts';
+import * as list from './list.ts';
 
-export const kinds = {
-  unit,
-  mount,
-  device,
-  path,
-  space,
-  link,
-  address,
-  route,
-  clock,
-  tcp,
-  unix,
-  http,
-  resolve,
-  ping,
-  command,
-  dbus,
-  peers,
-  resource,
-  'corosync-config': corosyncConfig,
-  all,
-  any,
-  atLeast,
-  not,
-} as const;
+export type KindKey = keyof typeof list;
 
-export type KindKey = keyof typeof kinds;
+/** The order in the schema, the pages and messages. Kinds that are not named here follow at the end. */
+const order: readonly (readonly KindKey[])[] = [
+  ['unit', 'mount', 'device', 'path', 'space', 'link', 'address', 'route', 'clock'],
+  ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
+  ['peers', 'resource', 'corosync-config'],
+  ['all', 'any', 'atLeast', 'not'],
+];
+
+export const kinds = { ...Object.fromEntries(order.flat().map(key => [key, list[key]])), ...list };
 
 /** A prerequisite's kind with its validated settings. */
 export type ConditionSpec = {
@@ -58,14 +25,12 @@ export type ConditionSpec = {
 
 /** Makes the condition that a validated spec describes. */
 export function conditionOf(spec: ConditionSpec, polling: Polling, ports: Ports): Condition {
-  const partOf =
-    (isNegated: boolean) =>
-    (part: PartSpec): Condition => {
-      const kind = kindOf(part);
-      const made = kind.condition(part.settings, polling, ports, partOf(isNegated || part.kind === 'not'));
-      return isNegated && kind.parts === undefined ? unlessBlind(made) : made;
-    };
-  return withoutSecrets(partOf(false)(spec));
+  const make = (part: PartSpec, isNegated: boolean): Condition => {
+    const kind = kindOf(part);
+    const made = kind.condition(part.settings, ports, polling, inner => make(inner, isNegated || part.kind === 'not'));
+    return isNegated && kind.parts === undefined ? filtered(made, unlessBlind) : made;
+  };
+  return filtered(make(spec, false), withoutSecrets);
 }
 
 /** How a person names it in one line: `tcp nas.example.com:2049`. */
@@ -86,37 +51,26 @@ export function leavesOf(spec: ConditionSpec): readonly ConditionSpec[] {
 
 /** TypeScript cannot follow the pairing of keys and settings through a union. */
 function kindOf({ kind }: PartSpec): Kind<unknown> {
-  return kinds[kind as keyof typeof kinds];
+  return kinds[kind as KindKey];
 }
 
-// For parts of `not`: while the network is down, silence says nothing about the other side.
-
-/** The same condition, but `unknown` if this node could not ask. */
-export function unlessBlind(condition: Condition): Condition {
+/** The same condition, with each observation passed through `filter`. */
+function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
   return {
     ...condition,
-    look: async signal => judged(await condition.look(signal)),
-    watch: (tell, signal) => condition.watch((seen, lookedAt) => tell(judged(seen), lookedAt), signal),
+    look: async signal => filter(await condition.look(signal)),
+    watch: (tell, signal) => condition.watch((seen, lookedAt) => tell(filter(seen), lookedAt), signal),
   };
 }
 
-function judged(seen: Observation): Observation {
+/**
+ * For parts of `not`: if this node could not ask, silence says nothing about the other side. Elsewhere, an unreachable
+ * network is unmet like a refused connection.
+ */
+export function unlessBlind(seen: Observation): Observation {
   return seen.status === 'unmet' && isBlind(seen.why) ? { ...seen, status: 'unknown' } : seen;
 }
 
-/** The same condition, with all recognisable secrets removed from its texts. */
-function withoutSecrets(condition: Condition): Condition {
-  return {
-    ...condition,
-    look: async signal => cleaned(await condition.look(signal)),
-    watch: (tell, signal) =>
-      condition.watch((observation, ...more) => {
-        tell(cleaned(observation), ...more);
-      }, signal),
-  };
-}
-
-function cleaned(seen: Observation): Observation {
-  const { reason, hint } = seen;
-  return { ...seen, reason: redact(reason), ...(hint === undefined ? {} : { hint: redact(hint) }) };
+function withoutSecrets(seen: Observation): Observation {
+  return { ...seen, reason: redact(seen.reason), ...withHint(seen.hint && redact(seen.hint)) };
 }

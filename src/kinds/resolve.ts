@@ -1,150 +1,92 @@
-/**
- * `resolve: NAME`: a name resolves, with `to:` to that address, at the name server `server:`. Polled, because there is
- * no event for names.
- */
+/** `resolve: NAME`: a name resolves. Polled, because there is no event for names. */
 import * as z from 'zod/mini';
-import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
-import { noted } from '../lib/schema.ts';
-import type { NameAnswer, RecordType } from '../ports.ts';
-import { checkNames, networkHint, withHint, type Kind, type Observation } from './condition.ts';
-import { addressPattern, hostAndPort, nameOrIPv4, tryTimeoutField } from './fields.ts';
-import { pollingCondition } from './poll.ts';
+import { count } from '../lib/words.ts';
+import type { NameAnswer } from '../ports.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { addressPattern, firstOf, oneOf, optional, textField, tryTimeoutField, withRules } from './fields.ts';
+import { canonical } from './ip.ts';
+import { polledKind } from './poll.ts';
+import { checkNames, hostAndPort, nameOrIPv4, readHostAndPort, unanswered } from './sockets.ts';
 
-const types = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT'] as const satisfies RecordType[];
+// `resolve: NAME`: a name resolves, with `to:` to that address, at the name server `server:`.
 
-export interface ResolveSettings {
-  readonly resolve: string;
-  /** In its canonical text form. */
-  readonly to: string | undefined;
-  /** With its port: `10.0.0.53:53`. */
-  readonly server: string | undefined;
-  readonly type: RecordType | undefined;
-  readonly tryTimeout?: Milliseconds | undefined;
-}
+const resolveTimeout = 10_000;
 
-const normally = 10_000;
-const mostShown = 4;
+const hostName = textField({
+  error: 'must be a host name, such as `nas.example.com`',
+  read: text => (canonicalAddress(text) === undefined ? nameOrIPv4(text) : undefined),
+  explain: (text, shown) =>
+    canonicalAddress(text) === undefined
+      ? `\`${shown}\` is not a host name: write one such as \`nas.example.com\``
+      : `\`${shown}\` is an address, and only names are resolved: for addresses there are \`tcp\` and \`ping\``,
+  pattern: '^[A-Za-z0-9_.-]{1,254}$',
+  examples: ['nas.example.com'],
+});
 
-const name = noted(
-  z
-    .string({ error: 'must be a host name, such as `nas.example.com`' })
-    .check(z.refine(text => problemOf(text) === undefined, { error: issue => problemOf(String(issue.input)) ?? '' })),
-  { pattern: '^[A-Za-z0-9_.-]{1,254}$', examples: ['nas.example.com'] },
-);
+const badAddress = 'must be an IP address, such as `10.9.0.5`';
+const wantedAddress = textField({ error: badAddress, read: canonicalAddress, pattern: addressPattern });
 
-const wantedAddress = z.pipe(
-  noted(
-    z
-      .string({ error: 'must be an IP address, such as `10.9.0.5`' })
-      .check(
-        z.refine(text => canonicalAddress(text) !== undefined, { error: 'must be an IP address, such as `10.9.0.5`' }),
-      ),
-    { pattern: addressPattern },
+/** The value has its port: `10.0.0.53:53`. */
+const nameServer = textField({
+  error: 'must be the IP address of a name server, with a port if it is not 53: `10.0.0.53` or `[fd00::53]:5353`',
+  read(text) {
+    const { host, port } = readHostAndPort(text) ?? { host: text, port: 53 };
+    const address = canonicalAddress(host);
+    return address && hostAndPort({ host: address, port });
+  },
+});
+
+const recordType = oneOf(['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT']);
+const typeOf = (address: string) => (address.includes(':') ? 'AAAA' : 'A');
+
+const resolveFields = z.strictObject({
+  resolve: hostName,
+  to: optional(wantedAddress, 'the expected address', { examples: ['10.9.0.5'] }),
+  server: optional(
+    nameServer,
+    'the address of the name server to ask; without it, the resolver of the system, which corosync uses too',
+    { examples: ['10.0.0.53', '[fd00::53]:5353'] },
   ),
-  z.transform(text => canonicalAddress(text) ?? text),
-);
+  type: optional(recordType, 'the record type; without it `A` or `AAAA`'),
+  tryTimeout: tryTimeoutField(resolveTimeout),
+});
 
-const badServer =
-  'must be the IP address of a name server, with a port if it is not 53: `10.0.0.53` or `[fd00::53]:5353`';
-const nameServer = z.pipe(
-  z.string({ error: badServer }).check(z.refine(text => parseServer(text) !== undefined, { error: badServer })),
-  z.transform(text => parseServer(text) ?? text),
-);
+const otherType =
+  'can only be an IPv4 address for `type: A` and an IPv6 address for `type: AAAA`, and none for other types';
 
-const schema = z.pipe(
-  z
-    .strictObject({
-      resolve: name,
-      to: noted(z.optional(wantedAddress), {
-        description: 'the expected address',
-        examples: ['10.9.0.5'],
-      }),
-      server: noted(z.optional(nameServer), {
-        description:
-          'the address of the name server to ask; without it, the resolver of the system, which corosync uses too',
-        examples: ['10.0.0.53', '[fd00::53]:5353'],
-      }),
-      type: noted(
-        z.optional(z.enum(types, { error: `must be one of ${types.map(type => `\`${type}\``).join(', ')}` })),
-        { description: 'the record type; without it `A` or `AAAA`' },
-      ),
-      tryTimeout: tryTimeoutField(normally),
-    })
-    .check(
-      z.refine(({ to, type }) => to === undefined || type === undefined || type === typeOf(to), {
-        path: ['to'],
-        error:
-          'can only be an IPv4 address for `type: A` and an IPv6 address for `type: AAAA`, and none for other types',
-      }),
-    ),
-  z.transform(({ resolve, to, server, type, tryTimeout }): ResolveSettings => {
-    return { resolve, to, server, type, ...(tryTimeout === undefined ? {} : { tryTimeout }) };
-  }),
-);
-
-export const resolve: Kind<ResolveSettings> = {
+export const resolve = polledKind({
   key: 'resolve',
   metWhen: 'the name resolves; with `to:`, that address is among the answers',
-  polled: true,
-  schema,
+  schema: withRules(resolveFields, ({ to, type }, refuse) => {
+    if (to !== undefined && type !== undefined && type !== typeOf(to)) refuse('to', otherType);
+  }),
   describe: ({ resolve, to, server, type }) =>
     `resolve ${resolve}${type ? ` ${type}` : ''}${to === undefined ? '' : ` to ${to}`}${asked(server)}`,
-  condition: (settings, polling, ports) => {
-    const { resolve: name, to, server, tryTimeout = normally } = settings;
+  poll(settings, { network }) {
+    const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
     // muster asks only for the wanted family, because some name servers never answer for the other one.
     const type = settings.type ?? (server !== undefined && to !== undefined ? typeOf(to) : undefined);
-    const look = async (signal: AbortSignal) =>
-      judge(settings, await ports.network.resolve({ name, type, server }, tryTimeout, signal));
-    return pollingCondition({ look, tryTimeout, polling }, ports);
+    const query = { name, type, server } as const;
+    return { tryTimeout, look: async signal => judgeName(settings, await network.resolve(query, tryTimeout, signal)) };
   },
-};
-
-function problemOf(text: string): string | undefined {
-  const shown = text.slice(0, 60);
-  if (canonicalAddress(text) !== undefined)
-    return `\`${shown}\` is an address, and only names are resolved: for addresses there are \`tcp\` and \`ping\``;
-  return nameOrIPv4(text) === undefined || /^[\d.]+$/.test(text)
-    ? `\`${shown}\` is not a host name: write one such as \`nas.example.com\``
-    : undefined;
-}
-
-function parseServer(text: string): string | undefined {
-  const bare = canonicalAddress(text);
-  if (bare !== undefined) return hostAndPort(bare, 53);
-  const [, six, four, digits] = /^(?:\[([^\]]+)\]|([\d.]+)):(\d{1,5})$/.exec(text) ?? [];
-  const address = canonicalAddress(six ?? four ?? '');
-  const port = Number(digits);
-  const isWhole = address !== undefined && address.includes(':') === (six !== undefined);
-  return isWhole && port > 0 && port < 65_536 ? hostAndPort(address, port) : undefined;
-}
-
-function typeOf(address: string): RecordType {
-  return address.includes(':') ? 'AAAA' : 'A';
-}
+});
 
 function asked(server: string | undefined): string {
   return server === undefined ? '' : ` (server ${server.replace(/:53$/, '').replace(/^\[(.*)\]$/, '$1')})`;
 }
 
-function judge({ resolve, to, server, type }: ResolveSettings, answer: NameAnswer): Observation {
+function judgeName(
+  { resolve, to, server, type = 'A' }: z.infer<typeof resolveFields>,
+  answer: NameAnswer,
+): Observation {
   const name = `${resolve}${asked(server)}`;
-  if ('reason' in answer) {
-    const hint = server === undefined ? networkHint(answer.why, resolve) : undefined;
-    return { status: 'unmet', reason: `${name}: ${answer.reason}`, why: answer.why, ...withHint(hint) };
-  }
-  if (type !== undefined && type !== 'A' && type !== 'AAAA') {
-    const count = answer.answers.length;
-    return { status: 'met', reason: `${name} has ${count} ${type} ${count === 1 ? 'record' : 'records'}` };
-  }
+  if ('reason' in answer)
+    return server === undefined ? unanswered(name, answer) : unmet(`${name}: ${answer.reason}`, undefined, answer.why);
+  if (type !== 'A' && type !== 'AAAA') return met(`${name} has ${count(answer.answers.length, `${type} record`)}`);
   // Name servers change the order of their answers.
-  const addresses = answer.answers.map(address => canonicalAddress(address) ?? address).toSorted();
-  const shown = `${addresses.slice(0, mostShown).join(', ')}${addresses.length > mostShown ? ', …' : ''}`;
-  if (to === undefined) return { status: 'met', reason: `${name} resolves to ${shown}` };
-  if (addresses.includes(to)) return { status: 'met', reason: `${name} resolves to ${to}` };
-  return {
-    status: 'unmet',
-    reason: `${name} resolves to ${shown}, not to ${to}`,
-    hint: server === undefined ? checkNames : 'check the zone on that server',
-  };
+  const addresses = answer.answers.map(canonical).toSorted();
+  const shown = firstOf(addresses, 4);
+  if (to === undefined || addresses.includes(to)) return met(`${name} resolves to ${to ?? shown}`);
+  return unmet(`${name} resolves to ${shown}, not to ${to}`, server ? 'check the zone on that server' : checkNames);
 }

@@ -2,144 +2,112 @@
 import * as z from 'zod/mini';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
-import type { Ports } from '../ports.ts';
-import { checkCarrier, type Kind, type Observation } from './condition.ts';
-import { addressPattern, interfaceName, prefixPattern } from './fields.ts';
-import { askIp, networkCondition, readLinks, type IpProblem, type NetworkSubject } from './ip.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
+import { askIp, canonical, familyOf, readLinks, subject, type Subject } from './ip.ts';
+import { checkCarrier, interfaceName } from './links.ts';
+import { eventKind } from './poll.ts';
 
-const badRoute = 'must be `default` or a prefix, such as `10.9.0.0/24` or `fd00:9::/64`';
+// `route: default` or a prefix: a routing table has such a route, and it can be used.
 
-const destination = noted(
-  z.string({ error: badRoute }).check(
-    z.refine(text => text === 'default' || canonicalPrefix(text) !== undefined, {
-      error: issue => whyNoPrefix(String(issue.input)) ?? badRoute,
-    }),
-  ),
-  { pattern: prefixPattern, examples: ['default', '10.9.0.0/24', 'fd00:9::/64'] },
-);
+const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
+const addressBits = { 4: 32, 6: 128 };
+
+const destination = textField({
+  error: 'must be `default` or a prefix, such as `10.9.0.0/24` or `fd00:9::/64`',
+  read(text) {
+    if (text === 'default') return text;
+    const { address, length } = splitPrefix(text);
+    const isNetwork = address !== undefined && length !== undefined && networkAddress(address, length) === address;
+    return isNetwork ? `${address}/${length}` : undefined;
+  },
+  explain(text, shown) {
+    const { address, length } = splitPrefix(text);
+    if (address === undefined) return undefined;
+    const meant = length ?? (familyOf(address) === 6 ? 64 : 24);
+    const network = `${networkAddress(address, meant)}/${meant}`;
+    if (length !== undefined) return `\`${shown}\` has bits behind its length: write the network, \`${network}\``;
+    return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${addressBits[familyOf(address)]}\``;
+  },
+  pattern: prefixPattern,
+  examples: ['default', '10.9.0.0/24', 'fd00:9::/64'],
+});
+
+/** Leaves out a part that is missing or impossible. */
+function splitPrefix(text: string): { readonly address?: string; readonly length?: number } {
+  const [host = '', digits = '', ...more] = text.split('/');
+  const address = canonicalAddress(host);
+  if (address === undefined || more.length > 0) return {};
+  const isLength = /^(0|[1-9]\d{0,2})$/.test(digits) && Number(digits) <= addressBits[familyOf(address)];
+  return isLength ? { address, length: Number(digits) } : { address };
+}
 
 const badGateway = 'must be an IP address, such as `10.9.0.254`';
-
-const gateway = noted(
-  z.string({ error: badGateway }).check(
-    z.refine(text => canonicalAddress(text) !== undefined, {
-      error: ({ input }) =>
-        interfaceName.safeParse(input).success ? `${badGateway}; an interface is named by \`dev\`` : badGateway,
-    }),
-  ),
-  {
-    description: 'the gateway of the route, or one of its gateways',
-    pattern: addressPattern,
-    examples: ['10.9.0.254', 'fd00:9::fe'],
-  },
-);
+const gateway = textField({
+  error: badGateway,
+  read: canonicalAddress,
+  explain: text =>
+    interfaceName.safeParse(text).success ? `${badGateway}; an interface is named by \`dev\`` : undefined,
+  description: 'the gateway of the route, or one of its gateways',
+  pattern: addressPattern,
+  examples: ['10.9.0.254', 'fd00:9::fe'],
+});
 
 const badTable = 'must be the name or the number of a routing table, as `ip route show table all` shows it';
+const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
+const table = mapped(z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable), String);
 
-const table = noted(
-  z._default(
-    z.pipe(
-      z.union(
-        [
-          z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable)),
-          z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable)),
-        ],
-        {
-          error: badTable,
-        },
-      ),
-      z.transform(String),
-    ),
-    'main',
-  ),
-  { description: 'the routing table', examples: ['san', 100], default: 'main' },
-);
+const routeFields = z.strictObject({
+  /** In the settings it is canonical and always has its length: the default of IPv4 is `0.0.0.0/0`. */
+  route: destination,
+  via: z.optional(gateway),
+  dev: optional(interfaceName, 'the interface of the route'),
+  table: noted(z._default(table, 'main'), {
+    description: 'the routing table',
+    examples: ['san', 100],
+    default: 'main',
+  }),
+});
+type RouteSettings = z.infer<typeof routeFields>;
 
-export const route: Kind<RouteSettings> = {
+export const route = eventKind({
   key: 'route',
   metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
-  polled: false,
-  schema: z.pipe(
-    z.strictObject({
-      route: destination,
-      via: z.optional(gateway),
-      dev: noted(z.optional(interfaceName), { description: 'the interface of the route' }),
-      table,
-    }),
-    z.transform(({ route, via, dev, table }): RouteSettings => {
-      const next = via === undefined ? undefined : (canonicalAddress(via) ?? via);
-      return {
-        route: canonicalPrefix(route) ?? defaultPrefixes[next?.includes(':') ? 1 : 0],
-        ...(next === undefined ? {} : { via: next }),
-        ...(dev === undefined ? {} : { dev }),
-        table,
-      };
-    }),
+  // Without `via`, `default` means IPv4, because an IPv6 default that a router advertises would hide that DHCP is late.
+  schema: mapped(routeFields, given =>
+    given.route === 'default' ? { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] } : given,
   ),
   describe: settings => `route ${routeName(settings)}`,
-  condition: (settings, _polling, ports) =>
-    networkCondition(
-      (settings.dev === undefined ? routesSubject : namedRoutesSubject)[settings.route.includes(':') ? 6 : 4],
-      known => judgeRoutes(settings, known.routes),
-      ports,
-    ),
-};
-
-// Judges whether the wanted route exists and can be used. Pure.
-
-interface RouteSettings {
-  /** In the canonical form, always with its length: the default of IPv4 is `0.0.0.0/0`. */
-  readonly route: string;
-  readonly via?: string;
-  readonly dev?: string;
-  readonly table: string;
-}
-
-/** Of IPv4 and IPv6. */
-const defaultPrefixes = ['0.0.0.0/0', '::/0'] as const;
-
-const mostShown = 3;
+  condition(settings, ports) {
+    const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
+    return routes.condition(ports, hops => judgeRoute(settings, hops));
+  },
+});
 
 /** As `ip` writes it. */
-function routeName({ route, via, dev, table }: RouteSettings): string {
-  return `${shownPrefix(route)}${shownHop({ via, dev })}${table === 'main' ? '' : ` table ${table}`}`;
+function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+  const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
+  return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
 }
 
-function judgeRoutes(settings: RouteSettings, routes: readonly Route[]): Observation {
-  const everywhere = routes.filter(({ destination }) => destination === settings.route);
-  const here = everywhere.filter(({ table }) => table === settings.table);
-  const places = here.flatMap(({ type, hops }) =>
-    hops.filter(hop => isWanted(hop, settings)).map(hop => ({ type, hop })),
-  );
-  const leading = places.filter(({ type }) => leads(type)).map(({ hop }) => hop);
-  const usable = leading.find(hop => whyDown(hop) === undefined);
-  const name = routeName(settings);
-  if (usable) {
-    return { status: 'met', reason: `the route ${shownPrefix(settings.route)}${shownHop(usable)} exists` };
-  }
-  const [down] = leading;
-  if (down) {
-    return { status: 'unmet', reason: `the route ${name} exists, but ${whyDown(down) ?? ''}`, hint: checkCarrier };
-  }
-  const [refusing] = places;
-  if (refusing) {
-    const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
-    return { status: 'unmet', reason: `the route ${name} exists, but has the type ${refusing.type}`, hint };
-  }
-  return {
-    status: 'unmet',
-    reason: `the route ${name} does not exist`,
-    hint: insteadOf(settings.route, here, everywhere),
-  };
-}
-
-function isWanted(hop: Hop, { via, dev }: RouteSettings): boolean {
-  const isOver = dev === undefined || hop.dev === dev || hop.alternativeNames?.includes(dev) === true;
-  return isOver && (via === undefined || hop.via === via);
+function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
+  const { route, via, dev, table } = settings;
+  const everywhere = hops.filter(hop => hop.route === route);
+  const here = everywhere.filter(hop => hop.table === table);
+  const isOverDev = (hop: Hop) => dev === undefined || hop.dev === dev || hop.devNames?.includes(dev);
+  const wanted = here.filter(hop => isOverDev(hop) && (via === undefined || hop.via === via));
+  const usable = wanted.find(hop => leads(hop) && whyDown(hop) === undefined);
+  if (usable) return met(`the route ${routeName(usable, false)} exists`);
+  const name = `the route ${routeName(settings)}`;
+  const best = wanted.find(leads) ?? wanted[0];
+  if (!best) return unmet(`${name} does not exist`, insteadOf(route, here, everywhere));
+  if (leads(best)) return unmet(`${name} exists, but ${whyDown(best) ?? ''}`, checkCarrier);
+  const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
+  return unmet(`${name} exists, but has the type ${best.type}`, hint);
 }
 
 /** The other types (`unreachable`, `blackhole`, `prohibit`, `throw`) reject or drop packets. */
-function leads(type: string): boolean {
+function leads({ type }: Hop): boolean {
   return type === 'unicast' || type === 'local';
 }
 
@@ -149,148 +117,66 @@ function whyDown({ flags, dev = 'its interface' }: Hop): string | undefined {
   return flags.includes('unresolved') ? `its gateway cannot be reached over ${dev}` : undefined;
 }
 
-function insteadOf(prefix: string, here: readonly Route[], everywhere: readonly Route[]): string {
-  if (here.length > 0) {
-    const ways = here.flatMap(({ type, hops }) =>
-      hops.map(hop => `${leads(type) ? '' : `${type} `}${shownPrefix(prefix)}${shownHop(hop)}`),
-    );
-    return `existing routes: ${ways.slice(0, mostShown).join(', ')}${ways.length > mostShown ? ', …' : ''}`;
-  }
+function insteadOf(prefix: string, here: readonly Hop[], everywhere: readonly Hop[]): string {
+  const ways = here.map(hop => `${leads(hop) ? '' : `${hop.type} `}${routeName(hop, false)}`);
+  if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
   const other = everywhere.find(({ table }) => table !== 'local')?.table;
   if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
   const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
   const command = prefix.includes(':') ? 'ip -6 route' : 'ip route';
-  return `it comes from ${setters}; see: ${command}${prefix === defaultPrefixes[0] ? ' (for IPv6, the default is `::/0`)' : ''}`;
+  return `it comes from ${setters}; see: ${command}${prefix === defaultPrefix[4] ? ' (for IPv6, the default is `::/0`)' : ''}`;
 }
 
-function shownPrefix(prefix: string): string {
-  return prefix === defaultPrefixes[0] ? 'default' : prefix;
-}
-
-function shownHop({ via, dev }: { readonly via?: string | undefined; readonly dev?: string | undefined }): string {
-  return `${via === undefined ? '' : ` via ${via}`}${dev === undefined ? '' : ` dev ${dev}`}`;
-}
-
-// What `ip -json route show table all` says of one family, reduced to what prerequisites ask.
-
-export type Family = 4 | 6;
-
-interface Route {
-  /** Always with its length, in the canonical form: `0.0.0.0/0` is the default. */
-  readonly destination: string;
-  /** As `ip` names it: `main`, a name of rt_tables, or a number. */
-  readonly table: string;
-  /** `unicast`, `unreachable`, `blackhole`, … */
+/** A route, or one way of a multipath route. Its table is `main`, a name of rt_tables, or a number. */
+interface Hop extends RouteSettings {
   readonly type: string;
-  /** Of a multipath route several. */
-  readonly hops: readonly Hop[];
-}
-
-interface Hop {
-  readonly via: string | undefined;
-  readonly dev: string | undefined;
-  /** Of that interface; read only where they are asked for. */
-  readonly alternativeNames?: readonly string[];
   /** `linkdown`, `dead`, `onlink`, … */
   readonly flags: readonly string[];
+  /** All names of the interface, because `ip route` shows only the first. Read only for prerequisites with `dev`. */
+  readonly devNames: readonly string[] | undefined;
 }
 
-/** All routes of a family, or why they could not be read. */
-export type RouteReading = { readonly routes: readonly Route[] } | IpProblem;
-
-const hop = z.object({
+const hopRow = z.object({
   gateway: z.optional(z.string()),
   via: z.optional(z.object({ host: z.optional(z.string()) })),
   dev: z.optional(z.string()),
   flags: z.optional(z.array(z.string())),
 });
 
-const row = z.extend(hop, {
+const routeRow = z.extend(hopRow, {
   type: z.optional(z.string()),
   dst: z.optional(z.string()),
   table: z.optional(z.union([z.string(), z.number()])),
-  nexthops: z.optional(z.array(hop)),
+  nexthops: z.optional(z.array(hopRow)),
 });
 
 /** Asked per family, because a default route without a gateway does not name its family. */
-const routesSubject = { 4: subject(4), 6: subject(6) } as const;
+const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
+const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
 
-function subject(family: Family): NetworkSubject<RouteReading> {
-  const read = async (ports: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<RouteReading> => {
-    const answer = await askIp([`-${family}`, 'route', 'show', 'table', 'all'], row, ports, signal);
-    return 'rows' in answer ? { routes: answer.rows.flatMap(raw => toRoute(raw, family)) } : answer;
-  };
-  return { read, ofRoutes: true };
-}
-
-/** Adds the alternative names of each interface, because `ip` shows only the first. */
-const namedRoutesSubject = { 4: withNames(routesSubject[4]), 6: withNames(routesSubject[6]) } as const;
-
-function withNames({ read, ofRoutes }: NetworkSubject<RouteReading>): NetworkSubject<RouteReading> {
-  return {
-    ofRoutes,
-    read: async (ports, signal) => {
-      const [reading, known] = await Promise.all([read(ports, signal), readLinks(ports, signal)]);
-      if (!('routes' in reading) || !('links' in known)) return reading;
-      const names = new Map(known.links.map(({ name, alternativeNames }) => [name, alternativeNames]));
-      const named = (hop: Hop): Hop => ({ ...hop, alternativeNames: names.get(hop.dev ?? '') ?? [] });
-      return { routes: reading.routes.map(route => ({ ...route, hops: route.hops.map(named) })) };
-    },
-  };
-}
-
-function toRoute(raw: z.infer<typeof row>, family: Family): Route[] {
-  if (raw.dst === undefined) return [];
-  return [
-    {
-      destination: destinationOf(raw.dst, family),
-      table: String(raw.table ?? 'main'),
-      type: raw.type ?? 'unicast',
-      hops: (raw.nexthops ?? [raw]).map(toHop),
-    },
-  ];
-}
-
-function toHop({ gateway, via, dev, flags }: z.infer<typeof hop>): Hop {
-  const next = gateway ?? via?.host;
-  return { via: next === undefined ? undefined : (canonicalAddress(next) ?? next), dev, flags: flags ?? [] };
-}
-
-function destinationOf(text: string, family: Family): string {
-  if (text === 'default') return family === 4 ? '0.0.0.0/0' : '::/0';
-  const [address = '', length = family === 4 ? '32' : '128'] = text.split('/');
-  return `${canonicalAddress(address) ?? address}/${length}`;
-}
-
-// Networks as the file names them: `10.9.0.0/24`.
-
-/** Undefined when it is none, or when bits are set behind its length. */
-function canonicalPrefix(text: string): string | undefined {
-  const { address, length } = partsOf(text) ?? {};
-  return address !== undefined && length !== undefined && networkAddress(address, length) === address
-    ? `${address}/${length}`
-    : undefined;
-}
-
-/** `length` is undefined when there is none, or one that cannot be. */
-function partsOf(text: string): { readonly address: string; readonly length: number | undefined } | undefined {
-  const [host = '', written, ...more] = text.split('/');
-  const address = canonicalAddress(host);
-  if (address === undefined || more.length > 0) return undefined;
-  const length = /^(0|[1-9]\d{0,2})$/.test(written ?? '') ? Number(written) : undefined;
-  return { address, length: length !== undefined && length <= (address.includes(':') ? 128 : 32) ? length : undefined };
-}
-
-/** What to write instead; undefined when it is no address at all. */
-function whyNoPrefix(text: string): string | undefined {
-  const shown = text.slice(0, 60);
-  const { address, length } = partsOf(text) ?? {};
-  if (address === undefined) return undefined;
-  const whole = address.includes(':') ? 128 : 32;
-  if (length !== undefined) {
-    return `\`${shown}\` has bits behind its length: write the network, \`${networkAddress(address, length)}/${length}\``;
-  }
-  const usual = whole === 128 ? 64 : 24;
-  const network = `${networkAddress(address, usual)}/${usual}`;
-  return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${whole}\``;
+function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
+  return subject<Hop[]>('routes', async (ports, signal) => {
+    const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
+    const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
+    if ('problem' in rows) return rows;
+    const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
+    return rows.flatMap(row => {
+      const { dst, table = 'main', type = 'unicast', nexthops = [row] } = row;
+      if (dst === undefined) return [];
+      const [address = '', length = addressBits[family]] = dst.split('/');
+      const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
+      return nexthops.map(({ dev, flags = [], ...hop }) => {
+        const via = hop.gateway ?? hop.via?.host;
+        return {
+          route,
+          table: String(table),
+          type,
+          via: via && canonical(via),
+          dev,
+          flags,
+          devNames: names.get(dev ?? ''),
+        };
+      });
+    });
+  });
 }

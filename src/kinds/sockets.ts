@@ -1,136 +1,115 @@
 /** The kinds that open a connection. */
 import * as z from 'zod/mini';
-import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
-import { noted } from '../lib/schema.ts';
-import type { Connection } from '../ports.ts';
+import type { NetworkWhy } from '../lib/why.ts';
+import type { NetworkFailure } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
-import { networkHint, withHint, type Kind, type Observation } from './condition.ts';
-import {
-  absolutePathPattern,
-  hostAndPort,
-  hostAndPortPattern,
-  nameOrIPv4,
-  scopedIPv6,
-  tryTimeoutField,
-} from './fields.ts';
-import { pollingCondition } from './poll.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { absolutePath, hostAndPortPattern, scopedIPv6, textField, tryTimeoutField } from './fields.ts';
+import { polledKind } from './poll.ts';
 
-// `tcp: HOST:PORT`: a TCP connection opens. Polled.
+export const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
+const nameServers = 'check the name servers in /etc/resolv.conf and the route to them: ip route';
 
-export interface TcpSettings {
-  readonly tcp: { readonly host: string; readonly port: number };
-  readonly tryTimeout?: Milliseconds | undefined;
-}
-
-const normally = 5000;
-
-const target = z.pipe(
-  noted(
-    z
-      .string({ error: 'must be a host and a port, such as `nas.example.com:2049` or `[fd00::1]:3260`' })
-      .check(z.refine(text => parse(text) !== undefined, { error: issue => badTarget(String(issue.input)) })),
-    { pattern: hostAndPortPattern, examples: ['nas.example.com:2049', '10.9.0.1:3260', '[fd00::1]:3260'] },
-  ),
-  z.transform(text => parse(text) ?? { host: text, port: 0 }),
-);
-
-export const tcp: Kind<TcpSettings> = {
-  key: 'tcp',
-  metWhen: 'a TCP connection to the host and port opens',
-  polled: true,
-  schema: z.strictObject({ tcp: target, tryTimeout: tryTimeoutField(normally) }),
-  describe: ({ tcp }) => `tcp ${hostAndPort(tcp.host, tcp.port)}`,
-  condition: ({ tcp, tryTimeout = normally }, polling, ports) => {
-    const look = async (signal: AbortSignal) => judgePort(tcp, await ports.network.connect(tcp, tryTimeout, signal));
-    return pollingCondition({ look, tryTimeout, polling }, ports);
-  },
+const hints: Readonly<Partial<Record<NetworkWhy, (host: string) => string>>> = {
+  refused: () => 'the host answers, but nothing listens on that port yet',
+  silent: host => `${host} is down or unreachable, or a firewall drops the packets`,
+  'no-route': host => `${host} does not answer on its network, or a firewall rejects it; see: ip neigh`,
+  unreachable: host => `there is no route to ${host} yet; see: ip route`,
+  'unknown-name': host => `${checkNames}: getent ahosts ${host}`,
+  'name-server-silent': () => nameServers,
+  'name-server-failed': () => nameServers,
 };
 
-function parse(text: string): TcpSettings['tcp'] | undefined {
-  const match = /^(?:\[(?<six>[^\]]+)\]|(?<host>[^:[\]/@\s]+)):(?<port>\d{1,5})$/.exec(text);
-  const port = Number(match?.groups?.['port'] ?? 0);
-  const host = hostOf(match?.groups?.['six'], match?.groups?.['host']);
+/** Adds a hint, unless the reason says enough. `host` is as in the file. */
+export function unanswered(name: string, { reason, why }: NetworkFailure, host = name): Observation {
+  return unmet(`${name}: ${reason}`, why && hints[why]?.(host), why);
+}
+
+/** A name or a whole IPv4 address; undefined for anything else. */
+export function nameOrIPv4(text: string): string | undefined {
+  if (text.length > 253) return undefined;
+  // Text of digits and dots must be a complete address.
+  if (/^[\d.]+$/.test(text)) return canonicalAddress(text);
+  return /^[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_.])?$/.test(text) ? text : undefined;
+}
+
+export function readHostAndPort(text: string): { host: string; port: number } | undefined {
+  const [, six, name = '', digits] = /^(?:\[([^\]]+)\]|([^:[\]/@\s]+)):(\d{1,5})$/.exec(text) ?? [];
+  const host = six === undefined ? nameOrIPv4(name) : scopedIPv6(six);
+  const port = Number(digits);
   return host !== undefined && port > 0 && port < 65_536 ? { host, port } : undefined;
 }
 
-function hostOf(six: string | undefined, host: string | undefined): string | undefined {
-  return six === undefined ? host && nameOrIPv4(host) : scopedIPv6(six);
+export function hostAndPort({ host, port }: { host: string; port: number }): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-function badTarget(text: string): string {
-  const shown = text.slice(0, 60);
-  if (/^[a-z]+:\/\//i.test(text))
-    return `\`${shown}\` is a URL: write the host and the port alone, such as \`nas.example.com:2049\``;
-  if (canonicalAddress(text)?.includes(':'))
-    return `\`${shown}\`: write an IPv6 address in brackets and then the port, such as \`[fd00::1]:3260\``;
-  if (/^[^:\s]+\s+\d+$/.test(text))
-    return `\`${shown}\`: a colon stands between host and port: \`${shown.replace(/\s+/, ':')}\``;
-  if (/^[^:\s]+:[a-z]/i.test(text))
-    return `\`${shown}\`: the port must be a number, such as \`${shown.replace(/:.*/, '')}:2049\``;
-  if (/^[^:\s]+$/.test(text)) return `\`${shown}\` has no port: write it after a colon, such as \`${shown}:3260\``;
-  return `\`${shown}\` is not a host and a port (1 to 65535): write them such as \`nas.example.com:2049\` or \`[fd00::1]:3260\``;
-}
+// `tcp: HOST:PORT`: a TCP connection opens.
 
-function judgePort({ host, port }: TcpSettings['tcp'], connection: Connection): Observation {
-  const name = hostAndPort(host, port);
-  if (connection.open) return { status: 'met', reason: `${name} is open` };
-  const { reason, why } = connection;
-  return { status: 'unmet', reason: `${name}: ${reason}`, why, ...withHint(networkHint(why, host)) };
-}
+const connectTimeout = 5000;
 
-// `unix: PATH`: a connection to a unix socket opens. Polled.
+const tcpTarget = textField({
+  error: 'must be a host and a port, such as `nas.example.com:2049` or `[fd00::1]:3260`',
+  read: readHostAndPort,
+  explain(text, shown) {
+    if (/^[a-z]+:\/\//i.test(text))
+      return `\`${shown}\` is a URL: write the host and the port alone, such as \`nas.example.com:2049\``;
+    if (canonicalAddress(text)?.includes(':'))
+      return `\`${shown}\`: write an IPv6 address in brackets and then the port, such as \`[fd00::1]:3260\``;
+    if (/^[^:\s]+\s+\d+$/.test(text))
+      return `\`${shown}\`: a colon stands between host and port: \`${shown.replace(/\s+/, ':')}\``;
+    if (/^[^:\s]+:[a-z]/i.test(text))
+      return `\`${shown}\`: the port must be a number, such as \`${shown.replace(/:.*/, '')}:2049\``;
+    if (/^[^:\s]+$/.test(text)) return `\`${shown}\` has no port: write it after a colon, such as \`${shown}:3260\``;
+    return `\`${shown}\` is not a host and a port (1 to 65535): write them such as \`nas.example.com:2049\` or \`[fd00::1]:3260\``;
+  },
+  pattern: hostAndPortPattern,
+  examples: ['nas.example.com:2049', '10.9.0.1:3260', '[fd00::1]:3260'],
+});
 
-export interface UnixSettings {
-  readonly unix: string;
-  readonly tryTimeout?: Milliseconds | undefined;
-}
+export const tcp = polledKind({
+  key: 'tcp',
+  metWhen: 'a TCP connection to the host and port opens',
+  schema: z.strictObject({ tcp: tcpTarget, tryTimeout: tryTimeoutField(connectTimeout) }),
+  describe: ({ tcp }) => `tcp ${hostAndPort(tcp)}`,
+  poll: ({ tcp, tryTimeout = connectTimeout }, { network }) => ({
+    tryTimeout,
+    async look(signal) {
+      const connection = await network.connect(tcp, tryTimeout, signal);
+      return connection.open ? met(`${hostAndPort(tcp)} is open`) : unanswered(hostAndPort(tcp), connection, tcp.host);
+    },
+  }),
+});
+
+// `unix: PATH`: a connection to a unix socket opens.
 
 /** What the kernel has room for, in bytes, less the NUL at the end. */
 const longestPath = 107;
+const isTooLong = (text: string) => new TextEncoder().encode(simplifyPath(text)).length > longestPath;
 
-const socketPath = z.pipe(
-  noted(
-    z
-      .string({ error: 'must be the path of a socket, such as `/run/postgresql/.s.PGSQL.5432`' })
-      .check(z.refine(text => problemOf(text) === undefined, { error: issue => problemOf(String(issue.input)) ?? '' })),
-    { pattern: absolutePathPattern, examples: ['/run/postgresql/.s.PGSQL.5432'] },
-  ),
-  z.transform(text => simplifyPath(text) ?? text),
-);
+const socketPath = absolutePath('/run/postgresql/.s.PGSQL.5432', {
+  error: 'must be the path of a socket, such as `/run/postgresql/.s.PGSQL.5432`',
+  read: text => (isTooLong(text) ? undefined : simplifyPath(text)),
+  explain(text, shown) {
+    if (text.startsWith('@')) return `\`${shown}\` is an abstract socket: only sockets with a path can be asked`;
+    if (isTooLong(text)) return `\`${shown}…\` is longer than the path of a socket can be (${longestPath} bytes)`;
+    return undefined;
+  },
+});
 
-export const unix: Kind<UnixSettings> = {
+export const unix = polledKind({
   key: 'unix',
   metWhen: 'a connection to the unix socket opens',
-  polled: true,
-  schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(normally) }),
+  schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(connectTimeout) }),
   describe: ({ unix }) => `unix ${unix}`,
-  condition: ({ unix, tryTimeout = normally }, polling, ports) => {
-    const look = async (signal: AbortSignal) =>
-      judgeSocket(unix, await ports.network.connect({ path: unix }, tryTimeout, signal));
-    return pollingCondition({ look, tryTimeout, polling }, ports);
-  },
-};
-
-function problemOf(text: string): string | undefined {
-  const shown = text.slice(0, 60);
-  if (text.startsWith('@')) return `\`${shown}\` is an abstract socket: only sockets with a path can be asked`;
-  const path = simplifyPath(text);
-  if (path === undefined)
-    return `\`${shown}\` must be a path from the root without \`..\`, such as \`/run/postgresql/.s.PGSQL.5432\``;
-  if (new TextEncoder().encode(path).length > longestPath)
-    return `\`${shown}…\` is longer than the path of a socket can be (${longestPath} bytes)`;
-  return undefined;
-}
-
-function judgeSocket(path: string, connection: Connection): Observation {
-  if (connection.open) return { status: 'met', reason: `${path} is open` };
-  const reason = `${path}: ${connection.reason}`;
-  return connection.why === 'refused'
-    ? {
-        status: 'unmet',
-        reason,
-        hint: 'the socket exists, but its daemon is down or not ready yet',
-      }
-    : { status: 'unmet', reason };
-}
+  poll: ({ unix: path, tryTimeout = connectTimeout }, { network }) => ({
+    tryTimeout,
+    async look(signal) {
+      const connection = await network.connect({ path }, tryTimeout, signal);
+      if (connection.open) return met(`${path} is open`);
+      const hint = 'the socket exists, but its daemon is down or not ready yet';
+      return unmet(`${path}: ${connection.reason}`, connection.why === 'refused' ? hint : undefined);
+    },
+  }),
+});

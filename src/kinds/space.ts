@@ -1,25 +1,18 @@
 /** `space: PATH` with `free:`: the file system that holds the path has that much free. Polled. */
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
-import { messageOf } from '../lib/words.ts';
 import type { Files } from '../ports.ts';
-import type { Kind, Observation } from './condition.ts';
-import { absolutePath } from './path.ts';
-import { pollingCondition } from './poll.ts';
-
-export interface SpaceSettings {
-  readonly space: string;
-  /** As written: `500MiB`, `10%`. */
-  readonly free: string;
-}
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { absolutePath } from './fields.ts';
+import { polledKind } from './poll.ts';
 
 const amount = /^(\d{1,9}(?:\.\d{1,9})?) ?(?:%|([KMGTkmgt])([iI]?)([Bb]?))$/;
 const badAmount = 'must be a size such as `500MiB` or `2GB`, or a share below 100 such as `10%`';
+const isAmount = (text: string) => amount.test(text) && !(text.endsWith('%') && Number.parseFloat(text) >= 100);
 
-export const space: Kind<SpaceSettings> = {
+export const space = polledKind({
   key: 'space',
   metWhen: 'the file system of the path has `free` space left for ordinary users, and a free inode',
-  polled: true,
   schema: z.strictObject({
     space: absolutePath('/var/lib/pacemaker'),
     free: noted(z.string({ error: badAmount }).check(z.refine(isAmount, badAmount)), {
@@ -29,13 +22,11 @@ export const space: Kind<SpaceSettings> = {
     }),
   }),
   describe: ({ space, free }) => `space ${space} with ${free} free`,
-  condition: (settings, polling, ports) =>
-    pollingCondition({ look: () => observe(settings, ports.files), tryTimeout: 5000, polling }, ports),
-};
-
-function isAmount(text: string): boolean {
-  return amount.test(text) && !(text.endsWith('%') && Number.parseFloat(text) >= 100);
-}
+  poll: ({ space, free }, { files }) => ({
+    tryTimeout: 5000,
+    look: () => observe(space, free, files).catch(asUnknown(`${space} cannot be checked`)),
+  }),
+});
 
 /** The bytes that `free` stands for on a file system of this size. */
 export function bytesOf(free: string, size: number): number {
@@ -44,28 +35,20 @@ export function bytesOf(free: string, size: number): number {
   return Number(number) * (binary === '' && byte !== '' ? 1000 : 1024) ** ' KMGT'.indexOf(prefix.toUpperCase());
 }
 
-async function observe({ space: path, free }: SpaceSettings, files: Files): Promise<Observation> {
-  try {
-    const found = await files.space(path);
-    if (found === undefined) return { status: 'unmet', reason: `${path} does not exist` };
-    if (!found.hasInodes)
-      return { status: 'unmet', reason: `${path} has no free inodes`, hint: 'delete some files there; see: df -i' };
-    // The amount changes all the time, and each new reason is a line in the journal.
-    if (found.free >= bytesOf(free, found.size)) return { status: 'met', reason: `${path} has at least ${free} free` };
-    const reason = `${path} has ${formatSize(found.free)} of ${formatSize(found.size)} free, ${free} needed`;
-    return { status: 'unmet', reason, hint: 'free some space there; see: df -h' };
-  } catch (error) {
-    return { status: 'unknown', reason: `${path} cannot be checked: ${messageOf(error)}` };
-  }
+async function observe(path: string, free: string, files: Files): Promise<Observation> {
+  const found = await files.space(path);
+  if (found === undefined) return unmet(`${path} does not exist`);
+  if (!found.hasInodes) return unmet(`${path} has no free inodes`, 'delete some files there; see: df -i');
+  // The amount changes all the time, and each new reason is a line in the journal.
+  if (found.free >= bytesOf(free, found.size)) return met(`${path} has at least ${free} free`);
+  const reason = `${path} has ${formatSize(found.free)} of ${formatSize(found.size)} free, ${free} needed`;
+  return unmet(reason, 'free some space there; see: df -h');
 }
 
 /** Rounds down, so that too little never looks like enough. */
 function formatSize(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const power = Math.max(
-    0,
-    units.findLastIndex((_, index) => bytes >= 1024 ** index),
-  );
+  const power = units.findLastIndex((_, index) => index === 0 || bytes >= 1024 ** index);
   const value = bytes / 1024 ** power;
   return `${value < 10 ? Math.floor(value * 10) / 10 : Math.floor(value)}${units[power] ?? ''}`;
 }

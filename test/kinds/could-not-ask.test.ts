@@ -5,10 +5,8 @@ import { echo } from '../../src/kinds/ping.ts';
 import { unlessBlind } from '../../src/kinds/registry.ts';
 import { createWorld } from './support/world.ts';
 
-async function statusBeneathNot(why: Observation['why']): Promise<string> {
-  const look = () => Promise.resolve({ status: 'unmet' as const, reason: 'in whatever words', why });
-  const condition = unlessBlind({ look, watch: () => undefined, freshFor: 2000 });
-  return (await condition.look(new AbortController().signal)).status;
+function statusBeneathNot(why: Observation['why']): string {
+  return unlessBlind({ status: 'unmet', reason: 'in whatever words', why }).status;
 }
 
 describe('beneath a `not`', () => {
@@ -22,8 +20,8 @@ describe('beneath a `not`', () => {
     ['ETIMEDOUT', 'unmet'],
     ['ENOTFOUND', 'unmet'],
     ['EWHATEVER', 'unmet'],
-  ])('a connection that ends with %s is %s', async (code, status) =>
-    expect(await statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).why)).toBe(status),
+  ])('a connection that ends with %s is %s', (code, status) =>
+    expect(statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).why)).toBe(status),
   );
 
   it.each([
@@ -34,7 +32,7 @@ describe('beneath a `not`', () => {
     const world = createWorld();
     world.commands.answer(['ping', '-n', '-c', '1', '-W', '2', 'old.example.com'], { exitCode: 2, stderr });
     const answer = await world.clock.run(echo(world, 'old.example.com', new AbortController().signal));
-    if (answer.answered || answer.why === 'cannot' || answer.why === 'missing') throw new Error('it was asked');
-    expect(await statusBeneathNot(answer.why)).toBe(status);
+    if (answer.status !== 'unmet') throw new Error('it was asked');
+    expect(statusBeneathNot(answer.why)).toBe(status);
   });
 });

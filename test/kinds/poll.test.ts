@@ -25,14 +25,14 @@ function counting(world: World, answer: (look: number) => Observation, takes = 0
       looks.running -= 1;
     }
   };
-  return { looks, poll: { look, tryTimeout: 5000, polling } };
+  return { looks, poll: { look, tryTimeout: 5000 } };
 }
 
 describe('polling', () => {
   it('looks at once, then with backoff up to `every`', async () => {
     const world = createWorld();
     const { looks, poll } = counting(world, () => unmet);
-    const { abort } = await record(pollingCondition(poll, world), world);
+    const { abort } = await record(pollingCondition(poll, polling, world), world);
     await world.clock.advance(36_000);
     abort.abort();
     expect(looks.times).toEqual([0, 1000, 3000, 7000, 15_000, 25_000, 35_000]);
@@ -41,7 +41,7 @@ describe('polling', () => {
   it('goes on at `every` while met, and quickly again when it is lost', async () => {
     const world = createWorld();
     const { looks, poll } = counting(world, look => (look === 2 || look === 3 ? met : unmet));
-    const { abort } = await record(pollingCondition(poll, world), world);
+    const { abort } = await record(pollingCondition(poll, polling, world), world);
     await world.clock.advance(25_000);
     abort.abort();
     expect(looks.times).toEqual([0, 1000, 11_000, 21_000, 22_000, 24_000]);
@@ -50,7 +50,7 @@ describe('polling', () => {
   it('never begins a look before the last one has ended', async () => {
     const world = createWorld();
     const { looks, poll } = counting(world, () => unmet, 4000);
-    const { abort } = await record(pollingCondition(poll, world), world);
+    const { abort } = await record(pollingCondition(poll, polling, world), world);
     await world.clock.advance(20_000);
     abort.abort();
     expect([looks.overlapping, looks.times]).toEqual([1, [0, 5000, 11_000, 19_000]]);
@@ -59,7 +59,7 @@ describe('polling', () => {
   it('drops a look that does not end, and looks again', async () => {
     const world = createWorld();
     const { looks, poll } = counting(world, () => met, Infinity);
-    const recorder = await record(pollingCondition(poll, world), world);
+    const recorder = await record(pollingCondition(poll, polling, world), world);
     await world.clock.advance(7000);
     expect(recorder.told).toEqual([{ status: 'unknown', reason: 'no answer within 5s' }]);
     expect([looks.times, looks.running]).toEqual([[0, 7000], 1]);
@@ -72,7 +72,10 @@ describe('polling', () => {
     const world = createWorld();
     const { looks, poll } = counting(world, () => unmet, 500);
     let nudge = (): void => undefined;
-    const { abort } = await record(pollingCondition({ ...poll, nudges: again => void (nudge = again) }, world), world);
+    const { abort } = await record(
+      pollingCondition({ ...poll, nudges: again => void (nudge = again) }, polling, world),
+      world,
+    );
     await world.clock.advance(100);
     nudge();
     await world.clock.advance(500);
@@ -89,7 +92,7 @@ describe('polling', () => {
     const world = createWorld();
     const { poll } = counting(world, look => (look < 3 ? met : unmet), 500);
     let nudge = (): void => undefined;
-    const condition = pollingCondition({ ...poll, nudges: again => void (nudge = again) }, world);
+    const condition = pollingCondition({ ...poll, nudges: again => void (nudge = again) }, polling, world);
     const { abort, told } = await record(condition, world);
     const caughtUp = async () => {
       await world.clock.run(condition.catchUp?.() ?? Promise.reject(new Error('it has nudges')));

@@ -1,9 +1,8 @@
-import type { ClockSettings } from '../../../src/kinds/clock.ts';
 import type { ScriptedAnswer } from '../../../src/rehearsal/virtual/commands.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 
-const of = (settings: Partial<ClockSettings> = {}): Explanation['spec'] =>
+const of = (settings: Partial<SettingsOf<'clock'>> = {}): Explanation['spec'] =>
   specOf('clock', { clock: 'synchronised', daemon: undefined, maxOffset: undefined, ...settings });
 
 export const kernelSays =

@@ -1,9 +1,8 @@
-import type { CommandSettings } from '../../../src/kinds/command.ts';
 import type { ScriptedAnswer } from '../../../src/rehearsal/virtual/commands.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 type Row = Omit<Explanation, 'spec' | 'world'> & {
-  readonly settings?: Partial<CommandSettings>;
+  readonly settings?: Partial<SettingsOf<'command'>>;
   readonly answer: ScriptedAnswer;
 };
 

@@ -1,6 +1,5 @@
-import type { CorosyncConfigSettings } from '../../../src/kinds/corosync-config.ts';
 import type { ScriptedAnswer } from '../../../src/rehearsal/virtual/commands.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const file = '/etc/corosync/corosync.conf';
 const says = (line: string, exitCode = 8): ScriptedAnswer => ({
@@ -31,7 +30,7 @@ type Row = Omit<Explanation, 'spec' | 'world'> & {
 
 const node = (address: string) => `nodelist {\n  node {\n    name: n1\n    ring0_addr: ${address}\n  }\n}\n`;
 
-function rows(settings: CorosyncConfigSettings, list: readonly Row[]): readonly Explanation[] {
+function rows(settings: SettingsOf<'corosync-config'>, list: readonly Row[]): readonly Explanation[] {
   return list.map(({ answer, conf = '', journal = '', hosts = [], here, ...row }) => ({
     ...row,
     spec: specOf('corosync-config', settings),

@@ -1,13 +1,12 @@
-import type { HttpSettings } from '../../../src/kinds/http.ts';
 import type { CertificateProblem, HttpAnswer, HttpFailure } from '../../../src/ports.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 
 const url = 'https://nas.example.com/health';
 const ca = '/etc/ssl/site-ca.pem';
 
 type Row = Omit<Explanation, 'spec' | 'world'> & {
-  readonly settings?: Partial<HttpSettings>;
+  readonly settings?: Partial<SettingsOf<'http'>>;
   readonly answer?: HttpAnswer | HttpFailure | 'silent';
   readonly world?: (world: World) => void;
 };
@@ -131,7 +130,7 @@ export const http: readonly Explanation[] = (
     },
   ] satisfies readonly Row[]
 ).map(({ settings, answer, world: arrange, ...row }: Row) => {
-  const all: HttpSettings = { http: url, status: undefined, contains: undefined, ca: undefined, ...settings };
+  const all: SettingsOf<'http'> = { http: url, status: undefined, contains: undefined, ca: undefined, ...settings };
   return {
     ...row,
     spec: specOf('http', all),

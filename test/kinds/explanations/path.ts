@@ -1,9 +1,8 @@
-import type { PathSettings } from '../../../src/kinds/path.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const path = '/dev/mapper/data';
 
-function of(settings: Partial<PathSettings>): Explanation['spec'] {
+function of(settings: Partial<SettingsOf<'path'>>): Explanation['spec'] {
   return specOf('path', { path, absent: false, type: undefined, ...settings });
 }
 

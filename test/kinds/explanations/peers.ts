@@ -1,7 +1,6 @@
-import type { PeersSettings } from '../../../src/kinds/peers.ts';
 import type { Connection } from '../../../src/ports.ts';
 import type { ScriptedAnswer } from '../../../src/rehearsal/virtual/commands.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 import { pingOf } from './ping.ts';
 
@@ -38,10 +37,10 @@ const pings = (world: World, result: ScriptedAnswer): void => {
   for (const address of ['10.77.0.12', 'fd00::12', '10.77.0.13']) world.commands.answer(pingOf(address), result);
 };
 
-const spec = (peers: PeersSettings['peers']) => specOf('peers', { peers, port: 2224 });
+const spec = (peers: SettingsOf<'peers'>['peers']) => specOf('peers', { peers, port: 2224 });
 const row = (
   title: string,
-  peers: PeersSettings['peers'],
+  peers: SettingsOf<'peers'>['peers'],
   arrange: (world: World) => void,
   told: Pick<Explanation, 'status' | 'reason' | 'hint'>,
 ): Explanation => ({

@@ -1,11 +1,10 @@
-import type { ResolveSettings } from '../../../src/kinds/resolve.ts';
 import type { ScriptedName } from '../../../src/rehearsal/virtual/host.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const name = 'nas.example.com';
 
 type Row = Omit<Explanation, 'spec' | 'world'> & {
-  readonly settings?: Partial<ResolveSettings>;
+  readonly settings?: Partial<SettingsOf<'resolve'>>;
   readonly answer: ScriptedName;
 };
 
@@ -70,7 +69,7 @@ export const resolve: readonly Explanation[] = (
     },
   ] satisfies readonly Row[]
 ).map(({ settings, answer, ...row }: Row) => {
-  const all: ResolveSettings = { resolve: name, to: undefined, server: undefined, type: undefined, ...settings };
+  const all: SettingsOf<'resolve'> = { resolve: name, to: undefined, server: undefined, type: undefined, ...settings };
   return {
     ...row,
     spec: specOf('resolve', all),

@@ -1,7 +1,6 @@
-import type { UnitSettings } from '../../../src/kinds/unit.ts';
 import type { UnitDetails } from '../../../src/systemd/systemd.ts';
 import { plainService } from '../../support/unit-details.ts';
-import { specOf, type Explanation } from '../support/explain.ts';
+import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const name = 'store.service';
 const start = { id: 7, type: 'start' } as const;
@@ -12,7 +11,7 @@ type Row = Omit<Explanation, 'spec' | 'world'> & {
   readonly timer?: 'active' | 'inactive';
 };
 
-function rows(state: UnitSettings['state'], list: readonly Row[]): Explanation[] {
+function rows(state: SettingsOf<'unit'>['state'], list: readonly Row[]): Explanation[] {
   return list.map(({ unit = name, is, timer, ...row }) => ({
     ...row,
     spec: specOf('unit', { unit, state }),

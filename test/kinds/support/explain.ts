@@ -22,10 +22,9 @@ export function testExplanations(rows: readonly Explanation[]): void {
   });
 }
 
+export type SettingsOf<Key> = Extract<ConditionSpec, { kind: Key }>['settings'];
+
 /** Reads a spec as the file would. */
-export function specOf<Key extends ConditionSpec['kind']>(
-  kind: Key,
-  settings: Extract<ConditionSpec, { kind: Key }>['settings'],
-): ConditionSpec {
+export function specOf<Key extends ConditionSpec['kind']>(kind: Key, settings: SettingsOf<Key>): ConditionSpec {
   return { kind, settings } as ConditionSpec;
 }

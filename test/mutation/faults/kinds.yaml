@@ -2,22 +2,22 @@ src/kinds/combinations.ts:
   test: test/kinds/combinations.test.ts
   one-is-enough:
     means: the cluster starts though only one of several things that it needs is there
-    code: if (met.length >= needed) return
-    becomes: if (met.length > 0) return
+    code: if (groups.met.length >= needed) return
+    becomes: if (groups.met.length > 0) return
 
 src/kinds/command.ts:
   test: test/kinds/command.test.ts
   failed-command-is-met:
     means: the cluster starts though the command that checks its storage has failed
-    code: if (!settings.exit.includes(result.exitCode)) {
-    becomes: if (false) {
+    code: if (!exit.includes(result.exitCode))
+    becomes: if (false)
 
 src/kinds/mount.ts:
   test: test/kinds/mount.test.ts
   mounting-is-mounted:
     means: the cluster starts on an empty folder while its file system is still being mounted
-    code: "if (isUp(state)) return { status: 'met'"
-    becomes: "if (state.activeState !== 'inactive') return { status: 'met'"
+    code: 'if (isUp(state)) return met('
+    becomes: "if (state.activeState !== 'inactive') return met("
 
 src/kinds/unit.ts:
   test: test/kinds/unit.test.ts

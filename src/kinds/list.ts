@@ -1,0 +1,19 @@
+/** All kinds of prerequisites, each exported under its key in the file. A new kind needs one line here. */
+export { clock } from './clock.ts';
+export { all, any, atLeast, not } from './combinations.ts';
+export { command } from './command.ts';
+export { corosyncConfig as 'corosync-config' } from './corosync-config.ts';
+export { dbus } from './dbus.ts';
+export { device } from './device.ts';
+export { http } from './http.ts';
+export { address, link } from './links.ts';
+export { mount } from './mount.ts';
+export { path } from './path.ts';
+export { peers } from './peers.ts';
+export { ping } from './ping.ts';
+export { resolve } from './resolve.ts';
+export { resource } from './resource.ts';
+export { route } from './route.ts';
+export { tcp, unix } from './sockets.ts';
+export { space } from './space.ts';
+export { unit } from './unit.ts';
