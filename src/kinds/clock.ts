@@ -4,9 +4,8 @@ import { installHints } from '../cluster/remedies.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { broken, met, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { optional, withRules } from './fields.ts';
-import { polledKind } from './poll.ts';
 
 const synchronised = z.literal('synchronised', 'must be `synchronised`; to ask chrony itself, add `daemon: chrony`');
 const chrony = z.literal('chrony', 'must be `chrony`: the others are asked through the kernel');

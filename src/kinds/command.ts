@@ -4,9 +4,8 @@ import { formatDuration } from '../lib/duration.ts';
 import { redactOutput, redactWords } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
-import { broken, met, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
-import { polledKind } from './poll.ts';
 
 const badExit = 'must be an exit code from 0 to 255';
 const isExitCode = (code: number) => Number.isInteger(code) && code >= 0 && code <= 255;

@@ -14,10 +14,9 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { shortList } from '../lib/words.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { broken, met, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { familyOf, isInNetwork, isUsable, localLinks, readLinks, type Link } from './ip.ts';
 import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
-import { polledKind } from './poll.ts';
 
 interface Settings {
   readonly 'corosync-config': 'valid';

@@ -4,9 +4,8 @@ import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { isUnitName, typed } from '../systemd/unit-name.ts';
 import { lookAt, whyNotLoaded } from '../systemd/why.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { askWhy, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
-import { askWhy, eventKind } from './poll.ts';
 
 const example = 'org.freedesktop.NetworkManager';
 /** D-Bus Specification, "Message Protocol", "Bus names". */

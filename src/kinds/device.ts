@@ -4,10 +4,9 @@ import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
-import { met, unmet, type Observation } from './condition.ts';
+import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField, withRules } from './fields.ts';
 import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
-import { checker, eventKind } from './poll.ts';
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';

@@ -5,10 +5,9 @@
 import * as z from 'zod/mini';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
-import { polledKind } from './poll.ts';
-import { unanswered } from './sockets.ts';
+import { unanswered } from './network.ts';
 
 const normally = 10_000;
 const example = '`https://nas.example.com:8443/health`';

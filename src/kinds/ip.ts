@@ -4,8 +4,7 @@ import { installHints } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
-import { unknown, type Condition, type Observation } from './condition.ts';
-import { checker } from './poll.ts';
+import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
 // One `ip monitor` for all prerequisites about links, addresses and routes. Any line, also one about lost lines (`No
 // buffer space available`), only means that something changed. muster then reads the whole state again.

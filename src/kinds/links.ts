@@ -1,18 +1,27 @@
-/** The kinds for a network interface and its addresses. */
+/** `link`, `address` and `route` look at the network of this node. They live on netlink events. */
 import * as z from 'zod/mini';
-import { canonicalAddress } from '../lib/ip-address.ts';
-import { met, unmet, type Observation } from './condition.ts';
-import { firstOf, scopedAddressPattern, scopedIPv6, textField } from './fields.ts';
-import { isUsable, localLinks, type Link } from './ip.ts';
-import { eventKind } from './poll.ts';
+import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
+import { noted } from '../lib/schema.ts';
+import { eventKind, met, unmet, type Observation } from './condition.ts';
+import {
+  addressPattern,
+  firstOf,
+  mapped,
+  optional,
+  prefixPattern,
+  scopedAddressPattern,
+  scopedIPv6,
+  textField,
+} from './fields.ts';
+import { askIp, canonical, familyOf, isUsable, localLinks, readLinks, subject, type Link, type Subject } from './ip.ts';
 
 // `link: IFACE`: the network interface has a carrier.
 
-export const checkCarrier = 'check the cable, the switch port or the lower interface';
+const checkCarrier = 'check the cable, the switch port or the lower interface';
 /** dev_valid_name() of the kernel, for short names and alternative names. */
 const isValidName = (text: string) => /^[^\s/:]{1,127}$/.test(text) && text !== '.' && text !== '..';
 
-export const interfaceName = textField({
+const interfaceName = textField({
   error: 'must be the name of a network interface, such as `eth1`',
   read: text => (isValidName(text) && !text.includes('@') ? text : undefined),
   explain: text =>
@@ -94,4 +103,177 @@ function judgeAddress(written: string, links: readonly Link[]): Observation {
   if (!address.tentative) return met(on);
   const hint = 'this takes a second or two, but never ends without a carrier';
   return unmet(`${on}, but the kernel still checks it for duplicates`, hint);
+}
+
+// `route: default` or a prefix: a routing table has such a route, and it can be used.
+
+const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
+const addressBits = { 4: 32, 6: 128 };
+
+const destination = textField({
+  error: 'must be `default` or a prefix, such as `10.9.0.0/24` or `fd00:9::/64`',
+  read(text) {
+    if (text === 'default') return text;
+    const { address, length } = splitPrefix(text);
+    const isNetwork = address !== undefined && length !== undefined && networkAddress(address, length) === address;
+    return isNetwork ? `${address}/${length}` : undefined;
+  },
+  explain(text, shown) {
+    const { address, length } = splitPrefix(text);
+    if (address === undefined) return undefined;
+    const meant = length ?? (familyOf(address) === 6 ? 64 : 24);
+    const network = `${networkAddress(address, meant)}/${meant}`;
+    if (length !== undefined) return `\`${shown}\` has bits behind its length: write the network, \`${network}\``;
+    return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${addressBits[familyOf(address)]}\``;
+  },
+  pattern: prefixPattern,
+  examples: ['default', '10.9.0.0/24', 'fd00:9::/64'],
+});
+
+/** Leaves out a part that is missing or impossible. */
+function splitPrefix(text: string): { readonly address?: string; readonly length?: number } {
+  const [host = '', digits = '', ...more] = text.split('/');
+  const address = canonicalAddress(host);
+  if (address === undefined || more.length > 0) return {};
+  const isLength = /^(0|[1-9]\d{0,2})$/.test(digits) && Number(digits) <= addressBits[familyOf(address)];
+  return isLength ? { address, length: Number(digits) } : { address };
+}
+
+const badGateway = 'must be an IP address, such as `10.9.0.254`';
+const gateway = textField({
+  error: badGateway,
+  read: canonicalAddress,
+  explain: text =>
+    interfaceName.safeParse(text).success ? `${badGateway}; an interface is named by \`dev\`` : undefined,
+  description: 'the gateway of the route, or one of its gateways',
+  pattern: addressPattern,
+  examples: ['10.9.0.254', 'fd00:9::fe'],
+});
+
+const badTable = 'must be the name or the number of a routing table, as `ip route show table all` shows it';
+const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
+const table = mapped(z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable), String);
+
+const routeFields = z.strictObject({
+  /** In the settings it is canonical and always has its length: the default of IPv4 is `0.0.0.0/0`. */
+  route: destination,
+  via: z.optional(gateway),
+  dev: optional(interfaceName, 'the interface of the route'),
+  table: noted(z._default(table, 'main'), {
+    description: 'the routing table',
+    examples: ['san', 100],
+    default: 'main',
+  }),
+});
+type RouteSettings = z.infer<typeof routeFields>;
+
+export const route = eventKind({
+  key: 'route',
+  metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
+  // Without `via`, `default` means IPv4, because an IPv6 default that a router advertises would hide that DHCP is late.
+  schema: mapped(routeFields, given =>
+    given.route === 'default' ? { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] } : given,
+  ),
+  describe: settings => `route ${routeName(settings)}`,
+  condition(settings, ports) {
+    const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
+    return routes.condition(ports, hops => judgeRoute(settings, hops));
+  },
+});
+
+/** As `ip` writes it. */
+function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+  const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
+  return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
+}
+
+function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
+  const { route, via, dev, table } = settings;
+  const everywhere = hops.filter(hop => hop.route === route);
+  const here = everywhere.filter(hop => hop.table === table);
+  const isOverDev = (hop: Hop) => dev === undefined || hop.dev === dev || hop.devNames?.includes(dev);
+  const wanted = here.filter(hop => isOverDev(hop) && (via === undefined || hop.via === via));
+  const usable = wanted.find(hop => leads(hop) && whyDown(hop) === undefined);
+  if (usable) return met(`the route ${routeName(usable, false)} exists`);
+  const name = `the route ${routeName(settings)}`;
+  const best = wanted.find(leads) ?? wanted[0];
+  if (!best) return unmet(`${name} does not exist`, insteadOf(route, here, everywhere));
+  if (leads(best)) return unmet(`${name} exists, but ${whyDown(best) ?? ''}`, checkCarrier);
+  const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
+  return unmet(`${name} exists, but has the type ${best.type}`, hint);
+}
+
+/** The other types (`unreachable`, `blackhole`, `prohibit`, `throw`) reject or drop packets. */
+function leads({ type }: Hop): boolean {
+  return type === 'unicast' || type === 'local';
+}
+
+function whyDown({ flags, dev = 'its interface' }: Hop): string | undefined {
+  if (flags.includes('dead')) return `${dev} is down`;
+  if (flags.includes('linkdown')) return `${dev} has no carrier`;
+  return flags.includes('unresolved') ? `its gateway cannot be reached over ${dev}` : undefined;
+}
+
+function insteadOf(prefix: string, here: readonly Hop[], everywhere: readonly Hop[]): string {
+  const ways = here.map(hop => `${leads(hop) ? '' : `${hop.type} `}${routeName(hop, false)}`);
+  if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
+  const other = everywhere.find(({ table }) => table !== 'local')?.table;
+  if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
+  const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
+  const command = prefix.includes(':') ? 'ip -6 route' : 'ip route';
+  return `it comes from ${setters}; see: ${command}${prefix === defaultPrefix[4] ? ' (for IPv6, the default is `::/0`)' : ''}`;
+}
+
+/** A route, or one way of a multipath route. Its table is `main`, a name of rt_tables, or a number. */
+interface Hop extends RouteSettings {
+  readonly type: string;
+  /** `linkdown`, `dead`, `onlink`, … */
+  readonly flags: readonly string[];
+  /** All names of the interface, because `ip route` shows only the first. Read only for prerequisites with `dev`. */
+  readonly devNames: readonly string[] | undefined;
+}
+
+const hopRow = z.object({
+  gateway: z.optional(z.string()),
+  via: z.optional(z.object({ host: z.optional(z.string()) })),
+  dev: z.optional(z.string()),
+  flags: z.optional(z.array(z.string())),
+});
+
+const routeRow = z.extend(hopRow, {
+  type: z.optional(z.string()),
+  dst: z.optional(z.string()),
+  table: z.optional(z.union([z.string(), z.number()])),
+  nexthops: z.optional(z.array(hopRow)),
+});
+
+/** Asked per family, because a default route without a gateway does not name its family. */
+const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
+const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
+
+function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
+  return subject<Hop[]>('routes', async (ports, signal) => {
+    const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
+    const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
+    if ('problem' in rows) return rows;
+    const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
+    return rows.flatMap(row => {
+      const { dst, table = 'main', type = 'unicast', nexthops = [row] } = row;
+      if (dst === undefined) return [];
+      const [address = '', length = addressBits[family]] = dst.split('/');
+      const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
+      return nexthops.map(({ dev, flags = [], ...hop }) => {
+        const via = hop.gateway ?? hop.via?.host;
+        return {
+          route,
+          table: String(table),
+          type,
+          via: via && canonical(via),
+          dev,
+          flags,
+          devNames: names.get(dev ?? ''),
+        };
+      });
+    });
+  });
 }

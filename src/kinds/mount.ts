@@ -10,9 +10,8 @@ import type { Files, Ports } from '../ports.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath, typed } from '../systemd/unit-name.ts';
 import { lookAt, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/why.ts';
-import { asUnknown, broken, met, unmet, type Condition, type Observation } from './condition.ts';
+import { asUnknown, broken, checker, eventKind, met, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, optional } from './fields.ts';
-import { checker, eventKind } from './poll.ts';
 import { seeJobsBefore, unitCondition, type UnitContext, type UnitJudge } from './unit.ts';
 
 /** Something that is mounted, not a mount point. */

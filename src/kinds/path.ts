@@ -4,9 +4,8 @@ import { lookAgain, timedOut, within, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Files, Ports } from '../ports.ts';
-import { asUnknown, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
+import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
-import { checker, eventKind } from './poll.ts';
 
 /** Each match of a pattern needs its own watch. */
 const mostMatches = 5000;

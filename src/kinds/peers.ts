@@ -12,10 +12,9 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { canonical, readLinks, unseen } from './ip.ts';
-import { echo } from './ping.ts';
-import { polledKind } from './poll.ts';
+import { echo } from './network.ts';
 
 const nameTimeout = 5000;
 const connectTimeout = 2000;

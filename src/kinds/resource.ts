@@ -5,9 +5,8 @@
 import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
 import { noted } from '../lib/schema.ts';
-import { met, unmet, type Observation } from './condition.ts';
+import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
-import { polledKind } from './poll.ts';
 
 const resourceName = /^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/;
 

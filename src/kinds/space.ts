@@ -2,9 +2,8 @@
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
-import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { absolutePath } from './fields.ts';
-import { polledKind } from './poll.ts';
 
 const amount = /^(\d{1,9}(?:\.\d{1,9})?) ?(?:%|([KMGTkmgt])([iI]?)([Bb]?))$/;
 const badAmount = 'must be a size such as `500MiB` or `2GB`, or a share below 100 such as `10%`';

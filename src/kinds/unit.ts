@@ -6,9 +6,18 @@ import type { Ports } from '../ports.ts';
 import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { completeUnitName, isUnitName, typed, unitType } from '../systemd/unit-name.ts';
 import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/why.ts';
-import { asUnknown, broken, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
+import {
+  askWhy,
+  asUnknown,
+  broken,
+  eventKind,
+  met,
+  unknown,
+  unmet,
+  type Condition,
+  type Observation,
+} from './condition.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
-import { askWhy, eventKind } from './poll.ts';
 
 /** The value has its suffix. */
 export const unitName = textField({

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Observation } from '../../src/kinds/condition.ts';
-import { delayAfter, pollingCondition } from '../../src/kinds/poll.ts';
+import { delayAfter, pollingCondition, type Observation } from '../../src/kinds/condition.ts';
 import { createWorld, leftovers, nothing, polling, record, type World } from './support/world.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };
