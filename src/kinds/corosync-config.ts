@@ -83,8 +83,9 @@ function createLook({ mayStayUnproved }: Settings, ports: Ports): (signal: Abort
 
 /** The start limit of corosync, and whether a start has failed in this boot. After a failure, the test must pass. */
 async function startOf({ systemd }: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
-  const [unit, settings] = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(() => []);
-  if (unit === undefined) return { limit: usualLimit, hasFailed: false };
+  const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(() => undefined);
+  if (known === undefined) return { limit: usualLimit, hasFailed: false };
+  const [unit, settings] = known;
   if (isUp(unit)) return { limit: brief, hasFailed: false };
   const { timeoutStartMs = usualLimit } = settings ?? {};
   const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, longest) : withoutLimit;
