@@ -1,4 +1,4 @@
-/** What only the cluster provides. A prerequisite must not wait for it. Pure. */
+/** What only the cluster provides. A prerequisite must not wait for it. */
 import type { Cib, Resource } from '../cluster/cib.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
@@ -6,70 +6,50 @@ import { completeUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export interface Provided {
   readonly by: Resource;
-  /** These paths and everything under them. */
-  readonly paths: readonly string[];
-  /** Paths that cannot be listed, such as the volumes of a group. */
-  readonly pathsLike: readonly RegExp[];
+  /** These paths and everything under them. An expression stands for paths that cannot be listed. */
+  readonly paths: readonly (string | RegExp)[];
   readonly addresses: readonly string[];
   readonly links: readonly string[];
+  /** At most one. */
   readonly units: readonly string[];
 }
 
 /** `drbd`: DRBD's configuration files, which say which resource owns a device. */
-export function clusterProvides({ resources }: Cib, drbd: readonly string[] = []): Provided[] {
-  return resources.map(by => ({
-    ...{ by, ...pathsOf(by, drbd) },
-    ...{ addresses: addressesOf(by), links: linksOf(by), units: unitsOf(by) },
-  }));
+export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = []): Provided[] {
+  return (cib?.resources ?? []).map(by => {
+    const type = by.agent.split(':').at(-1) ?? '';
+    const value = (name: string) => by.parameters.get(name) ?? '';
+    const paths = pathsOf(type, value, drbd);
+    return { by, paths, addresses: addressesOf(by), links: linksOf(type, value), units: unitsOf(by) };
+  });
 }
 
-function pathsOf({ agent, parameters }: Resource, drbd: readonly string[]): Pick<Provided, 'paths' | 'pathsLike'> {
-  const value = (name: string) => parameters.get(name) ?? '';
-  const only = (paths: readonly string[]) => ({ paths, pathsLike: [] });
-  switch (agent.split(':').at(-1)) {
-    case 'Filesystem':
-      return only(simplified(value('directory')));
-    case 'LVM-activate':
-    case 'LVM':
-      return volumePaths(value('vgname') || value('volgrpname'), value('lvname'));
-    case 'drbd':
-      return drbdPaths(value('drbd_resource'), drbd);
-    case 'crypt':
-      return only(value('crypt_dev') === '' ? [] : [`/dev/mapper/${value('crypt_dev')}`]);
-    case 'mdraid':
-    case 'Raid1':
-      return only((value('md_dev') || value('raiddev')).split(/\s+/).flatMap(simplified));
-    case 'ZFS':
-      // By default, a pool is mounted at its own name.
-      return only(value('pool') === '' ? [] : [`/dev/zvol/${value('pool')}`, `/${value('pool')}`]);
-    default:
-      return only([]);
-  }
+function pathsOf(type: string, value: (name: string) => string, drbd: readonly string[]): Provided['paths'] {
+  const simplified = (paths: readonly string[]) => paths.flatMap(path => simplifyPath(path) ?? []);
+  if (type === 'Filesystem') return simplified([value('directory')]);
+  if (type === 'mdraid' || type === 'Raid1') return simplified((value('md_dev') || value('raiddev')).split(/\s+/));
+  if (/^LVM(-activate)?$/.test(type)) return volumePaths(value('vgname') || value('volgrpname'), value('lvname'));
+  if (type === 'drbd' && value('drbd_resource')) return drbdPaths(value('drbd_resource'), drbd);
+  if (type === 'crypt' && value('crypt_dev')) return [`/dev/mapper/${value('crypt_dev')}`];
+  // By default, a pool is mounted at its own name.
+  return type === 'ZFS' && value('pool') ? [`/dev/zvol/${value('pool')}`, `/${value('pool')}`] : [];
 }
 
 /** The device mapper doubles each hyphen in a name and joins the names with one. */
-function volumePaths(group: string, volume: string): Pick<Provided, 'paths' | 'pathsLike'> {
-  if (group === '') return { paths: [], pathsLike: [] };
+function volumePaths(group: string, volume: string): Provided['paths'] {
+  if (group === '') return [];
   const mapped = (name: string) => name.replaceAll('-', '--');
-  if (volume !== '') {
-    return { paths: [`/dev/${group}/${volume}`, `/dev/mapper/${mapped(group)}-${mapped(volume)}`], pathsLike: [] };
-  }
-  return { paths: [`/dev/${group}`], pathsLike: [new RegExp(`^/dev/mapper/${escapeExpression(mapped(group))}-(?!-)`)] };
+  if (volume !== '') return [`/dev/${group}/${volume}`, `/dev/mapper/${mapped(group)}-${mapped(volume)}`];
+  return [`/dev/${group}`, new RegExp(`^/dev/mapper/${escapeExpression(mapped(group))}-(?!-)`)];
 }
 
 /** If the configuration does not name the devices of a resource, it may own any DRBD device. */
-function drbdPaths(resource: string, texts: readonly string[]): Pick<Provided, 'paths' | 'pathsLike'> {
-  if (resource === '') return { paths: [], pathsLike: [] };
-  const devices = drbdDevices(drbdSection(texts, resource));
-  return {
-    paths: [`/dev/drbd/by-res/${resource}`, ...devices],
-    pathsLike: devices.length > 0 ? [] : [/^\/dev\/drbd\w+$/],
-  };
-}
-
-function simplified(path: string): string[] {
-  const simple = simplifyPath(path);
-  return simple === undefined ? [] : [simple];
+function drbdPaths(resource: string, texts: readonly string[]): Provided['paths'] {
+  // `device /dev/drbd0;`, `device minor 0;`, `device drbd_r0 minor 0;`
+  const devices = [...drbdSection(texts, 'resource', resource).matchAll(/\bdevice\s+([^;{}]+);/g)]
+    .flatMap(([, words = '']) => [/^"?(?:\/dev\/)?drbd(\w*)/.exec(words)?.[1], /\bminor\s+(\d+)/.exec(words)?.[1]])
+    .flatMap(suffix => (suffix === undefined ? [] : `/dev/drbd${suffix}`));
+  return [`/dev/drbd/by-res/${resource}`, ...(devices.length > 0 ? devices : [/^\/dev\/drbd\w+$/])];
 }
 
 /** The parameter of each agent that holds an address of this node, or one that leads to it. */
@@ -92,16 +72,9 @@ function addressesOf({ agent, parameters }: Resource): string[] {
   return address === undefined ? [] : [address];
 }
 
-function linksOf({ agent, parameters }: Resource): string[] {
-  const value = (name: string) => parameters.get(name) ?? '';
-  switch (agent.split(':').at(-1)) {
-    case 'iface-vlan':
-      return [value('vlan_name') || `${value('vlan_interface')}.${value('vlan_id')}`];
-    case 'iface-bridge':
-      return [value('bridge_name')];
-    default:
-      return [];
-  }
+function linksOf(type: string, value: (name: string) => string): string[] {
+  if (type === 'iface-vlan') return [value('vlan_name') || `${value('vlan_interface')}.${value('vlan_id')}`];
+  return type === 'iface-bridge' ? [value('bridge_name')] : [];
 }
 
 function unitsOf({ agent }: Resource): string[] {
@@ -111,47 +84,30 @@ function unitsOf({ agent }: Resource): string[] {
 }
 
 /** True if `path` is one of them or under one. */
-export function isBelow(path: string, { paths, pathsLike }: Provided): boolean {
-  return (
-    paths.some(each => path === each || path.startsWith(each === '/' ? '/' : `${each}/`)) ||
-    pathsLike.some(each => each.test(path))
-  );
+export function isBelow(path: string, { paths }: Provided): boolean {
+  const isIn = (folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
+  return paths.some(each => (typeof each === 'string' ? isIn(each) : each.test(path)));
 }
 
-// Reads from DRBD's configuration which resource owns which device.
+export const drbdFolder = '/etc/drbd.d';
 
-const folder = '/etc/drbd.d';
+export async function drbdFiles(files: Pick<Ports['files'], 'list'>): Promise<string[]> {
+  return ((await files.list(drbdFolder)) ?? []).flatMap(name => (name.endsWith('.res') ? `${drbdFolder}/${name}` : []));
+}
 
-/** The files in /etc/drbd.d. Empty if they cannot be read. */
+/** Empty if the files cannot be read. */
 export async function readDrbd(files: Ports['files']): Promise<readonly string[]> {
-  try {
-    const names = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.res'));
-    const texts = await Promise.all(names.map(name => files.read(`${folder}/${name}`)));
-    return texts.filter(text => text !== undefined);
-  } catch {
-    return [];
-  }
+  const paths = await drbdFiles(files).catch(() => []);
+  return Promise.all(paths.map(async path => (await files.read(path)) ?? '')).catch(() => []);
 }
 
-/** The settings of a resource. Empty if there are none. */
-export function drbdSection(texts: readonly string[], resource: string): string {
-  const head = `resource\\s+"?${escapeExpression(resource)}"?`;
-  return texts.map(text => sectionOf(text, head)).find(text => text !== '') ?? '';
-}
-
-/** `device /dev/drbd0;`, `device minor 0;`, `device drbd_r0 minor 0;` */
-function drbdDevices(section: string): readonly string[] {
-  const all = Array.from(section.matchAll(/\bdevice\s+([^;{}]+);/g), ([, words = '']) => words);
-  const named = all.flatMap(words => {
-    const name = /^"?(?:\/dev\/)?(drbd\w*)/.exec(words)?.[1];
-    const minor = /\bminor\s+(\d+)/.exec(words)?.[1];
-    return [...(name === undefined ? [] : [name]), ...(minor === undefined ? [] : [`drbd${minor}`])];
-  });
-  return [...new Set(named)].map(name => `/dev/${name}`);
+/** The settings of a resource, or those of one host in it. Empty if there are none. */
+export function drbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
+  return texts.map(text => sectionOf(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
 }
 
 /** The text in the braces after `head`, including nested braces. Empty if there is none. */
-export function sectionOf(text: string, head: string): string {
+function sectionOf(text: string, head: string): string {
   const plain = text.replaceAll(/#.*$/gm, '');
   const begin = new RegExp(`\\b${head}\\s*\\{`).exec(plain);
   if (!begin) return '';
@@ -165,6 +121,6 @@ export function sectionOf(text: string, head: string): string {
   return plain.slice(from);
 }
 
-export function escapeExpression(text: string): string {
+function escapeExpression(text: string): string {
   return text.replaceAll(/[^\w]/g, '\\$&');
 }

@@ -1,7 +1,6 @@
 /** What may get this node fenced, and whether muster would notice. */
 import { pacemakerFlag, pacemakerTime, readCib, type Cib } from '../cluster/cib.ts';
-import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { corosync } from '../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { behindTheGate } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -12,19 +11,27 @@ import type { Sight } from './sight.ts';
 
 /** The default of pacemaker. */
 const defaultDeadTime: Milliseconds = 20_000;
+const defaultWatchdogTimeout: Milliseconds = 5000;
+const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
 /**
  * Checks whether peers may fence this node while it waits for its prerequisites or for `stagger`. When `dc-deadtime` is
  * over, quorate nodes fence every node that they have not seen. Also checks that pacemaker has more time than that to
  * become ready.
  */
-export async function checkFencing({ config, files }: Sight): Promise<Finding[]> {
-  const pacemaker = config.services.find(({ unit }) => unit === 'pacemaker.service');
-  if (!pacemaker) return [];
-  const [conf, cib] = await Promise.all([readCorosyncConf(files), readCib(files)]);
+export async function checkFencing(sight: Sight): Promise<Finding[]> {
+  const { config } = sight;
+  const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
+  if (readyTimeout === undefined) return [];
+  const [{ nodes, waitForAll }, cib] = await Promise.all([sight.quorum(), readCib(sight.files)]);
   if (cib === undefined) return [];
   const deadTime = pacemakerTime(cib.options.get('dc-deadtime') ?? '') ?? defaultDeadTime;
-  const hurried = pacemaker.readyTimeout <= deadTime ? [tooHurried(pacemaker.readyTimeout, deadTime)] : [];
+  const found: Finding[] = [];
+  if (readyTimeout <= deadTime) {
+    const message = `pacemaker has ${formatDuration(readyTimeout)} to become ready (readyTimeout), but the first node of a cluster needs ${formatDuration(deadTime)} (dc-deadtime) to join`;
+    const remedy = `set readyTimeout of pacemaker to more than ${formatDuration(deadTime)}`;
+    found.push({ code: 'timeouts', severity: 'warning', message, remedy });
+  }
   const behind = behindTheGate(config);
   const awaited = config.prerequisites.filter(({ name, implicit }) => !implicit && !behind.has(name));
   const { stagger } = config.stack;
@@ -33,45 +40,25 @@ export async function checkFencing({ config, files }: Sight): Promise<Finding[]>
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const hasLimit = isWeighed || !awaited.some(({ required }) => required);
   const longest = (hasLimit ? (awaited.length > 0 ? config.deadline : 0) : Infinity) + stagger;
-  const { nodes, waitForAll } = quorumOptions(conf ?? '');
-  if (longest <= deadTime || waitForAll || nodes < 2 || !fencesUnseen(cib)) return hurried;
+  const fencesUnseen = isFencingOn(cib) && pacemakerFlag(cib.options.get('startup-fencing') ?? '') !== false;
+  if (longest <= deadTime || waitForAll || nodes < 2 || !fencesUnseen) return found;
   const parts = [awaited.length > 0 && 'deadline', stagger > 0 && 'stagger'].filter(part => part !== false);
-  return [...hurried, mayBeFenced(longest, deadTime, parts)];
+  const [reason, orShorter] = Number.isFinite(longest)
+    ? [`it may wait ${formatDuration(longest)} before it starts`, `; or set a shorter ${parts.join(' and ')}`]
+    : ['it waits for its prerequisites without a limit', ''];
+  const message = `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`;
+  const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}`;
+  return [...found, { code: 'dc-deadtime', severity: 'warning', message, remedy }];
 }
 
-function fencesUnseen({ options }: Cib): boolean {
-  return ['stonith-enabled', 'fencing-enabled', 'startup-fencing'].every(
-    name => pacemakerFlag(options.get(name) ?? '') !== false,
-  );
+/** The second name is that of Pacemaker 3.0.2. */
+export function isFencingOn({ options }: Cib): boolean {
+  return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
 }
-
-function mayBeFenced(longest: Milliseconds, deadTime: Milliseconds, parts: readonly string[]): Finding {
-  const [reason, orShorter] =
-    longest === Infinity
-      ? ['it waits for its prerequisites without a limit', '']
-      : [`it may wait ${formatDuration(longest)} before it starts`, `; or set a shorter ${parts.join(' and ')}`];
-  return {
-    code: 'dc-deadtime',
-    severity: 'warning',
-    message: `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`,
-    remedy: `with the cluster stopped, add \`wait_for_all: 1\` to the quorum section of /etc/corosync/corosync.conf on all nodes; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}`,
-  };
-}
-
-function tooHurried(readyTimeout: Milliseconds, deadTime: Milliseconds): Finding {
-  return {
-    code: 'timeouts',
-    severity: 'warning',
-    message: `pacemaker has ${formatDuration(readyTimeout)} to become ready (readyTimeout), but the first node of a cluster needs ${formatDuration(deadTime)} (dc-deadtime) to join`,
-    remedy: `set readyTimeout of pacemaker to more than ${formatDuration(deadTime)}`,
-  };
-}
-
-const defaultWatchdogTimeout: Milliseconds = 5000;
 
 /** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. */
 export async function checkSbd(sight: Sight): Promise<Finding[]> {
-  const isRemote = sight.config.services.some(({ unit }) => unit === 'pacemaker_remote.service');
+  const isRemote = sight.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const { unitFileState, loadState, before } = await sight.unit(unit);
   if (loadState !== 'loaded' || unitFileState !== 'enabled') return [];
@@ -79,11 +66,20 @@ export async function checkSbd(sight: Sight): Promise<Finding[]> {
   const delay = delayOf(values);
   if (delay === undefined || delay === 0) return [];
   const limit = (await sight.settings(unit))?.timeoutStartMs ?? Infinity;
-  if (delay >= limit) return [tooLong(unit, delay, limit, place)];
+  const waits = `sbd waits ${formatDuration(delay)} before it starts (SBD_DELAY_START in ${place})`;
+  if (delay >= limit) {
+    const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
+    const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
+    return [{ code: 'timeouts', severity: 'error', message, remedy }];
+  }
   // A remote node does not vote, and neither does a corosync that waits for sbd.
   if (isRemote || before.includes(corosync) || (await sight.order(corosync, 'after')).includes(unit)) return [];
-  const { waitForAll } = quorumOptions((await readCorosyncConf(sight.files)) ?? '');
-  return [between(delay, place, waitForAll)];
+  const { waitForAll } = await sight.quorum();
+  const [danger, andWait] = waitForAll ? ['', ''] : [', so this node may be fenced', `, and ${addWaitForAll}`];
+  const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
+  // A virtual machine may be back before its peers know that it was fenced. There, crmsh sets the delay and checks it.
+  const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
+  return [{ code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy }];
 }
 
 /** Undefined if the delay is stored on the sbd disk. */
@@ -97,34 +93,9 @@ function delayOf(settings: ReadonlyMap<string, string>): Milliseconds | undefine
   return 2 * (/^\d+$/.test(watchdog) ? Number(watchdog) * 1000 : defaultWatchdogTimeout);
 }
 
-function tooLong(unit: string, delay: Milliseconds, limit: Milliseconds, place: string): Finding {
-  return {
-    code: 'timeouts',
-    severity: 'error',
-    message: `sbd waits ${formatDuration(delay)} before it starts (SBD_DELAY_START in ${place}), but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`,
-    remedy: `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`,
-  };
-}
-
-/** A virtual machine may be back before its peers know that it was fenced. There, crmsh sets the delay and checks it. */
-function between(delay: Milliseconds, place: string, waitForAll: boolean): Finding {
-  const [danger, andWait] = waitForAll
-    ? ['', '']
-    : [
-        ', so this node may be fenced',
-        ', and add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes',
-      ];
-  return {
-    code: 'gap',
-    severity: waitForAll ? 'note' : 'warning',
-    message: `sbd waits ${formatDuration(delay)} before it starts (SBD_DELAY_START in ${place}). pacemaker waits for sbd while corosync already votes${danger}`,
-    remedy: `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`,
-  };
-}
-
 /** Without a disk, sbd depends on the quorum, which a quorum device can delay by its `sync_timeout`. */
 export async function checkSbdQuorum(sight: Sight): Promise<Finding[]> {
-  const { deviceTimeout } = quorumOptions((await readCorosyncConf(sight.files)) ?? '');
+  const { deviceTimeout } = await sight.quorum();
   const { unitFileState, loadState } = await sight.unit('sbd.service');
   if (deviceTimeout === undefined || loadState !== 'loaded' || unitFileState !== 'enabled') return [];
   const { file, values: settings } = await daemonSettings('sbd', sight.files);
@@ -132,22 +103,14 @@ export async function checkSbdQuorum(sight: Sight): Promise<Finding[]> {
   const watchdog = pacemakerTime(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultWatchdogTimeout;
   if (deviceTimeout <= watchdog) return [];
   const enough = Math.ceil(deviceTimeout / 1000) + 5;
-  return [
-    {
-      code: 'timeouts',
-      severity: 'warning',
-      message: `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`,
-      remedy: `${await raiseFirst(2 * enough, sight)}set SBD_WATCHDOG_TIMEOUT=${enough} in ${file} on all nodes`,
-    },
-  ];
-}
-
-/** pacemaker ends for good if this time is shorter than that of sbd. Without it, or below 0, there is nothing to raise. */
-async function raiseFirst(seconds: number, { files }: Sight): Promise<string> {
-  const options = (await readCib(files))?.options;
+  // pacemaker ends for good if its time is shorter than that of sbd. Without one, or below 0, nothing must be raised.
+  const options = (await readCib(sight.files))?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
-  const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < seconds * 1000;
-  return isShort ? `first run: crm_attribute --name ${name} --update ${seconds}; then ` : '';
+  const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
+  const raiseFirst = isShort ? `first run: crm_attribute --name ${name} --update ${2 * enough}; then ` : '';
+  const message = `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`;
+  const remedy = `${raiseFirst}set SBD_WATCHDOG_TIMEOUT=${enough} in ${file} on all nodes`;
+  return [{ code: 'timeouts', severity: 'warning', message, remedy }];
 }
 
 /** `rejoin:` needs the guard unit, which records how the cluster went down. */
@@ -155,18 +118,12 @@ export async function checkGuard({ config, ...sight }: Sight): Promise<Finding[]
   if (!usesGuard(config.rejoin)) return [];
   const { loadState, unitFileState } = await sight.unit(guardUnit);
   if (loadState === 'loaded' && unitFileState.startsWith('enabled')) return [];
-  const what =
-    loadState === 'loaded'
-      ? `is ${unitFileState || 'not enabled'}`
-      : `is ${loadState === 'not-found' ? 'not installed' : loadState}`;
-  return [
-    {
-      code: 'guard-missing',
-      severity: config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning',
-      message: `rejoin: is set, but ${guardUnit} ${what}, so muster would not notice a crash of this node`,
-      remedy: 'install and enable it: muster install; it takes effect when corosync starts next',
-    },
-  ];
+  const notLoaded = loadState === 'not-found' ? 'not installed' : loadState;
+  const state = loadState === 'loaded' ? unitFileState || 'not enabled' : notLoaded;
+  const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
+  const message = `rejoin: is set, but ${guardUnit} is ${state}, so muster would not notice a crash of this node`;
+  const remedy = 'install and enable it: muster install; it takes effect when corosync starts next';
+  return [{ code: 'guard-missing', severity, message, remedy }];
 }
 
 /** The guard starts with corosync, so it misses a cluster that ran before `muster install`. A run starts it by itself. */

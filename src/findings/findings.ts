@@ -6,18 +6,12 @@ import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { checkAutostart, checkConflicts, checkKernelCommandLine } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
-import {
-  checkPeers,
-  checkQuorumDevice,
-  checkQuorumProvider,
-  checkRequireQuorum,
-  checkRingLoopback,
-} from './corosync-conf.ts';
+import * as conf from './corosync-conf.ts';
 import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkFencing, checkGuard, checkGuardWatches, checkSbd, checkSbdQuorum } from './fencing.ts';
 import { checkComments, checkSavedText, checkStars } from './misread.ts';
 import { checkPrograms, checkVersions } from './programs.ts';
-import { look, type Check, type Sight, type SightPorts } from './sight.ts';
+import { collect, look, type Check, type Sight, type SightPorts } from './sight.ts';
 import { fullDisk } from './space.ts';
 import { checkDeadlock, checkStopAfterPacemaker, checkStopOrder, checkUnits, checkWrittenOrder } from './units.ts';
 
@@ -39,10 +33,10 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
   [checkFencing, 'whether peers may fence this node at boot'],
-  [checkQuorumProvider, 'the quorum provider'],
-  [checkRingLoopback, 'the ring address'],
-  [checkRequireQuorum, 'requireQuorum:'],
-  [checkQuorumDevice, 'the quorum device'],
+  [conf.checkQuorumProvider, 'the quorum provider'],
+  [conf.checkRingLoopback, 'the ring address'],
+  [conf.checkRequireQuorum, 'requireQuorum:'],
+  [conf.checkQuorumDevice, 'the quorum device'],
   [checkSbd, 'the delay of sbd'],
   [checkSbdQuorum, 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
@@ -55,28 +49,19 @@ const starsAsErrors = [checkStars('error'), 'patterns'] as const;
 
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
-/** The worst first. Never throws: a check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
+/** The worst first. A check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
 export function findings(sight: Sight): Promise<Finding[]> {
   return run([...checks, [checkStars('warning'), 'patterns']], sight);
 }
 
-/** The same, plus the checks that run programs and ask the peers. Only for commands run by hand, because a peer that is down costs seconds. */
+/** Also runs programs and asks the peers. A boot must not wait for that, because a peer that is down costs seconds. */
 export function findingsByHand(sight: Sight, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
-  const askPeers: Check = () => checkPeers(sight, commands, signal);
-  const askVersions: Check = () => checkVersions(sight, commands, signal);
   const byHand: typeof checks = [
     starsAsErrors,
-    [
-      ({ config, files }) =>
-        fullDisk(
-          config.services.map(({ unit }) => unit),
-          files,
-        ),
-      'free space',
-    ],
+    [({ services, files }) => fullDisk(services, files), 'free space'],
     [checkGuardWatches, 'whether the rejoin guard runs'],
-    [askVersions, 'the versions of systemd, corosync and pacemaker'],
-    [askPeers, 'whether the peers have the same corosync.conf'],
+    [() => checkVersions(sight, commands, signal), 'the versions of systemd, corosync and pacemaker'],
+    [() => conf.checkPeers(sight, commands, signal), 'whether the peers have the same corosync.conf'],
   ];
   return run([...checks, ...byHand], sight);
 }
@@ -94,32 +79,21 @@ export async function prerequisiteFindings(
 }
 
 async function run(wanted: typeof checks, sight: Sight): Promise<Finding[]> {
-  const blind = new Map<string, string[]>();
-  const found = await Promise.all(
-    wanted.map(async ([check, subject]) => {
-      try {
-        const told = await check(sight);
-        return await Promise.all(
-          told.map(async finding => ({ ...finding, remedy: await inOwnTool(finding.remedy, sight.files) })),
-        );
-      } catch (error) {
-        const reason = messageOf(error);
-        blind.set(reason, [...(blind.get(reason) ?? []), subject]);
-        return [];
-      }
-    }),
-  );
-  const all = [...found.flat(), ...[...blind].map(notVisible)];
-  return all.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-}
-
-function notVisible([reason, subjects]: readonly [string, readonly string[]]): Finding {
-  return {
-    code: 'not-visible',
-    severity: 'note',
-    message: `not checked: ${subjects.join(', ')} (${reason})`,
-    remedy: /EACCES|EPERM|denied|permitted/i.test(reason)
-      ? 'run the command again as root'
-      : 'see what this means: muster explain not-visible',
-  };
+  const reasons = new Map<string, string>();
+  const withOwnTool = async (one: Finding) => ({ ...one, remedy: await inOwnTool(one.remedy, sight.files) });
+  const found = await collect(wanted, async ([check, subject]) => {
+    try {
+      return await Promise.all((await check(sight)).map(withOwnTool));
+    } catch (error) {
+      reasons.set(subject, messageOf(error));
+      return [];
+    }
+  });
+  for (const [reason, subjects] of Map.groupBy(reasons.keys(), subject => reasons.get(subject) ?? '')) {
+    const message = `not checked: ${subjects.join(', ')} (${reason})`;
+    const isDenied = /EACCES|EPERM|denied|permitted/i.test(reason);
+    const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
+    found.push({ code: 'not-visible', severity: 'note', message, remedy });
+  }
+  return found.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }

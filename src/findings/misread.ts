@@ -3,7 +3,8 @@ import { usualConf } from '../cluster/corosync-conf.ts';
 import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
 import { misreading } from '../lib/saved-text.ts';
 import type { Finding } from '../messages/findings.ts';
-import type { Check, Sight } from './sight.ts';
+import { drbdFiles } from './cluster-provides.ts';
+import { collect, type Check, type Sight } from './sight.ts';
 
 /** Comments in an old encoding, such as Latin-1. */
 export function checkComments({ config }: Sight): Finding[] {
@@ -15,26 +16,16 @@ export function checkComments({ config }: Sight): Finding[] {
   }));
 }
 
-const settings = ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd', 'sbd'];
-const fixed = [
-  usualConf,
-  '/etc/fstab',
-  '/etc/hosts',
-  ...['default', 'sysconfig'].flatMap(folder => settings.map(name => `/etc/${folder}/${name}`)),
-];
-const drbdFolder = '/etc/drbd.d';
+const daemons = ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd', 'sbd'];
+const daemonFiles = ['default', 'sysconfig'].flatMap(folder => daemons.map(name => `/etc/${folder}/${name}`));
 
 /** Files that were saved in a way that their own program misreads. */
-export async function checkSavedText({ saved }: Pick<Sight, 'saved'>): Promise<Finding[]> {
-  const drbd = ((await saved.list(drbdFolder)) ?? []).map(name => `${drbdFolder}/${name}`);
-  const paths = [...fixed, ...drbd.filter(path => path.endsWith('.res'))];
-  const found = await Promise.all(paths.map(async path => misreading(path, (await saved.read(path)) ?? '') ?? []));
-  return found.flat().map(({ message, remedy, isRefused }) => ({
-    code: 'saved-text',
-    severity: isRefused ? 'error' : 'warning',
-    message,
-    remedy,
-  }));
+export async function checkSavedText({ saved }: Sight): Promise<Finding[]> {
+  return collect([usualConf, '/etc/fstab', '/etc/hosts', ...daemonFiles, ...(await drbdFiles(saved))], async path => {
+    const wrong = misreading(path, (await saved.read(path)) ?? '');
+    const severity = wrong?.isRefused ? 'error' : 'warning';
+    return wrong ? [{ code: 'saved-text', severity, message: wrong.message, remedy: wrong.remedy }] : [];
+  });
 }
 
 /**
@@ -43,25 +34,19 @@ export async function checkSavedText({ saved }: Pick<Sight, 'saved'>): Promise<F
  */
 export function checkStars(severity: Finding['severity']): Check {
   return async ({ config, files }) => {
-    const owners = [
-      ...config.prerequisites.map(({ name, spec }) => ({ name, subject: `prerequisite ${name}`, spec })),
-      ...config.services.flatMap(({ unit, ready }) =>
-        ready ? { name: undefined, subject: `ready: of ${unit}`, spec: ready } : [],
-      ),
-    ];
-    const found = owners.flatMap(({ name, subject, spec }) =>
-      leavesOf(spec).map(async (leaf): Promise<Finding[]> => {
+    const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
+      collect(leavesOf(spec), async leaf => {
         const value = namesIn(leaf).find(text => text.includes('*'));
         if (value === undefined) return [];
         // A file may really have such a name.
         if (value.startsWith('/') && (await files.type(value).catch(() => undefined))) return [];
         const message = `${subject} has ${value}, where * is no pattern, so muster looks for exactly that name`;
-        return [
-          { code: 'not-a-pattern', severity, message, remedy: remedyFor(leaf), ...(name && { prerequisite: name }) },
-        ];
-      }),
-    );
-    return (await Promise.all(found)).flat();
+        const remedy = remedyFor(leaf);
+        return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];
+      });
+    const own = config.prerequisites.map(({ name, spec }) => starsIn(spec, `prerequisite ${name}`, name));
+    const ofServices = config.services.flatMap(({ unit, ready }) => (ready ? starsIn(ready, `ready: of ${unit}`) : []));
+    return (await Promise.all([...own, ...ofServices])).flat();
   };
 }
 
@@ -76,10 +61,8 @@ function namesIn(spec: ConditionSpec): readonly string[] {
     return [program, ...(needShell.test(program) ? words.filter(word => word.startsWith('/')) : [])];
   }
   if ('count' in spec.settings) return [];
-  const values = Object.entries<unknown>({ ...spec.settings }).flatMap(([key, value]) =>
-    key === 'contains' ? [] : value,
-  );
-  return values.filter(value => typeof value === 'string');
+  const values = Object.values<unknown>({ ...spec.settings, contains: undefined });
+  return values.flat().filter(value => typeof value === 'string');
 }
 
 function remedyFor({ kind, settings }: ConditionSpec): string {

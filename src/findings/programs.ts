@@ -1,156 +1,75 @@
 /** Programs that are missing or too old. */
 import { installHints } from '../cluster/remedies.ts';
-import type { Config } from '../config/config.ts';
-import { leavesOf } from '../kinds/registry.ts';
-import type { Milliseconds } from '../lib/duration.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import type { Sight } from './sight.ts';
 
 const folders = ['/usr/sbin', '/usr/bin', '/usr/local/sbin', '/usr/local/bin', '/sbin', '/bin'];
 
-const networkKinds = ['link', 'address', 'route', 'peers'] as const;
-
 /** Programs that muster runs itself, and those that `command:` prerequisites name by an absolute path. */
-export async function checkPrograms(sight: Sight): Promise<Finding[]> {
-  const own = needed(sight.config).map(async ([program, effect, remedy]): Promise<Finding[]> => {
-    const places = await Promise.all(folders.map(folder => sight.files.type(`${folder}/${program}`)));
-    if (places.some(type => type === 'file')) return [];
-    return [
-      { code: 'program-missing', severity: 'error', message: `${program} is not installed, so ${effect}`, remedy },
-    ];
+export async function checkPrograms({ config, services, files }: Sight): Promise<Finding[]> {
+  const leaves = config.prerequisites.flatMap(({ name, spec }) => leavesOf(spec).map(leaf => ({ name, leaf })));
+  const uses = (...kinds: ConditionSpec['kind'][]) => leaves.some(({ leaf }) => kinds.includes(leaf.kind));
+  const clocks = leaves.flatMap(({ leaf }) => (leaf.kind === 'clock' ? [leaf.settings.daemon] : []));
+  const needs: [isNeeded: boolean, program: string, hint: keyof typeof installHints, purpose: string][] = [
+    [services.includes(pacemaker), 'crm_mon', 'crmTools', 'tell whether this node has joined the cluster'],
+    [config.publish, 'attrd_updater', 'crmTools', 'publish its result in the cluster (publish: true)'],
+    [config.stack.standby === 'leave', 'crm_attribute', 'crmTools', 'take this node out of standby (standby: leave)'],
+    [services.includes(corosync), 'corosync-quorumtool', 'corosync', 'tell whether corosync has found its peers'],
+    [uses('corosync-config'), 'corosync', 'corosync', 'check corosync.conf'],
+    [uses('link', 'address', 'route', 'peers'), 'ip', 'ip', 'check link, address, route and peers prerequisites'],
+    [uses('ping'), 'ping', 'ping', 'check ping prerequisites'],
+    [clocks.includes('chrony'), 'chronyc', 'chrony', 'ask chrony whether the clock is synchronised'],
+    [clocks.includes(undefined), 'timedatectl', 'timedatectl', 'tell whether the clock is synchronised'],
+  ];
+  const own = needs.map(async ([isNeeded, program, hint, purpose]): Promise<Finding[]> => {
+    if (!isNeeded) return [];
+    if ((await Promise.all(folders.map(folder => files.type(`${folder}/${program}`)))).includes('file')) return [];
+    const message = `${program} is not installed, so muster cannot ${purpose}`;
+    return [{ code: 'program-missing', severity: 'error', message, remedy: installHints[hint] }];
   });
-  return (await Promise.all([...own, ...commandPrograms(sight)])).flat();
-}
-
-type Need = readonly [program: string, effect: string, remedy: string];
-
-function needed(config: Config): Need[] {
-  const has = (unit: string) => config.services.some(service => service.unit === unit);
-  const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
-  const kinds = new Set(leaves.map(({ kind }) => kind));
-  const needs: Need[] = [];
-  if (has('pacemaker.service')) {
-    needs.push(['crm_mon', 'muster cannot tell whether this node has joined the cluster', installHints.crmTools]);
-  }
-  if (config.publish)
-    needs.push([
-      'attrd_updater',
-      'muster cannot publish its result in the cluster (publish: true)',
-      installHints.crmTools,
-    ]);
-  if (config.stack.standby === 'leave')
-    needs.push([
-      'crm_attribute',
-      'muster cannot take this node out of standby (standby: leave)',
-      installHints.crmTools,
-    ]);
-  if (has('corosync.service')) {
-    needs.push([
-      'corosync-quorumtool',
-      'muster cannot tell whether corosync has found its peers',
-      installHints.corosync,
-    ]);
-  }
-  if (kinds.has('corosync-config')) {
-    needs.push(['corosync', 'muster cannot check corosync.conf', installHints.corosync]);
-  }
-  if (networkKinds.some(kind => kinds.has(kind))) {
-    needs.push(['ip', 'muster cannot check link, address, route and peers prerequisites', installHints.ip]);
-  }
-  if (kinds.has('ping')) {
-    needs.push(['ping', 'muster cannot check ping prerequisites', installHints.ping]);
-  }
-  if (leaves.some(({ kind, settings }) => kind === 'clock' && settings.daemon === 'chrony')) {
-    needs.push(['chronyc', 'muster cannot ask chrony whether the clock is synchronised', installHints.chrony]);
-  }
-  if (leaves.some(({ kind, settings }) => kind === 'clock' && settings.daemon === undefined)) {
-    needs.push(['timedatectl', 'muster cannot tell whether the clock is synchronised', installHints.timedatectl]);
-  }
-  return needs;
-}
-
-function commandPrograms({ config, files }: Sight): Promise<Finding[]>[] {
-  const leaves = config.prerequisites.flatMap(({ name, spec }) => leavesOf(spec).map(leaf => ({ name, spec: leaf })));
-  return leaves.map(async ({ name, spec }): Promise<Finding[]> => {
-    if (spec.kind !== 'command') return [];
-    const [program] = spec.settings.command;
+  const ofCommands = leaves.map(async ({ name, leaf }): Promise<Finding[]> => {
+    const program = leaf.kind === 'command' ? leaf.settings.command[0] : '';
     if (!program.startsWith('/') || (await files.type(program)) !== undefined) return [];
-    return [
-      {
-        code: 'program-missing',
-        severity: 'warning',
-        message: `${program}, which prerequisite ${name} runs, does not exist`,
-        remedy: 'correct its path, unless it is on a file system that is mounted later',
-      },
-    ];
+    const message = `${program}, which prerequisite ${name} runs, does not exist`;
+    const remedy = 'correct its path, unless it is on a file system that is mounted later';
+    return [{ code: 'program-missing', severity: 'warning', message, remedy }];
   });
+  return (await Promise.all([...own, ...ofCommands])).flat();
 }
-
-interface Program {
-  /** Prints the version without asking a daemon. */
-  readonly argv: readonly [string, ...string[]];
-  readonly version: RegExp;
-  readonly isTooOld: (version: string) => boolean;
-  readonly finding: (version: string) => Omit<Finding, 'code'>;
-}
-
-const timeout: Milliseconds = 5000;
-
-const systemd: Program = {
-  argv: ['systemctl', '--version'],
-  version: /^systemd (?:\d+ \()?(\d[^ )\n]*)/,
-  // RHEL 8 allowed Restart= for a oneshot service later. A plain 239 does not say whether it has that.
-  isTooOld: version =>
-    version.startsWith('239') ? version !== '239' && isOlder(version, '239-61') : isOlder(version, '244'),
-  finding: version => ({
-    severity: 'error',
-    message: `systemd ${version} refuses the boot unit of muster, which needs version 244, or 239-61 on RHEL 8`,
-    remedy: 'upgrade this system; RHEL 8 needs 8.7 or newer',
-  }),
-};
-
-const corosync: Program = {
-  argv: ['corosync', '-v'],
-  version: /version '(\d[\d.]*)/,
-  isTooOld: version => isOlder(version, '2.4.5'),
-  finding: version => ({
-    severity: 'warning',
-    message: `corosync ${version} is older than 2.4.5, the oldest version that muster supports`,
-    remedy: 'upgrade corosync on all nodes, one at a time',
-  }),
-};
-
-const pacemaker: Program = {
-  argv: ['crm_mon', '--version'],
-  version: /^Pacemaker (\d[\d.]*)/,
-  isTooOld: version => isOlder(version, '2.0.3'),
-  finding: version => ({
-    severity: 'error',
-    message: `pacemaker ${version} is older than 2.0.3, so muster cannot tell whether this node has joined the cluster`,
-    remedy: 'upgrade pacemaker on all nodes, one at a time',
-  }),
-};
 
 /** Finds programs that are too old for muster. Only for commands run by hand, because each answer takes a process. */
 export async function checkVersions(sight: Sight, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
-  const has = (unit: string) => sight.config.services.some(service => service.unit === unit);
+  const has = (...units: string[]) => units.some(unit => sight.services.includes(unit));
+  // None of these commands asks a daemon.
+  const versionBy = async (argv: readonly string[], pattern: RegExp) =>
+    pattern.exec((await commands.run(argv, { timeout: 5000, signal })).stdout)?.[1];
   // If systemd has loaded the unit, its version does not matter.
   const isAccepted = (await sight.unit('muster.service')).loadState === 'loaded';
-  const asked = [
-    ...(isAccepted ? [] : [systemd]),
-    ...(has('corosync.service') ? [corosync] : []),
-    ...(has('pacemaker.service') || has('pacemaker_remote.service') ? [pacemaker] : []),
-  ];
-  const found = asked.map(async ({ argv, version, isTooOld, finding }): Promise<Finding[]> => {
-    const { stdout } = await commands.run(argv, { timeout, signal });
-    const own = version.exec(stdout)?.[1];
-    if (own === undefined || !isTooOld(own)) return [];
-    return [{ code: 'too-old', ...finding(own) }];
-  });
-  return (await Promise.all(found)).flat();
-}
-
-function isOlder(version: string, other: string): boolean {
-  return version.localeCompare(other, 'en', { numeric: true }) < 0;
+  const [ofSystemd, ofCorosync, ofPacemaker] = await Promise.all([
+    !isAccepted && versionBy(['systemctl', '--version'], /^systemd (?:\d+ \()?(\d[^ )\n]*)/),
+    has(corosync) && versionBy(['corosync', '-v'], /version '(\d[\d.]*)/),
+    has(pacemaker, pacemakerRemote) && versionBy(['crm_mon', '--version'], /^Pacemaker (\d[\d.]*)/),
+  ]);
+  const isOlder = (version: string, other: string) => version.localeCompare(other, 'en', { numeric: true }) < 0;
+  const found: Finding[] = [];
+  // RHEL 8 allowed Restart= for a oneshot service later. A plain 239 does not say whether it has that.
+  if (ofSystemd && ofSystemd !== '239' && isOlder(ofSystemd, ofSystemd.startsWith('239') ? '239-61' : '244')) {
+    const message = `systemd ${ofSystemd} refuses the boot unit of muster, which needs version 244, or 239-61 on RHEL 8`;
+    const remedy = 'upgrade this system; RHEL 8 needs 8.7 or newer';
+    found.push({ code: 'too-old', severity: 'error', message, remedy });
+  }
+  if (ofCorosync && isOlder(ofCorosync, '2.4.5')) {
+    const message = `corosync ${ofCorosync} is older than 2.4.5, the oldest version that muster supports`;
+    const remedy = 'upgrade corosync on all nodes, one at a time';
+    found.push({ code: 'too-old', severity: 'warning', message, remedy });
+  }
+  if (ofPacemaker && isOlder(ofPacemaker, '2.0.3')) {
+    const message = `pacemaker ${ofPacemaker} is older than 2.0.3, so muster cannot tell whether this node has joined the cluster`;
+    const remedy = 'upgrade pacemaker on all nodes, one at a time';
+    found.push({ code: 'too-old', severity: 'error', message, remedy });
+  }
+  return found;
 }

@@ -15,33 +15,22 @@ export async function isFull(path: string, files: Pick<Files, 'space'>): Promise
 export const saveCib =
   'let pacemaker write again: pkill -PIPE -x pacemaker-based; save the configuration: crm_attribute -n last-lrm-refresh -v $(date +%s)';
 
+const cibLoss = 'pacemaker cannot save changes of the configuration, and this node loses them when it stops';
+const ringLoss = 'corosync may exit when a node joins or leaves, because it cannot save its ring ID';
 const folders = [
-  {
-    unit: pacemaker,
-    path: '/var/lib/pacemaker',
-    // The folder of the CIB may be a file system of its own, but only root can look at it.
-    below: ['/var/lib/pacemaker/cib'],
-    loss: 'pacemaker cannot save changes of the configuration, and this node loses them when it stops',
-    then: `; ${saveCib}`,
-  },
-  {
-    unit: corosync,
-    path: '/var/lib/corosync',
-    below: [],
-    loss: 'corosync may exit when a node joins or leaves, because it cannot save its ring ID',
-    then: '',
-  },
+  { unit: pacemaker, folder: '/var/lib/pacemaker', loss: cibLoss, then: `; ${saveCib}` },
+  // The folder of the CIB may be a file system of its own, but only root can look at it.
+  { unit: pacemaker, folder: '/var/lib/pacemaker/cib', loss: cibLoss, then: `; ${saveCib}` },
+  { unit: corosync, folder: '/var/lib/corosync', loss: ringLoss, then: '' },
 ];
 
-/** Only the first one, because both are usually on one file system. */
+/** Only the first one, because all are usually on one file system. */
 export async function fullDisk(units: readonly string[], files: Pick<Files, 'space'>): Promise<Obstacle[]> {
-  for (const { unit, path, below, loss, then } of folders) {
-    for (const folder of units.includes(unit) ? [path, ...below] : []) {
-      if ((await isFull(folder, files)) !== true) continue;
-      const message = `the file system of ${folder} is full, so ${loss}`;
-      const remedy = `free some space or inodes: df --output=target,avail,iavail ${folder}${then}`;
-      return [{ code: 'disk-full', severity: 'warning', effect: `${folder} is full`, blocks: false, message, remedy }];
-    }
+  for (const { unit, folder, loss, then } of folders) {
+    if (!units.includes(unit) || (await isFull(folder, files)) !== true) continue;
+    const message = `the file system of ${folder} is full, so ${loss}`;
+    const remedy = `free some space or inodes: df --output=target,avail,iavail ${folder}${then}`;
+    return [{ code: 'disk-full', severity: 'warning', effect: `${folder} is full`, blocks: false, message, remedy }];
   }
   return [];
 }

@@ -1,7 +1,7 @@
 import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../src/config/json-schema.ts';
+import { fileSchema } from '../../scripts/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { clusterProvides, isBelow } from '../../src/findings/cluster-provides.ts';
 import { propose } from '../../src/setup/init/propose.ts';

@@ -1,6 +1,8 @@
 /** What `muster init` reads of a node, and the form of what it proposes. */
 import { cibPath, readCib, type Cib } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
+import { clusterProvides, drbdFolder, type Provided } from '../../findings/cluster-provides.ts';
+import { collect } from '../../findings/sight.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
 import { messageOf } from '../../lib/words.ts';
@@ -9,39 +11,27 @@ import { daemonSettings, type DaemonSettings } from '../../systemd/environment-f
 import type { UnitFile } from '../../systemd/systemd.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 
-// Reads everything that `muster init` needs from the node. Unreadable parts are reported and skipped.
-
-export interface TextFile {
-  readonly path: string;
-  readonly text: string;
-}
-
-export interface DropIn extends TextFile {
-  readonly unit: string;
-}
-
 export interface Evidence {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
-  /** Members of the cluster connect to its remote nodes by it. Debian's packages make one of their own on each node. */
+  /** The cluster connects to its remote nodes with this key. Debian's packages make another one on each node. */
   readonly hasAuthkey: boolean;
   readonly hosts: string;
   readonly cib: Cib | undefined;
+  readonly provided: readonly Provided[];
   readonly fstab: string;
   /** Configuration of DRBD's resources. */
-  readonly drbd: readonly TextFile[];
+  readonly drbd: readonly string[];
   /** As `10.9.0.1:3260`, of each target that this node is to log in to. */
   readonly iscsiPortals: readonly (readonly string[])[];
   readonly hasMultipathConf: boolean;
   /** Other settings of multipath, a map that is there now, or one that multipath remembers. */
   readonly hasMultipathTraces: boolean;
   readonly sbd: DaemonSettings;
-  readonly dropIns: readonly DropIn[];
+  readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
   /** Undefined when systemd did not answer. */
   readonly unitFiles: readonly UnitFile[] | undefined;
-  /** Interfaces by each of their addresses, as they are now. */
-  readonly interfaces: ReadonlyMap<string, string>;
-  /** The same addresses with the lengths of their networks. */
+  /** The addresses that this node has now. */
   readonly ownAddresses: readonly LinkAddress[];
   /** What could not be looked at, or what its own program misreads, one line each. */
   readonly unseen: readonly string[];
@@ -52,92 +42,78 @@ const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'r
 /** Not /run: that is gone at the next boot. Resource agents write there what they start themselves. */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 const iscsiFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
-const drbdFolder = '/etc/drbd.d';
 
-export type EvidencePorts = Pick<Ports, 'files' | 'commands'> & {
-  readonly systemd: Pick<Ports['systemd'], 'unitFiles'>;
-};
+type EvidencePorts = Pick<Ports, 'files' | 'commands'> & { readonly systemd: Pick<Ports['systemd'], 'unitFiles'> };
 
+/** Unreadable parts are reported and skipped. */
 export async function gather({ files, commands, systemd }: EvidencePorts, signal: AbortSignal): Promise<Evidence> {
   const unseen: string[] = [];
-  const attempt = async <Value>(what: string, look: Promise<Value>, otherwise: Value): Promise<Value> => {
-    try {
-      return await look;
-    } catch (error) {
-      unseen.push(`${what}: cannot be read (${messageOf(error)})`);
-      return otherwise;
-    }
-  };
+  const attempt = <Value>(what: string, look: Promise<Value>) =>
+    look.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
   const read = async (path: string) => {
-    const text = await attempt(path, files.read(path), undefined);
+    const text = await attempt(path, files.read(path));
     const wrong = misreading(path, text ?? '');
     if (wrong !== undefined) unseen.push(`${wrong.message}; ${wrong.remedy}`);
     return asMeant(path, text);
   };
-  const isThere = async (path: string) => (await attempt(path, files.entry(path), undefined)) !== undefined;
-  const list = (path: string) => attempt(path, files.list(path), undefined);
-  const readAll = async (folder: string, suffix: string): Promise<TextFile[]> => {
-    const names = ((await list(folder)) ?? []).filter(name => name.endsWith(suffix)).sort();
-    const texts = await Promise.all(names.map(name => read(`${folder}/${name}`)));
-    return names.map((name, index) => ({ path: `${folder}/${name}`, text: texts[index] ?? '' }));
+  const isThere = async (path: string) => (await attempt(path, files.entry(path))) !== undefined;
+  const list = async (folder: string) => (await attempt(folder, files.list(folder))) ?? [];
+  const readAll = async (folder: string, suffix: string) => {
+    const paths = (await list(folder)).filter(name => name.endsWith(suffix)).map(name => `${folder}/${name}`);
+    return Promise.all(paths.sort().map(async path => ({ path, text: (await read(path)) ?? '' })));
   };
-  const dropIns = withDropIns.flatMap(unit =>
-    dropInRoots.map(async root => (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file }))),
+  const dropIns = collect(withDropIns, unit =>
+    collect(dropInRoots, async root => (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file }))),
   );
-  const portals = iscsiFolders.map(async folder => {
-    const targets = ((await list(folder)) ?? []).map(target => `${folder}/${target}`);
-    return Promise.all(
-      targets.map(async target => {
-        const names = (await list(target)) ?? [];
-        const atBoot = await Promise.all(names.map(name => hasLoginAtBoot(`${target}/${name}`, files)));
-        return [...new Set(names.filter((_, index) => atBoot[index]).flatMap(portalOf))].sort();
-      }),
-    );
-  });
+  const portalsOf = async (target: string) => {
+    const found = await collect(await list(target), name => portalAtBoot(target, name, files));
+    return found.length > 0 ? [[...new Set(found)].sort()] : [];
+  };
+  const targetsIn = async (folder: string) => collect(await list(folder), name => portalsOf(`${folder}/${name}`));
+  const portals = collect(iscsiFolders, targetsIn);
   const reading = await readLinks({ commands }, signal);
   if (!('links' in reading)) unseen.push(`the network interfaces: ${reading.problem}`);
-  const links = 'links' in reading ? reading.links : [];
-  return {
+  const found = {
     hostname: ((await read('/proc/sys/kernel/hostname')) ?? '').trim(),
     corosyncConf: await read(usualConf),
     hasAuthkey: await isThere(authkeyPath),
     hosts: (await read('/etc/hosts')) ?? '',
-    cib: await attempt(cibPath, readCib(files), undefined),
+    cib: await attempt(cibPath, readCib(files)),
     fstab: (await read('/etc/fstab')) ?? '',
-    drbd: await readAll(drbdFolder, '.res'),
-    iscsiPortals: (await Promise.all(portals)).flat().filter(found => found.length > 0),
+    drbd: (await readAll(drbdFolder, '.res')).map(({ text }) => text),
+    iscsiPortals: await portals,
     sbd: await daemonSettings('sbd', { read }),
     hasMultipathConf: await isThere('/etc/multipath.conf'),
     hasMultipathTraces:
       /^\//m.test((await read('/etc/multipath/wwids')) ?? '') ||
       (await readAll('/etc/multipath/conf.d', '.conf')).length > 0 ||
-      ((await list('/dev/disk/by-id')) ?? []).some(name => name.startsWith('dm-uuid-mpath-')),
-    dropIns: (await Promise.all(dropIns)).flat(),
-    unitFiles: await attempt('the unit files of systemd', systemd.unitFiles(), undefined),
-    ownAddresses: links.flatMap(({ addresses }) => addresses),
-    interfaces: new Map(links.flatMap(({ name, addresses }) => addresses.map(({ local }) => [local, name]))),
-    unseen,
+      (await list('/dev/disk/by-id')).some(name => name.startsWith('dm-uuid-mpath-')),
+    dropIns: await dropIns,
+    unitFiles: await attempt('the unit files of systemd', systemd.unitFiles()),
+    ownAddresses: 'links' in reading ? reading.links.flatMap(({ addresses }) => addresses) : [],
   };
+  return { ...found, provided: clusterProvides(found.cib, found.drbd), unseen };
 }
 
-/** One that was only discovered, or is retired, is `manual` in the record of each of its interfaces. */
-async function hasLoginAtBoot(portal: string, files: Ports['files']): Promise<boolean> {
-  const names = (await files.list(portal).catch(() => undefined)) ?? [];
-  const records = await Promise.all(names.map(name => files.read(`${portal}/${name}`).catch(() => undefined)));
-  return records.length === 0 || records.some(text => !/^node\.startup *= *manual/m.test(text ?? ''));
+/** open-iscsi keeps one entry for each portal, named `10.9.0.1,3260,1` (address, port, portal group). */
+async function portalAtBoot(target: string, entry: string, files: Ports['files']): Promise<string[]> {
+  const [, host = '', port] = /^([^,]+),(\d+)(?:,-?\d+)?$/.exec(entry) ?? [];
+  const names = (await files.list(`${target}/${entry}`).catch(() => undefined)) ?? [];
+  const records = await Promise.all(names.map(name => files.read(`${target}/${entry}/${name}`).catch(() => '')));
+  // A portal that was only discovered, or is retired, is `manual` in the record of each of its interfaces.
+  const isManual = records.length > 0 && records.every(text => /^node\.startup *= *manual/m.test(text ?? ''));
+  return port === undefined || isManual ? [] : [hostAndPort(host, port)];
 }
 
-/** open-iscsi keeps one entry a portal, named `10.9.0.1,3260,1` (address, port, portal group). */
-function portalOf(name: string): string[] {
-  const [, host = '', port = ''] = /^([^,]+),(\d+)(?:,-?\d+)?$/.exec(name) ?? [];
-  if (port === '') return [];
-  return [`${host.includes(':') ? `[${host}]` : host}:${port}`];
+export function hostAndPort(host: string, port: string): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 /** Whether nothing but another unit starts it: it is disabled, or has nothing to be enabled by (`static`). */
 export function isIdle({ unitFiles }: Evidence, unit: string): boolean {
-  const idle = /^(disabled|static|indirect|linked)/;
-  return unitFiles?.some(({ name, state }) => name === unit && idle.test(state)) === true;
+  return (
+    unitFiles?.some(({ name, state }) => name === unit && /^(disabled|static|indirect|linked)/.test(state)) === true
+  );
 }
 
 /** Whether systemd starts it at boot. */
@@ -151,8 +127,8 @@ export function exists({ unitFiles }: Evidence, unit: string): boolean {
 }
 
 /**
- * It runs pacemaker_remote in place of corosync and pacemaker: there is no corosync.conf, and either that service alone is there, or it is
- * the one that is enabled. A node whose cluster is only to be set up has both, and neither enabled.
+ * A remote node runs pacemaker_remote in place of corosync and pacemaker. A node whose cluster is not set up yet has no
+ * corosync.conf either, but it has both services, and neither is enabled.
  */
 export function isRemoteNode(evidence: Evidence): boolean {
   if (evidence.corosyncConf !== undefined || evidence.unitFiles === undefined) return false;
@@ -163,7 +139,7 @@ export function isRemoteNode(evidence: Evidence): boolean {
 /** A list is one of alternatives, or of names. */
 export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
-/** What a look at the node led to. */
+/** A prerequisite for the file. */
 export interface Proposal {
   /** Made unique when all are put together. */
   readonly name: string;
@@ -182,18 +158,15 @@ export interface Part {
   /** Units that muster does not wait for, but that must outlast the resources at shutdown. */
   readonly stopAfterPacemaker?: readonly string[];
   /** What the administrator has to know or decide: comments in the file. */
-  readonly remarks: readonly string[];
+  readonly remarks?: readonly string[];
   /** What was taken from where, one line each. */
   readonly taken: readonly string[];
 }
 
 /** What a proposal waits for, in one line. */
-export function thingOf({ fields }: Pick<Proposal, 'fields'>): string {
-  return textsOf(Object.values(fields)[0] ?? '').join(' or ');
-}
-
-function textsOf(value: Value): string[] {
-  return typeof value === 'object' ? Object.values(value).flatMap(textsOf) : [String(value)];
+export function thingOf({ fields }: Proposal): string {
+  const texts = (of: Value): string[] => (typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)]);
+  return texts(Object.values(fields)[0] ?? '').join(' or ');
 }
 
 /** For a guess, which must not keep the node down. */
@@ -202,7 +175,7 @@ export function optional(proposal: Proposal): Proposal {
 }
 
 /** The same for two proposals that wait for the same thing: a mount point and its unit are one. */
-export function keyOf(proposal: Pick<Proposal, 'fields'>): string {
+export function keyOf(proposal: Proposal): string {
   const [kind = ''] = Object.keys(proposal.fields);
   const thing = thingOf(proposal);
   return kind === 'mount' ? `unit ${mountUnitName(thing) ?? thing}` : `${kind} ${thing}`;
@@ -210,9 +183,6 @@ export function keyOf(proposal: Pick<Proposal, 'fields'>): string {
 
 /** A name of a prerequisite out of any text: `/srv/data` is `srv-data`. */
 export function nameFrom(text: string, otherwise: string): string {
-  const name = text
-    .replaceAll(/[^A-Za-z0-9_.]+/g, '-')
-    .replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '')
-    .slice(0, 48);
-  return name === '' ? otherwise : name;
+  const name = text.replaceAll(/[^A-Za-z0-9_.]+/g, '-').replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '');
+  return name.slice(0, 48) || otherwise;
 }

@@ -1,19 +1,10 @@
 /** From what the node shows to the text of its file. Pure. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
-import { clusterProvides } from '../../findings/cluster-provides.ts';
 import { printable } from '../../lib/terminal-text.ts';
-import {
-  exists,
-  isRemoteNode,
-  keyOf,
-  thingOf,
-  type Evidence,
-  type Part,
-  type Proposal,
-  type Value,
-} from './evidence.ts';
+import type { Evidence, Part, Proposal, Value } from './evidence.ts';
+import { exists, isRemoteNode, keyOf, thingOf } from './evidence.ts';
 import { fstabPart } from './fstab.ts';
-import { fencingPart, ringPart } from './network.ts';
+import { fencingPart, remotePart, ringPart } from './network.ts';
 import { sbdPart, storagePart } from './storage.ts';
 import { daemonPart, dropInPart, timePart } from './units.ts';
 
@@ -24,59 +15,45 @@ export interface Starter {
 }
 
 export function propose(evidence: Evidence, schemaPath: string): Starter {
-  const drbd = evidence.drbd.map(file => file.text);
-  const provided = evidence.cib ? clusterProvides(evidence.cib, drbd) : [];
-  const daemons = daemonPart(evidence, provided);
-  const parts = withUniqueNames([
-    ringPart(evidence),
+  const daemons = daemonPart(evidence);
+  const parts = merged([
+    isRemoteNode(evidence) ? remotePart(evidence) : ringPart(evidence),
     sbdPart(evidence),
-    storagePart(evidence, provided),
+    storagePart(evidence),
     fencingPart(evidence),
-    fstabPart(evidence.fstab, provided),
+    fstabPart(evidence),
     daemons,
-    dropInPart(evidence, provided, daemons.stopAfterPacemaker ?? []),
+    dropInPart(evidence, daemons.stopAfterPacemaker ?? []),
     timePart(evidence),
   ]);
-  const text = render({ parts, services: services(evidence), schemaPath, hostname: evidence.hostname });
+  const text = render(parts, evidence, schemaPath);
   return { text, taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen] };
 }
 
 /** The same thing seen twice is waited for once; two things of one name get a number. */
-function withUniqueNames(parts: readonly Part[]): Part[] {
-  const things = new Map<string, string>();
-  const names = new Set<string>();
-  const fresh = (proposal: Proposal): boolean => {
-    const key = keyOf(proposal);
-    return !things.has(key) && things.set(key, '').size > 0;
-  };
-  // What is no text would make the file invalid.
-  const isText = (proposal: Proposal) => !/\p{Cc}|\ufffd/u.test(thingOf(proposal));
-  const named = (proposal: Proposal): Proposal => {
-    let name = proposal.name;
-    for (let number = 2; names.has(name) || name === 'corosync-config'; number += 1)
-      name = `${proposal.name}-${number}`;
-    names.add(name);
-    things.set(keyOf(proposal), name);
-    return { ...proposal, name };
-  };
-  const ordered = ({ after = [], ...proposal }: Proposal): Proposal => {
-    const first = [...new Set(after)].flatMap(key => things.get(key) ?? []);
-    return first.length === 0 ? proposal : { ...proposal, fields: { ...proposal.fields, after: first } };
-  };
-  return withRequired(parts)
-    .map(part => ({ ...part, proposals: part.proposals.filter(isText).filter(fresh).map(named) }))
-    .map(part => ({ ...part, proposals: part.proposals.map(ordered) }));
-}
-
-/** A guess in one part does not make optional what another part requires. */
-function withRequired(parts: readonly Part[]): Part[] {
+function merged(parts: readonly Part[]): Part[] {
   const all = parts.flatMap(({ proposals }) => proposals);
   const required = new Set(all.filter(({ fields }) => fields['required'] !== false).map(keyOf));
-  const settled = (proposal: Proposal): Proposal => {
-    const fields = Object.entries(proposal.fields).filter(([key]) => key !== 'required' && key !== 'timeout');
-    return required.has(keyOf(proposal)) ? { ...proposal, fields: Object.fromEntries(fields) } : proposal;
+  const nameByKey = new Map<string, string>();
+  const names = new Set(['corosync-config']);
+  const named = (proposal: Proposal): Proposal[] => {
+    // What is no text would make the file invalid.
+    if (/\p{Cc}|\ufffd/u.test(thingOf(proposal)) || nameByKey.has(keyOf(proposal))) return [];
+    let { name } = proposal;
+    for (let number = 2; names.has(name); number += 1) name = `${proposal.name}-${number}`;
+    names.add(name);
+    nameByKey.set(keyOf(proposal), name);
+    return [{ ...proposal, name }];
   };
-  return parts.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
+  const settled = (proposal: Proposal): Proposal => {
+    // A guess in one part does not make optional what another part requires.
+    const dropped = required.has(keyOf(proposal)) ? ['required', 'timeout'] : [];
+    const fields = Object.fromEntries(Object.entries(proposal.fields).filter(([key]) => !dropped.includes(key)));
+    const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
+    return { ...proposal, fields: after.length > 0 ? { ...fields, after } : fields };
+  };
+  const unique = parts.map(part => ({ ...part, proposals: part.proposals.flatMap(named) }));
+  return unique.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
 }
 
 function services(evidence: Evidence): string[] {
@@ -86,65 +63,42 @@ function services(evidence: Evidence): string[] {
   return ['corosync', ...(qdevice ? ['corosync-qdevice'] : []), 'pacemaker', ...pcsd];
 }
 
-// The file as text, with a comment for each thing that says where it comes from. Pure.
+/** The file as text, with a comment for each thing that says where it comes from. */
+function render(parts: readonly Part[], evidence: Evidence, schemaPath: string): string {
+  const list = (items: readonly string[]) => [...new Set(items)].map(item => `  - ${word(item)}\n`).join('');
+  const stopLater = list(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker));
+  const stopOrder = `
+# Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
+stopAfterPacemaker:
+${stopLater}`;
+  return `# yaml-language-server: $schema=${schemaPath}
+#
+${comment(`What ${evidence.hostname || 'this node'} needs before its cluster starts, as found by \`muster init\`.`)}
+#
+${comment('Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.')}
 
-export interface Draft {
-  readonly parts: readonly Part[];
-  readonly services: readonly string[];
-  readonly schemaPath: string;
-  readonly hostname: string;
+version: 1
+
+# For all prerequisites together. After that, muster keeps trying at boot, but \`muster up\` by hand ends.
+deadline: 10min
+
+prerequisites:
+${parts.flatMap(section).join('\n\n')}
+${stopLater && stopOrder}
+# muster starts these in this order.
+services:
+${list(services(evidence))}`;
 }
 
-const width = 116;
-
-function render({ parts, services, schemaPath, hostname }: Draft): string {
-  const sections = parts.filter(({ proposals, remarks }) => proposals.length + remarks.length > 0).map(section);
-  const lines = [
-    `# yaml-language-server: $schema=${schemaPath}`,
-    '#',
-    ...comment('', `What ${hostname || 'this node'} needs before its cluster starts, as found by \`muster init\`.`),
-    '#',
-    ...comment(
-      '',
-      'Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.',
-    ),
-    '',
-    'version: 1',
-    '',
-    '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.',
-    'deadline: 10min',
-    '',
-    'prerequisites:',
-    sections.map(each => each.join('\n')).join('\n\n'),
-    '',
-    ...stopOrder(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker)),
-    '# muster starts these in this order.',
-    'services:',
-    ...services.map(name => `  - ${name}`),
+function section({ heading, proposals, remarks = [] }: Part): string[] {
+  const note = (text: string) => comment(text, '  ');
+  const capital = (text: string) => text.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
+  const entry = ({ name, fields, why }: Proposal) => [
+    note(`${capital(why)}:`),
+    `  ${word(name)}: ${inOneLine(fields)}`,
   ];
-  return `${lines.join('\n')}\n`;
-}
-
-function stopOrder(units: readonly string[]): string[] {
-  if (units.length === 0) return [];
-  return [
-    '# Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',
-    'stopAfterPacemaker:',
-    ...[...new Set(units)].map(unit => `  - ${word(unit)}`),
-    '',
-  ];
-}
-
-function section({ heading, proposals, remarks }: Part): string[] {
-  return [
-    ...comment('  ', heading),
-    ...proposals.flatMap(proposal => [...comment('  ', `${capital(proposal.why)}:`), entry(proposal)]),
-    ...remarks.flatMap(remark => comment('  ', remark)),
-  ];
-}
-
-function entry({ name, fields }: Proposal): string {
-  return `  ${word(name)}: ${inOneLine(fields)}`;
+  const lines = [...proposals.flatMap(entry), ...remarks.map(note)];
+  return lines.length > 0 ? [[note(heading), ...lines].join('\n')] : [];
 }
 
 function inOneLine(value: Value): string {
@@ -162,17 +116,13 @@ function word(value: string | number | boolean): string {
   return plain || isAddress ? value : JSON.stringify(value);
 }
 
-function comment(indent: string, text: string): string[] {
+function comment(text: string, indent = ''): string {
+  const width = 116 - indent.length;
   const lines: string[] = [];
   for (const next of printable(text).replaceAll('\ufffd', '?').split(' ')) {
     const last = lines.at(-1);
-    if (last !== undefined && last.length + next.length < width - indent.length)
-      lines[lines.length - 1] = `${last} ${next}`;
+    if (last !== undefined && last.length + next.length < width) lines[lines.length - 1] = `${last} ${next}`;
     else lines.push(`${indent}# ${next}`);
   }
-  return lines;
-}
-
-function capital(text: string): string {
-  return /^[a-z]+[ ,;]/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
+  return lines.join('\n');
 }

@@ -1,277 +1,162 @@
 /** Finds the devices, links and servers that the resources of the CIB need, but not what a resource provides itself. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
-import { drbdSection, escapeExpression, isBelow, sectionOf, type Provided } from '../../findings/cluster-provides.ts';
+import { drbdSection, isBelow, type Provided } from '../../findings/cluster-provides.ts';
 import { nameByUdev } from '../../kinds/device.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
+import { count } from '../../lib/words.ts';
 import { isEnabled, keyOf, nameFrom, optional, thingOf, type Evidence, type Part, type Proposal } from './evidence.ts';
-import { isOfCluster, serverName, serverOf } from './fstab.ts';
+import { isOfCluster, serverOf, serverProposal } from './fstab.ts';
 
-const heading = "What the cluster's resources need, without what a resource provides itself.";
+const byTag = /^\/dev\/disk\/by-(uuid|label)\//;
 
-export function storagePart(evidence: Evidence, provided: readonly Provided[]): Part {
-  const { cib } = evidence;
-  if (!cib) return { heading, proposals: sanProposals(evidence, false), remarks: [], taken: [`${cibPath}: missing`] };
-  const resources = unique(cib.resources);
-  const beneath = resources.flatMap(resource => beneathOf(resource, { evidence, provided }));
+export function storagePart(evidence: Evidence): Part {
+  const heading = "What the cluster's resources need, without what a resource provides itself.";
+  if (!evidence.cib) return { heading, proposals: sanProposals(evidence, false), taken: [`${cibPath}: missing`] };
+  const resources = [...new Map(evidence.cib.resources.map(resource => [resource.id, resource])).values()];
+  const needs = resources.flatMap(resource => needsOf(resource, evidence));
   const onDisks = resources.some(({ agent }) => /:(Filesystem|LVM(-activate)?|iSCSILogicalUnit|ZFS)$/.test(agent));
-  const proposals = [...sanProposals(evidence, onDisks), ...beneath.flatMap(each => each.proposals ?? [])];
-  return {
-    heading,
-    proposals,
-    remarks: beneath.flatMap(({ remark }) => remark ?? []),
-    taken: [
-      `${cibPath}: ${resources.length} ${resources.length === 1 ? 'resource' : 'resources'}${
-        proposals.length === 0
-          ? ', so nothing to wait for'
-          : `; to wait for: ${[...new Set(proposals.map(thingOf))].join(', ')}`
-      }`,
-    ],
-  };
+  const proposals = [...sanProposals(evidence, onDisks), ...needs.filter(need => typeof need !== 'string')];
+  const things = [...new Set(proposals.map(thingOf))].join(', ');
+  const result = things ? `; to wait for: ${things}` : ', so nothing to wait for';
+  const taken = [`${cibPath}: ${count(resources.length, 'resource')}${result}`];
+  return { heading, proposals, remarks: needs.filter(need => typeof need === 'string'), taken };
 }
 
-interface Sight {
-  readonly evidence: Evidence;
-  readonly provided: readonly Provided[];
-}
+/** A text is a remark on what only the administrator can name. */
+type Need = Proposal | string;
 
-interface Beneath {
-  readonly proposals?: readonly Proposal[];
-  readonly remark?: string;
-}
-
-function beneathOf({ id, agent, parameters }: Resource, sight: Sight): readonly Beneath[] {
+function needsOf({ id, agent, parameters }: Resource, evidence: Evidence): Need[] {
   const value = (name: string) => parameters.get(name) ?? '';
+  const device = (text: string, why: string): Proposal[] => {
+    const path = devicePath(text);
+    if (path === undefined || isBroughtByCluster(path, evidence.provided)) return [];
+    const name = path.split('/').at(-1) ?? '';
+    return [{ name: nameFrom(byTag.test(path) ? `disk-${name}` : name, 'disk'), fields: { device: path }, why }];
+  };
+  const fenceDevice = (path: string) => device(path, `a device of the fence agent ${id}`);
+  const nameDisks = (does: string, how: string) =>
+    `${id} ${does}. Name its disks here (${how}), such as lun: { device: /dev/disk/by-id/... }.`;
   switch (agent.split(':').at(-1)) {
-    case 'Filesystem':
-      return [fileSystem(id, value('device'), value('fstype'), sight)];
+    case 'Filesystem': {
+      const server = serverOf(value('device'), value('fstype'));
+      if (server === undefined) return device(value('device'), `the device of ${id}`);
+      return isOfCluster(server, evidence.provided) ? [] : [serverProposal(server, `the server of ${id}`)];
+    }
     case 'iSCSILogicalUnit':
-      return [device(value('path'), `what ${id} exports`, sight)];
-    case 'iscsi':
-      return value('portal') === '' ? [] : [server(withPort(value('portal'), 3260), `the portal of ${id}`)];
+      return device(value('path'), `what ${id} exports`);
+    case 'iscsi': {
+      const portal = value('portal');
+      // The last group of a bare IPv6 address is no port.
+      const hasPort = /:\d+$/.test(portal) && !/^[0-9A-Fa-f:]+$/.test(portal);
+      return portal === '' ? [] : [serverProposal(hasPort ? portal : `${portal}:3260`, `the portal of ${id}`)];
+    }
     case 'LVM-activate':
     case 'LVM':
-      return [
-        {
-          remark: `${id} activates the volume group ${value('vgname') || value('volgrpname')}. Name its disks here (pvs lists them), such as lun: { device: /dev/disk/by-id/... }.`,
-        },
-      ];
+      return [nameDisks(`activates the volume group ${value('vgname') || value('volgrpname')}`, 'pvs lists them')];
     case 'ZFS':
-      return [
-        {
-          remark: `${id} imports the ZFS pool ${value('pool')}. Name its disks here (zpool status -P lists them where it runs), such as lun: { device: /dev/disk/by-id/... }.`,
-        },
-      ];
+      return [nameDisks(`imports the ZFS pool ${value('pool')}`, 'zpool status -P lists them where it runs')];
     case 'crypt':
-      return [device(value('encrypted_dev'), `what ${id} opens`, sight)];
+      return device(value('encrypted_dev'), `what ${id} opens`);
     case 'drbd':
-      return drbd(id, value('drbd_resource'), sight.evidence);
+      return drbdNeeds(id, value('drbd_resource'), evidence);
     case 'fence_sbd':
     case 'external/sbd':
       // Only the settings of sbd itself say which disks this node cannot start without.
       return (value('devices') || value('sbd_device'))
         .split(/[\s,;]+/)
-        .filter(path => !sbdDisks(sight.evidence).includes(path))
-        .map(path => spare(device(path, `a device of the fence agent ${id}`, sight)));
+        .flatMap(path => (sbdDisks(evidence).includes(path) ? [] : fenceDevice(path).map(optional)));
     case 'fence_scsi':
     case 'fence_mpath':
+      // Fencing by several devices does without one of them.
       return value('devices')
         .split(/[\s,]+/)
-        .map((path, index) => lateIfSpare(device(path, `a device of the fence agent ${id}`, sight), index));
+        .flatMap((path, index) => (index === 0 ? fenceDevice(path) : fenceDevice(path).map(optional)));
     case 'IPaddr2':
-    case 'IPaddr':
-      return link(value('nic'), `the interface of ${id}`);
+    case 'IPaddr': {
+      const [link = ''] = value('nic').split(':');
+      if (link === '' || link === 'lo') return [];
+      return [optional({ name: nameFrom(`link-${link}`, 'link'), fields: { link }, why: `the interface of ${id}` })];
+    }
     default:
       return [];
   }
 }
 
-function fileSystem(id: string, source: string, type: string, sight: Sight): Beneath {
-  const found = serverOf({ source, type });
-  if (found !== undefined && isOfCluster(found, sight.provided)) return {};
-  return found === undefined ? device(source, `the device of ${id}`, sight) : server(found, `the server of ${id}`);
-}
-
-function server(target: string, why: string): Beneath {
-  return { proposals: [{ name: serverName(target), fields: { tcp: target }, why }] };
-}
-
-function device(text: string, why: string, { provided }: Sight): Beneath {
-  const path = devicePath(text);
-  if (path === undefined || isBroughtByCluster(path, provided)) return {};
-  const proposal = { name: diskName(path), fields: { device: path }, why };
-  return { proposals: [proposal] };
-}
-
-/** Fencing by several devices does without one of them. */
-function lateIfSpare(found: Beneath, index: number): Beneath {
-  return index === 0 ? found : spare(found);
-}
-
-function spare({ proposals = [] }: Beneath): Beneath {
-  return { proposals: proposals.map(optional) };
-}
-
-function diskName(path: string): string {
-  const name = path.split('/').at(-1) ?? '';
-  return nameFrom(/^\/dev\/disk\/by-(uuid|label)\//.test(path) ? `disk-${name}` : name, 'disk');
-}
-
 /** As `mount` takes it; undefined for what is no block device. */
 function devicePath(text: string): string | undefined {
   const [, tag, flag, label] = /^(?:(UUID|LABEL)=|-([UL]) ?)"?(.+?)"?$/.exec(text) ?? [];
-  if (label !== undefined)
-    return `/dev/disk/by-${(tag ?? flag)?.startsWith('U') === true ? 'uuid' : 'label'}/${nameByUdev(label)}`;
+  if (label) return `/dev/disk/by-${(tag ?? flag)?.startsWith('U') ? 'uuid' : 'label'}/${nameByUdev(label)}`;
   return text.startsWith('/dev/') && text !== '/dev/null' ? text : undefined;
 }
 
-/** More than it surely brings: what is left out here is only not proposed. */
+/** True in case of doubt, which only means that the device is not proposed. */
 function isBroughtByCluster(path: string, provided: readonly Provided[]): boolean {
   // A volume of its own beside one that the cluster activates is not activated at boot either.
   const isOfGroup = provided.some(({ by: { parameters } }) => {
     const group = (parameters.get('vgname') ?? parameters.get('volgrpname') ?? '').replaceAll('-', '--');
     return group !== '' && path.startsWith(`/dev/mapper/${group}-`);
   });
-  // What lies on a tag may lie on anything that the cluster brings.
-  const isHidden = /^\/dev\/disk\/by-(uuid|label)\//.test(path) && provided.some(({ by }) => bringsDevices(by));
+  // A UUID or label may be on any device that the cluster brings.
+  const bringsDevices = /:(LVM-activate|LVM|drbd|crypt|Raid1|mdraid|iscsi|ZFS)$/;
+  const isHidden = byTag.test(path) && provided.some(({ by }) => bringsDevices.test(by.agent));
   return isOfGroup || isHidden || /^\/dev\/drbd/.test(path) || provided.some(each => isBelow(path, each));
 }
 
-function bringsDevices({ agent }: Resource): boolean {
-  return /:(LVM-activate|LVM|drbd|crypt|Raid1|mdraid|iscsi|ZFS)$/.test(agent);
-}
-
 /** Reads the disk and the replication address of this node from the resource's own file. */
-function drbd(id: string, name: string, { drbd: files, hostname }: Evidence): readonly Beneath[] {
-  const section = drbdSection(
-    files.map(({ text }) => text),
-    name,
-  );
-  const remark = `${id} needs the disk under DRBD's ${name}. Name it here, such as disk: { device: /dev/vg0/${name || 'r0'} }.`;
-  if (section === '') return [{ remark }];
-  const own = sectionOf(section, `on\\s+"?${escapeExpression(hostname)}"?`);
-  const disks = [own, section].map(disksIn).find(found => found.length > 0) ?? [];
-  const address = own === '' ? undefined : addressOf(own);
-  return [
-    disks.length === 0
-      ? { remark }
-      : {
-          proposals: disks.map((device, index) => ({
-            name: nameFrom(index === 0 ? `drbd-${name}` : `drbd-${name}-${index + 1}`, 'drbd'),
-            fields: { device },
-            why: `the disk under DRBD's ${name} (${id})`,
-          })),
-        },
-    address === undefined
-      ? {}
-      : {
-          proposals: [
-            {
-              name: nameFrom(`replication-${name}`, 'replication'),
-              fields: { address, timeout: '1min', required: false },
-              why: `the replication address of DRBD's ${name}`,
-            },
-          ],
-        },
-  ];
+function drbdNeeds(id: string, resource: string, { drbd, hostname }: Evidence): Need[] {
+  const section = drbdSection(drbd, 'resource', resource);
+  const own = drbdSection([section], 'on', hostname);
+  // Each volume has one. A section `disk { … }` and `meta-disk` are something else.
+  const disk = /(?<=(?<![-\w])disk\s+"?)\/dev\/[^\s;"]+/g;
+  const disks = [...new Set(own.match(disk) ?? section.match(disk))].map((device, index) => {
+    const name = nameFrom(index === 0 ? `drbd-${resource}` : `drbd-${resource}-${index + 1}`, 'drbd');
+    return { name, fields: { device }, why: `the disk under DRBD's ${resource} (${id})` };
+  });
+  const remark = `${id} needs the disk under DRBD's ${resource}. Name it here, such as disk: { device: /dev/vg0/${resource || 'r0'} }.`;
+  const needs = disks.length > 0 ? disks : [remark];
+  const address = canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
+  if (address === undefined) return needs;
+  const name = nameFrom(`replication-${resource}`, 'replication');
+  return [...needs, optional({ name, fields: { address }, why: `the replication address of DRBD's ${resource}` })];
 }
 
-/** Each volume has one. A section `disk { … }` and `meta-disk` are something else. */
-function disksIn(text: string): readonly string[] {
-  return [...new Set([...text.matchAll(/(?<![-\w])disk\s+"?(\/dev\/[^\s;"]+)/g)].map(([, disk = '']) => disk))];
-}
-
-function addressOf(section: string): string | undefined {
-  const [, text = ''] = /\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(section) ?? [];
-  return canonicalAddress(text);
-}
-
-function link(nic: string, why: string): readonly Beneath[] {
-  const name = nic.split(':')[0] ?? '';
-  if (name === '' || name === 'lo') return [];
-  return [
-    {
-      proposals: [
-        { name: nameFrom(`link-${name}`, 'link'), fields: { link: name, timeout: '1min', required: false }, why },
-      ],
-    },
-  ];
-}
-
-function withPort(portal: string, port: number): string {
-  return /:\d+$/.test(portal) && !/^[0-9A-Fa-f:]+$/.test(portal.replace(/:\d+$/, '') + ':')
-    ? portal
-    : `${portal}:${port}`;
-}
-
-function unique(resources: readonly Resource[]): readonly Resource[] {
-  return [...new Map(resources.map(resource => [resource.id, resource])).values()];
-}
-
-// Finds the way to shared disks: iSCSI portals, the login and multipath.
-
-/** They log in to the storage network before any resource starts. systemd skips them where no portal is known. */
-const loginUnits = ['open-iscsi.service', 'iscsi.service'];
-const why = 'enabled on this node';
-
-/** `onDisks`: a resource of the cluster uses a disk. */
-function sanProposals(evidence: Evidence, onDisks: boolean): readonly Proposal[] {
+/** The way to shared disks: iSCSI portals, the login and multipath. `onDisks`: a resource uses a disk. */
+function sanProposals(evidence: Evidence, onDisks: boolean): Proposal[] {
   const ofSbd = sbdDisks(evidence).length;
   if (!onDisks && ofSbd === 0) return [];
-  const all = [...iscsi(evidence), ...multipath(evidence)];
+  const why = 'enabled on this node';
+  const all = evidence.iscsiPortals.map(portalProposal);
+  const after = all.map(keyOf);
+  // These log in to the storage network before any resource starts. systemd skips them where no portal is known.
+  for (const name of after.length > 0 ? ['open-iscsi', 'iscsi'] : []) {
+    const unit = `${name}.service`;
+    // A login gives up after two minutes, and systemd does not begin it again.
+    if (isEnabled(evidence, unit)) all.push({ name, fields: { unit, start: true }, after, why });
+  }
+  const multipath = { name: 'multipathd', fields: { unit: 'multipathd.service' }, why };
+  if (isEnabled(evidence, multipath.fields.unit) && (evidence.hasMultipathConf || evidence.hasMultipathTraces)) {
+    // On RHEL, systemd skips multipathd without multipath.conf.
+    all.push(evidence.hasMultipathConf ? multipath : optional(multipath));
+  }
   // muster does not know which target holds which disk, and sbd has several disks so that one target may be down.
   return onDisks && ofSbd < 2 ? all : all.map(optional);
 }
 
-function iscsi(evidence: Evidence): readonly Proposal[] {
-  const portals = evidence.iscsiPortals.map(portal);
-  // A login gives up after two minutes, and systemd does not begin it again.
-  const logins = (portals.length > 0 ? loginUnits : [])
-    .filter(unit => isEnabled(evidence, unit))
-    .map(unit => ({
-      name: unit.replace('.service', ''),
-      fields: { unit, start: true },
-      after: portals.map(keyOf),
-      why,
-    }));
-  return [...portals, ...logins];
-}
-
 /** One portal of each target has to answer: several are paths to the same storage. */
-function portal(paths: readonly string[]): Proposal {
-  const [first = '', ...others] = paths;
-  return others.length === 0
-    ? { name: 'portal', fields: { tcp: first }, why: 'an iSCSI portal that this node logs in to' }
-    : {
-        name: 'portal',
-        fields: { any: paths.map(tcp => ({ tcp })) },
-        why: 'the paths to an iSCSI target that this node logs in to; one is enough',
-      };
+function portalProposal(paths: readonly string[]): Proposal {
+  const any = paths.map(tcp => ({ tcp }));
+  return any.length === 1 && any[0]
+    ? { name: 'portal', fields: any[0], why: 'an iSCSI portal that this node logs in to' }
+    : { name: 'portal', fields: { any }, why: 'the paths to an iSCSI target that this node logs in to; one is enough' };
 }
-
-function multipath(evidence: Evidence): readonly Proposal[] {
-  const unit = 'multipathd.service';
-  if (!isEnabled(evidence, unit)) return [];
-  const proposal: Proposal = { name: 'multipathd', fields: { unit }, why };
-  if (evidence.hasMultipathConf) return [proposal];
-  // On RHEL, systemd skips multipathd without multipath.conf.
-  return evidence.hasMultipathTraces ? [optional(proposal)] : [];
-}
-
-// Finds the disks without which sbd, and so pacemaker, does not start.
-
-const sbdHeading = 'The disks of sbd. pacemaker does not start without sbd.';
 
 export function sbdPart(evidence: Evidence): Part {
+  const heading = 'The disks of sbd. pacemaker does not start without sbd.';
   const { file, values } = evidence.sbd;
-  if (file === undefined || !values.has('SBD_DEVICE'))
-    return { heading: sbdHeading, proposals: [], remarks: [], taken: [] };
+  if (file === undefined || !values.has('SBD_DEVICE')) return { heading, proposals: [], taken: [] };
   const disks = sbdDisks(evidence);
-  return {
-    heading: sbdHeading,
-    proposals: proposals(disks, `SBD_DEVICE in ${file}`),
-    remarks: [],
-    taken: [`${file}: ${hasSbd(evidence) ? disks.join(', ') || 'no disks' : 'left out, because sbd is not enabled'}`],
-  };
+  const found = hasSbd(evidence) ? disks.join(', ') || 'no disks' : 'left out, because sbd is not enabled';
+  return { heading, proposals: sbdProposals(disks, `SBD_DEVICE in ${file}`), taken: [`${file}: ${found}`] };
 }
 
 /** Empty if sbd does not run on this node, or runs with a watchdog alone. */
@@ -285,22 +170,12 @@ function hasSbd(evidence: Evidence): boolean {
 }
 
 /** muster requires as many disks as sbd does: one of two, or the majority of more. */
-function proposals(disks: readonly string[], why: string): Proposal[] {
-  if (disks.length < 2) return disks.map(path => ({ name: 'sbd-disk', fields: diskAt(path), why }));
-  const count = disks.length === 2 ? 1 : Math.floor(disks.length / 2) + 1;
-  return [
-    { name: 'sbd-disks', fields: { atLeast: { count, of: disks.map(diskAt) } }, why: `${why}, as many as sbd needs` },
-    ...disks.map((path, index) =>
-      optional({
-        name: `sbd-disk-${index + 1}`,
-        fields: diskAt(path),
-        why: 'the report names this disk if it is missing',
-      }),
-    ),
-  ];
-}
-
-/** sbd also opens links made by hand and single paths of a multipath map, for which systemd never has a device. */
-function diskAt(path: string): Proposal['fields'] {
-  return /^\/dev\/(disk\/by-id|mapper)\/./.test(path) ? { device: path } : { path };
+function sbdProposals(paths: readonly string[], why: string): Proposal[] {
+  // sbd also opens links made by hand and single paths of a multipath map, for which systemd never has a device.
+  const disks = paths.map(path => (/^\/dev\/(disk\/by-id|mapper)\/./.test(path) ? { device: path } : { path }));
+  if (disks.length < 2) return disks.map(fields => ({ name: 'sbd-disk', fields, why }));
+  const atLeast = { count: disks.length === 2 ? 1 : Math.floor(disks.length / 2) + 1, of: disks };
+  const whyEach = 'the report names this disk if it is missing';
+  const each = disks.map((fields, index) => optional({ name: `sbd-disk-${index + 1}`, fields, why: whyEach }));
+  return [{ name: 'sbd-disks', fields: { atLeast }, why: `${why}, as many as sbd needs` }, ...each];
 }

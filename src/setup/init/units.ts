@@ -1,121 +1,74 @@
 /** The units that the cluster needs: those of drop-ins, of resources and of the time daemon. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
-import { isBelow, type Provided } from '../../findings/cluster-provides.ts';
+import { isBelow } from '../../findings/cluster-provides.ts';
 import { isSleep } from '../../findings/delays.ts';
-import { completeUnitName, isUnitName, mountUnitName, simplifyPath, unitType } from '../../systemd/unit-name.ts';
-import {
-  exists,
-  isEnabled,
-  isIdle,
-  nameFrom,
-  optional,
-  type DropIn,
-  type Evidence,
-  type Part,
-  type Proposal,
-} from './evidence.ts';
+import { completeUnitName, isUnitName, simplifyPath, unitType } from '../../systemd/unit-name.ts';
+import { exists, isEnabled, isIdle, nameFrom, optional, type Evidence, type Part } from './evidence.ts';
 import { readFstab, whyLeftOut, type Mount } from './fstab.ts';
 
-// What somebody once added to the daemons: sleeps are named, and the units that they were made to wait for are taken over.
-
-const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds']);
+const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
 /** The cluster's own, and what muster sees to by itself. */
 const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
 
-/** `onDemand`: units that may be down on a healthy node, so that a wait for them might never end. */
-export function dropInPart(evidence: Evidence, provided: readonly Provided[], onDemand: readonly string[]): Part {
-  const settings = evidence.dropIns.filter(({ text }) => !/^# Written by muster/.test(text)).flatMap(readSettings);
+/**
+ * Takes over the units that drop-ins make the daemons wait for, and names their sleeps. `onDemand`: units that may be
+ * down on a healthy node, so that a wait for them might never end.
+ */
+export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Part {
+  const mounts = readFstab(evidence.fstab);
+  const settings = evidence.dropIns.flatMap(({ unit, path, text }) => {
+    const lines = text.startsWith('# Written by muster') ? [] : text.replaceAll('\\\n', ' ').split('\n');
+    const found = lines.map(line => /^\s*([A-Za-z]+)\s*=\s*(.*?)\s*$/.exec(line)).filter(match => match !== null);
+    return found.map(([, key = '', value = '']) => ({ unit, path, key, value }));
+  });
   const before = settings.filter(({ key, value }) => key === 'ExecStartPre' && value !== '');
-  const units = settings.flatMap(setting => unitsOf(setting, evidence));
-  const named = units.filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, provided));
-  const pulledIn = new Set(named.filter(({ starts }) => starts).map(({ unit }) => unit));
+  const named = settings
+    .flatMap(({ path, key, value }) => unitsOf(key, value.split(/\s+/), mounts).map(unit => ({ unit, path, key })))
+    .filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, mounts));
+  const pulledIn = new Set(named.filter(({ key }) => starting.has(key)).map(({ unit }) => unit));
   // After= starts nothing.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
   const wanted = named.filter(each => !idle.includes(each));
-  const paths = [...new Set(settings.map(({ path }) => path))];
-  return {
-    heading: 'What your drop-ins have waited for until now.',
-    proposals: [...new Map(wanted.map(each => [each.unit, each])).values()].map(each => proposal(each, evidence)),
-    remarks: [...before.map(remark), ...idle.map(idleRemark)],
-    taken: paths.map(path => {
-      const sleeps = before.filter(setting => setting.path === path && isSleep(words(setting.value)));
-      const found = wanted.filter(each => each.path === path).map(({ unit }) => unit);
-      const told = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
-      return `${path}: ${told.join(', ') || 'nothing to wait for'}`;
-    }),
-  };
-}
-
-interface Setting {
-  readonly path: string;
-  readonly unit: string;
-  readonly key: string;
-  readonly value: string;
-}
-
-function readSettings({ path, unit, text }: DropIn): Setting[] {
-  const lines = text.replaceAll(/\\\n/g, ' ').split('\n');
-  return lines.flatMap(line => {
-    const [, key, value] = /^\s*([A-Za-z]+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-    return key === undefined || value === undefined ? [] : [{ path, unit, key, value }];
+  const proposals = [...new Map(wanted.map(({ unit, path }) => [unit, `named in ${path}`]))].map(([unit, why]) => {
+    const mount = mounts.find(each => each.unit === unit)?.path;
+    if (mount !== undefined) return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, why };
+    // It was started by the daemon's own start, which now comes after it.
+    const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
+    return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, why };
   });
+  const remarks = before.map(({ path, unit, value }) =>
+    isSleep(words(value))
+      ? `${path} lets ${unit} sleep (${value}). What did it wait for? Name that here, then remove the line there.`
+      : `${path} runs ${words(value)[0] ?? value} before ${unit}. If that waits for something, name it here, then remove the line there.`,
+  );
+  for (const { path, unit } of idle)
+    remarks.push(`${path} names ${unit}, which is not enabled. If something starts it at boot, name it here.`);
+  const taken = [...new Set(settings.map(({ path }) => path))].map(path => {
+    const sleeps = before.filter(setting => setting.path === path && isSleep(words(setting.value)));
+    const found = wanted.filter(each => each.path === path).map(({ unit }) => unit);
+    const told = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
+    return `${path}: ${told.join(', ') || 'nothing to wait for'}`;
+  });
+  return { heading: 'What your drop-ins have waited for until now.', proposals, remarks, taken };
 }
 
-function remark({ path, unit, value }: Setting): string {
-  const argv = words(value);
-  return isSleep(argv)
-    ? `${path} lets ${unit} sleep (${value}). What did it wait for? Name that here, then remove the line there.`
-    : `${path} runs ${argv[0] ?? value} before ${unit}. If that waits for something, name it here, then remove the line there.`;
-}
-
-interface FoundUnit {
-  readonly unit: string;
-  readonly path: string;
-  /** The drop-in pulls it in, and does not only put it in an order. */
-  readonly starts: boolean;
-}
-
-function idleRemark({ unit, path }: FoundUnit): string {
-  return `${path} names ${unit}, which is not enabled. If something starts it at boot, name it here.`;
-}
-
-function unitsOf({ key, value, path }: Setting, { fstab }: Evidence): FoundUnit[] {
-  if (key === 'RequiresMountsFor' || key === 'WantsMountsFor') {
-    const mounts = readFstab(fstab);
-    const under = value.split(/\s+/).flatMap(each => simplifyPath(each) ?? []);
-    const found = mounts.filter(mount => under.some(each => each === mount.path || each.startsWith(`${mount.path}/`)));
-    return found.flatMap(mount =>
-      mount.path === '/' ? [] : [{ unit: mountUnitName(mount.path) ?? '', path, starts: true }],
-    );
-  }
+/** The units that a setting names. */
+function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
   if (!ordering.has(key)) return [];
-  return value.split(/\s+/).map(unit => ({ unit: completeUnitName(unit), path, starts: starting.has(key) }));
+  if (!key.endsWith('MountsFor')) return values.map(name => completeUnitName(name));
+  const under = values.flatMap(each => simplifyPath(each) ?? []);
+  const found = mounts.filter(({ path }) => path !== '/' && under.some(each => `${each}/`.startsWith(`${path}/`)));
+  return found.flatMap(({ unit }) => unit ?? []);
 }
 
-function isPrerequisite(name: string, evidence: Evidence, provided: readonly Provided[]): boolean {
+function isPrerequisite(name: string, evidence: Evidence, mounts: readonly Mount[]): boolean {
   if (!isUnitName(name) || ofTheCluster.test(name)) return false;
-  const type = unitType(name) ?? '';
-  if (type === 'mount') {
-    const mount = mountOf(name, evidence);
-    return mount !== undefined && whyLeftOut(mount) === undefined && !provided.some(each => isBelow(mount.path, each));
-  }
-  const isTemplated = name.includes('@');
-  const there = exists(evidence, isTemplated ? name.replace(/@.*\./, '@.') : name);
-  return ['service', 'socket', 'path'].includes(type) && there && !provided.some(({ units }) => units.includes(name));
-}
-
-function mountOf(unit: string, { fstab }: Evidence): Mount | undefined {
-  return readFstab(fstab).find(({ path }) => mountUnitName(path) === unit);
-}
-
-function proposal({ unit, path }: FoundUnit, evidence: Evidence): Proposal {
-  const why = `named in ${path}`;
-  const mount = mountOf(unit, evidence)?.path;
-  if (mount !== undefined) return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, why };
-  // It was started by the daemon's own start, which now comes after it.
-  const start = isIdle(evidence, unit) ? { start: true } : {};
-  return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields: { unit, ...start }, why };
+  const mount = mounts.find(({ unit }) => unit === name);
+  if (mount) return whyLeftOut(mount) === undefined && !evidence.provided.some(each => isBelow(mount.path, each));
+  const isThere = exists(evidence, name.replace(/@.*\./, '@.'));
+  const isResource = evidence.provided.some(({ units }) => units.includes(name));
+  return ['service', 'socket', 'path'].includes(unitType(name) ?? '') && isThere && !isResource;
 }
 
 /** The prefixes of systemd.service(5) are no part of the program's name. */
@@ -125,17 +78,16 @@ function words(command: string): string[] {
   return [program.replace(/^[-+!:@|]+/, ''), ...rest];
 }
 
-// Finds the daemons that resource agents talk to. An agent cannot stop its resource without them, and the node is then fenced.
-
 const docker = 'docker.service';
-/** libvirt has one daemon for everything, or one for each driver. They exit when idle, so muster must not wait for them. */
+/** libvirt has one daemon for everything, or one for each driver. They exit when idle, so muster must not wait. */
 const drivers = ['qemu', 'xen', 'lxc', 'storage', 'network', 'nodedev', 'nwfilter', 'secret', 'proxy'];
 const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.service`)];
 
-export function daemonPart(evidence: Evidence, provided: readonly Provided[]): Part {
+/** The daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
+export function daemonPart(evidence: Evidence): Part {
   const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
-  const isResource = (unit: string): boolean => provided.some(({ units }) => units.includes(unit));
-  const isStarted = (unit: string): boolean =>
+  const isResource = (unit: string) => evidence.provided.some(({ units }) => units.includes(unit));
+  const isStarted = (unit: string) =>
     isEnabled(evidence, unit) || isEnabled(evidence, unit.replace(/\.service$/, '.socket'));
   const used = resources.flatMap(resource => [...daemonsOf(resource).filter(isStarted), ...sapUnitsOf(resource)]);
   const units = [...new Set(used)].filter(unit => exists(evidence, unit) && !isResource(unit));
@@ -164,47 +116,20 @@ function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
   // NW1_ASCS00_host is instance 00 of the system NW1.
   const named = ['InstanceName', 'ERS_InstanceName'].map(name => value(name).replace(/_[^_]*(\d\d)_.*/, '_$1'));
   const instances = [...named, `${value('SID').toUpperCase()}_${value('InstanceNumber')}`];
-  return [
-    ...instances.filter(instance => /^\w+_\d\d$/.test(instance)).map(instance => `SAP${instance}.service`),
-    'saphostagent.service',
-    'sapinit.service',
-  ];
+  const units = instances.filter(instance => /^\w+_\d\d$/.test(instance)).map(instance => `SAP${instance}.service`);
+  return [...units, 'saphostagent.service', 'sapinit.service'];
 }
 
-// The daemon that sets the clock: certificates and logs are worth little while it is wrong, a cluster is worth more.
+const timeDaemons = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'.split(' ');
 
-const daemons = [
-  'chrony.service',
-  'chronyd.service',
-  'ntpsec.service',
-  'ntpd.service',
-  'ntp.service',
-  'openntpd.service',
-  'timemaster.service',
-  'phc2sys.service',
-  'systemd-timesyncd.service',
-];
-
+/** Certificates and logs are worth little while the clock is wrong, but a cluster is worth more. */
 export function timePart(evidence: Evidence): Part {
-  const unit = daemons.find(name => isEnabled(evidence, name));
+  const heading = 'The clock.';
+  const unit = timeDaemons.map(name => `${name}.service`).find(name => isEnabled(evidence, name));
   const none = evidence.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
-  return {
-    heading: 'The clock.',
-    proposals: unit
-      ? [
-          {
-            name: 'time-daemon',
-            fields: { unit, timeout: '1min', required: false },
-            why: 'enabled on this node; a cluster with a wrong clock is better than none',
-          },
-          {
-            name: 'clock',
-            fields: { clock: 'synchronised', timeout: '1min', required: false },
-            why: 'it must agree with its servers',
-          },
-        ]
-      : [],
-    remarks: [],
-    taken: [`time daemon: ${unit ?? none}`],
-  };
+  if (unit === undefined) return { heading, proposals: [], taken: [`time daemon: ${none}`] };
+  const why = 'enabled on this node; a cluster with a wrong clock is better than none';
+  const daemon = optional({ name: 'time-daemon', fields: { unit }, why });
+  const clock = optional({ name: 'clock', fields: { clock: 'synchronised' }, why: 'it must agree with its servers' });
+  return { heading, proposals: [daemon, clock], taken: [`time daemon: ${unit}`] };
 }
