@@ -126,7 +126,7 @@ export async function checkGuard({ config, ...sight }: Sight): Promise<Finding[]
   return [{ code: 'guard-missing', severity, message, remedy }];
 }
 
-/** The guard starts with corosync, so it misses a cluster that ran before `muster install`. A run starts it by itself. */
+/** The guard starts with corosync, so it misses a cluster that ran before `muster install`. A run starts it. */
 export async function checkGuardWatches(sight: Sight): Promise<Finding[]> {
   if (sight.config.rejoin.pause === 0) return [];
   const [guard, ring] = await Promise.all([sight.unit(guardUnit), sight.unit(corosync)]);

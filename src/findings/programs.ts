@@ -13,18 +13,18 @@ export async function checkPrograms({ config, services, files }: Sight): Promise
   const leaves = config.prerequisites.flatMap(({ name, spec }) => leavesOf(spec).map(leaf => ({ name, leaf })));
   const uses = (...kinds: ConditionSpec['kind'][]) => leaves.some(({ leaf }) => kinds.includes(leaf.kind));
   const clocks = leaves.flatMap(({ leaf }) => (leaf.kind === 'clock' ? [leaf.settings.daemon] : []));
-  const needs: [isNeeded: boolean, program: string, hint: keyof typeof installHints, purpose: string][] = [
-    [services.includes(pacemaker), 'crm_mon', 'crmTools', 'tell whether this node has joined the cluster'],
-    [config.publish, 'attrd_updater', 'crmTools', 'publish its result in the cluster (publish: true)'],
-    [config.stack.standby === 'leave', 'crm_attribute', 'crmTools', 'take this node out of standby (standby: leave)'],
-    [services.includes(corosync), 'corosync-quorumtool', 'corosync', 'tell whether corosync has found its peers'],
-    [uses('corosync-config'), 'corosync', 'corosync', 'check corosync.conf'],
-    [uses('link', 'address', 'route', 'peers'), 'ip', 'ip', 'check link, address, route and peers prerequisites'],
-    [uses('ping'), 'ping', 'ping', 'check ping prerequisites'],
-    [clocks.includes('chrony'), 'chronyc', 'chrony', 'ask chrony whether the clock is synchronised'],
-    [clocks.includes(undefined), 'timedatectl', 'timedatectl', 'tell whether the clock is synchronised'],
+  const needs: [isNeeded: boolean, program: string, purpose: string, hint: keyof typeof installHints][] = [
+    [services.includes(pacemaker), 'crm_mon', 'tell whether this node has joined the cluster', 'crmTools'],
+    [config.publish, 'attrd_updater', 'publish its result in the cluster (publish: true)', 'crmTools'],
+    [config.stack.standby === 'leave', 'crm_attribute', 'take this node out of standby (standby: leave)', 'crmTools'],
+    [services.includes(corosync), 'corosync-quorumtool', 'tell whether corosync has found its peers', 'corosync'],
+    [uses('corosync-config'), 'corosync', 'check corosync.conf', 'corosync'],
+    [uses('link', 'address', 'route', 'peers'), 'ip', 'check link, address, route and peers prerequisites', 'ip'],
+    [uses('ping'), 'ping', 'check ping prerequisites', 'ping'],
+    [clocks.includes('chrony'), 'chronyc', 'ask chrony whether the clock is synchronised', 'chrony'],
+    [clocks.includes(undefined), 'timedatectl', 'tell whether the clock is synchronised', 'timedatectl'],
   ];
-  const own = needs.map(async ([isNeeded, program, hint, purpose]): Promise<Finding[]> => {
+  const own = needs.map(async ([isNeeded, program, purpose, hint]): Promise<Finding[]> => {
     if (!isNeeded) return [];
     if ((await Promise.all(folders.map(folder => files.type(`${folder}/${program}`)))).includes('file')) return [];
     const message = `${program} is not installed, so muster cannot ${purpose}`;

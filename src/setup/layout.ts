@@ -26,7 +26,7 @@ export const packaged: Layout = {
   unitFolder: '/usr/lib/systemd/system',
 };
 
-/** Returns the layout of the running program. Everything but the package's program counts as an installation by hand. */
+/** The layout of the running program. Only the package's own program is packaged, an npm module below /usr is not. */
 export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program): Promise<Layout> {
   const isPackaged = program.form === 'executable' && program.executable === (await files.realPath(packaged.command));
   return isPackaged ? packaged : byHand;
@@ -38,8 +38,9 @@ export function filled(unit: string, layout: Layout): string {
 }
 
 /**
- * The starter file, with the schema where this layout has it; the example names that of an installation by hand. Keep its text: dpkg asks
- * every administrator about a changed conffile, and `muster init` would take the starter file of an earlier version for the administrator's own.
+ * The starter file, with the schema where this layout has it; the example names that of an installation by hand. Keep
+ * its text: dpkg asks every administrator about a changed conffile, and `muster init` would take the starter file of an
+ * earlier version for the administrator's own.
  */
 export function starterFile(example: string, layout: Layout): string {
   return example.replace(byHand.schema, layout.schema);

@@ -1,27 +1,20 @@
 /**
- * Enables the cluster services again on a node where 0.1.0 had disabled them. An upgrade of the package runs this. It changes only files and links,
- * because systemd does not answer in a chroot. If it is killed at any moment, muster still starts the node: the condition is written last, and
- * pacemaker is enabled before corosync, so that no package starts corosync alone.
+ * Enables the cluster services again on a node where 0.1.0 had disabled them. An upgrade of the package runs this. It
+ * changes only files and links, because systemd does not answer in a chroot. If it is killed at any moment, muster
+ * still starts the node: the condition is written last, and pacemaker is enabled before corosync, so that no package
+ * starts corosync alone.
  */
 import { conditionPath, startsTarget } from '../cluster/enabled.ts';
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
+import type { CommandResult } from '../ports.ts';
 import { byHand, unitName } from './layout.ts';
-import { condition, linksOnDisk, redirections, startedByMuster, targetStep } from './redirect.ts';
-import {
-  planFile,
-  readRecord,
-  runSteps,
-  writeRecord,
-  type FileRecord,
-  type InstallContext,
-  type Step,
-} from './steps.ts';
+import { condition, linksOnDisk, pcsd, redirections, startedByMuster, targetStep } from './redirect.ts';
+import { planFile, readRecord, recordSteps, runSteps, stepsOf, writeRecord, type InstallContext } from './steps.ts';
 
 type Offline = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 const boot = `${byHand.unitFolder}/multi-user.target.wants`;
-const pcsd = 'pcsd.service';
 
 /** Does nothing if this node does not use muster, or if its services are already enabled. */
 export async function migrate(config: Config, context: Offline): Promise<void> {
@@ -35,70 +28,39 @@ export async function migrate(config: Config, context: Offline): Promise<void> {
   }
   const own = startedByMuster(config);
   const started = new Set([...record.units, ...config.services.map(({ unit }) => unit)]);
-  const states = new Map(
-    await Promise.all([...own, pcsd].map(async unit => [unit, await stateOf(unit, context)] as const)),
-  );
+  const stateOf = async (unit: string) => [unit, (await systemctl('is-enabled', unit, context)).stdout.trim()] as const;
+  const states = new Map(await Promise.all([...own, pcsd].map(stateOf)));
   const canBeEnabled = (unit: string) => ['enabled', 'disabled'].includes(states.get(unit) ?? '');
   const decider = lastOfTheCluster(own);
   // A masked or missing unit is reported at the next boot.
   if (decider === undefined || !canBeEnabled(decider)) return;
   const before = record.units.includes(pcsd) && states.get(pcsd) === 'disabled' ? [pcsd] : [];
   const units = own.filter(unit => started.has(unit) && canBeEnabled(unit));
-  const known = new Map(record.files.map(file => [file.path, file]));
   const desired = [...redirections(config), condition(decider)];
-  const changes = await Promise.all(desired.map(file => planFile(files, file, known.get(file.path))));
-  const steps = changes.flatMap(({ step }) => step ?? []);
-  const others = record.files.filter(({ path }) => !desired.some(file => file.path === path));
-  const remember = (own: readonly (FileRecord | undefined)[], complete: boolean): Step => ({
-    line: undefined,
-    run: () =>
-      writeRecord(files, {
-        ...record,
-        complete,
-        units: [...new Set([...record.units, startsTarget])],
-        files: [...others, ...own.flatMap(file => file ?? [])],
-      }),
-  });
-  await runSteps(
-    [
-      remember(
-        changes.map(({ intent }) => intent),
-        false,
-      ),
-      ...(await targetStep(context)),
-      ...steps.slice(0, -1),
-      ...[...units.toReversed(), ...before].map(unit => enabling(unit, context)),
-      // Remove links that were made without muster meanwhile. pacemaker is last, because it also starts corosync.
-      ...units.map(unit => ({ line: undefined, run: () => files.remove(`${boot}/${unit}`) })),
-      linksOnDisk(context),
-      ...steps.slice(-1),
-      remember(
-        changes.map(({ result }) => result),
-        true,
-      ),
-    ],
-    { dryRun: false, say: context.say },
-  );
-}
-
-function enabling(unit: string, context: Offline): Step {
-  return {
+  const changes = await Promise.all(desired.map(file => planFile(files, file, record)));
+  const withTarget = [...new Set([...record.units, startsTarget])];
+  const [begin, end] = recordSteps(files, { ...record, complete: true, units: withTarget }, changes);
+  const enabling = [...units.toReversed(), ...before].map(unit => ({
     line: unit === pcsd ? `enable ${unit}` : `enable ${unit}, started by muster`,
     run: async () => {
       const { exitCode, stderr, spawnError } = await systemctl('enable', unit, context);
       if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
     },
-  };
-}
-
-async function stateOf(unit: string, context: Offline): Promise<string> {
-  return (await systemctl('is-enabled', unit, context)).stdout.trim();
+  }));
+  const steps = [
+    ...(await targetStep(files)),
+    ...stepsOf(changes.slice(0, -1)),
+    ...enabling,
+    // Remove links that were made without muster meanwhile. pacemaker is last, because it also starts corosync.
+    ...units.map(unit => ({ run: () => files.remove(`${boot}/${unit}`) })),
+    linksOnDisk(files),
+    ...stepsOf(changes.slice(-1)),
+  ];
+  await runSteps([begin, ...steps, end], { dryRun: false, say: context.say });
 }
 
 /** With --root=, systemctl reads only files. SysV scripts do not matter here. */
-function systemctl(verb: string, unit: string, { commands }: Offline) {
-  return commands.run(['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', '--root=/', verb, unit], {
-    timeout: 30_000,
-    signal: new AbortController().signal,
-  });
+function systemctl(verb: string, unit: string, { commands }: Offline): Promise<CommandResult> {
+  const argv = ['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', '--root=/', verb, unit];
+  return commands.run(argv, { timeout: 30_000, signal: new AbortController().signal });
 }

@@ -1,23 +1,24 @@
-/** Writes the files that make muster start a service when it is enabled. They belong to the node, even with a package. */
+/**
+ * The files that make muster start a service when it is enabled. They belong to the node, even with a package.
+ *
+ * The daemons stay enabled, or their packages would not start them again after an upgrade, and `pcs cluster disable`
+ * would have nothing to disable. `Upholds=` would fight `pcs cluster stop`. With a condition on the daemons,
+ * `pcs cluster start` would do nothing and report success.
+ */
 import { conditionPath, dropInOf, linksOf, startsFolder, startsTarget } from '../cluster/enabled.ts';
 import { corosync, lastOfTheCluster, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { unitName } from './layout.ts';
-import {
-  textFile,
-  type DesiredFile,
-  type FileRecord,
-  type InstallContext,
-  type InstallRecord,
-  type Step,
-} from './steps.ts';
+import { collect } from '../findings/sight.ts';
+import type { Files } from '../ports.ts';
+import { byHand, unitName } from './layout.ts';
+import { textFile, type DesiredFile, type FileRecord, type InstallRecord, type Step } from './steps.ts';
 
-const folder = '/etc/systemd/system';
+const { unitFolder } = byHand;
 export const presetPath = '/etc/systemd/system-preset/50-muster.preset';
-export const targetPath = `${folder}/${startsTarget}`;
+export const targetPath = `${unitFolder}/${startsTarget}`;
 
-/** This file is not in the record. So `muster uninstall` of 0.1.0 keeps and enables it, and it then starts the services at boot. */
+/** The record has it as a unit, not as a file. So `muster uninstall` of 0.1.0 enables it, and it starts the daemons. */
 const targetText = `# Written by muster install. Enabled daemons are linked in here, and muster.service starts them: no boot reaches this target.
 [Unit]
 Description=Cluster daemons that muster starts
@@ -29,19 +30,12 @@ WantedBy=multi-user.target
 
 const head = '# Written by muster install: put lines of your own in another file.\n';
 // `systemctl isolate multi-user.target` would otherwise stop everything that muster has started.
-const stays = `[Unit]
-IgnoreOnIsolate=yes
-`;
+const stays = '[Unit]\nIgnoreOnIsolate=yes\n';
 // `systemctl rescue` and `systemctl emergency` stop that target, and must still stop the cluster.
-const staysUntilRepair = `${stays}PartOf=multi-user.target
-`;
+const staysUntilRepair = `${stays}PartOf=multi-user.target\n`;
 const qdevice = 'corosync-qdevice.service';
-const watchdogs: Readonly<Record<string, string>> = {
-  [corosync]: 'sbd.service',
-  [pacemakerRemote]: 'sbd_remote.service',
-};
-
-const pcsd = 'pcsd.service';
+const watchdogs: Record<string, string> = { [corosync]: 'sbd.service', [pacemakerRemote]: 'sbd_remote.service' };
+export const pcsd = 'pcsd.service';
 
 /** Units that muster starts if they are enabled; pacemaker is last. pcsd starts by itself. */
 export function startedByMuster({ services }: Pick<Config, 'services'>): string[] {
@@ -56,7 +50,7 @@ export function pulledInBy(unit: string): string {
   return unit === qdevice ? pacemaker : startsTarget;
 }
 
-export async function targetStep({ files }: Pick<InstallContext, 'files'>): Promise<Step[]> {
+export async function targetStep(files: Files): Promise<Step[]> {
   if ((await files.read(targetPath)) === targetText) return [];
   const line = `write ${targetPath} (systemctl enable puts its links there)`;
   return [{ line, run: () => files.write(targetPath, targetText, 0o644) }];
@@ -64,47 +58,36 @@ export async function targetStep({ files }: Pick<InstallContext, 'files'>): Prom
 
 /** Returns all of these files except the condition, which has an effect only when the services are enabled. */
 export function redirections(config: Pick<Config, 'services'>): DesiredFile[] {
+  const dropIn = (unit: string, what: string, text: string) => textFile(dropInOf(unit), what, head + text);
   const units = startedByMuster(config);
+  const sbd = units.flatMap(unit => watchdogs[unit] ?? []);
+  // The presets of RHEL and SUSE disable every unit that no preset file names.
+  const presets = `disable ${startsTarget}\nenable ${unitName}\nenable ${guardUnit}\n`;
+  const byMuster = (unit: string) =>
+    `${staysUntilRepair}\n[Install]\nWantedBy=\nRequiredBy=\nWantedBy=${pulledInBy(unit)}\n`;
+  // On Debian 11 only the boot starts pcsd-ruby. It stops with pcsd, which then answers nothing at its next start.
+  const ruby = dropIn(pcsd, `${pcsd} starts pcsd-ruby.service too`, '[Unit]\nWants=pcsd-ruby.service\n');
   return [
-    // The presets of RHEL and SUSE disable every unit that no preset file names.
-    file(presetPath, 'keeps presets from changing the autostart', [
-      `disable ${startsTarget}\n`,
-      ...[unitName, guardUnit].map(unit => `enable ${unit}\n`),
-    ]),
-    ...units.map(unit =>
-      file(dropInOf(unit), `muster starts ${unit} if it is enabled`, [
-        staysUntilRepair,
-        `\n[Install]\nWantedBy=\nRequiredBy=\nWantedBy=${pulledInBy(unit)}\n`,
-      ]),
-    ),
-    ...units
-      .flatMap(unit => watchdogs[unit] ?? [])
-      .map(unit => file(dropInOf(unit), `${unit} runs as long as the cluster`, [stays])),
-    // On Debian 11 only the boot starts pcsd-ruby.service. It stops with pcsd, which then answers nothing at its next start.
-    ...config.services
-      .filter(({ unit }) => unit === pcsd)
-      .map(() => file(dropInOf(pcsd), `${pcsd} starts pcsd-ruby.service too`, ['[Unit]\nWants=pcsd-ruby.service\n'])),
+    textFile(presetPath, 'keeps presets from changing the autostart', head + presets),
+    ...units.map(unit => dropIn(unit, `muster starts ${unit} if it is enabled`, byMuster(unit))),
+    ...sbd.map(unit => dropIn(unit, `${unit} runs as long as the cluster`, stays)),
+    ...(config.services.some(({ unit }) => unit === pcsd) ? [ruby] : []),
   ];
 }
 
 /**
- * After `pcs cluster disable` has removed the links, muster.service does nothing. The unit wants network-online.target, because corosync requires
- * that target and would stop with it, for example at `systemctl isolate multi-user.target`.
+ * After `pcs cluster disable` has removed the links, muster.service does nothing. The unit wants network-online.target,
+ * because corosync requires that target and would stop with it, for example at `systemctl isolate multi-user.target`.
  */
 export function condition(unit: string): DesiredFile {
   const lines = linksOf(unit).map(link => `ConditionPathExists=|${link}\n`);
-  const text = ['[Unit]\nWants=network-online.target\n', ...lines];
-  return file(conditionPath, `muster starts the cluster as long as ${unit} is enabled`, text);
-}
-
-/** True if the file changes how other units start. It may only be written when muster is enabled. */
-export function isBesideDaemons(path: string): boolean {
-  return path === presetPath || path.endsWith('.d/50-muster.conf');
+  const text = `${head}[Unit]\nWants=network-online.target\n${lines.join('')}`;
+  return textFile(conditionPath, `muster starts the cluster as long as ${unit} is enabled`, text);
 }
 
 /** Writes the links to disk before the condition, which must not exist without them after a power cut. */
-export function linksOnDisk({ files }: Pick<InstallContext, 'files'>): Step {
-  return { line: undefined, run: () => files.syncFolder(startsFolder) };
+export function linksOnDisk(files: Files): Step {
+  return { run: () => files.syncFolder(startsFolder) };
 }
 
 /** The unit whose `enable` this file changes. */
@@ -115,21 +98,13 @@ export function redirectedBy(path: string): string | undefined {
 }
 
 /** Finds such files that are not in the record, because the record was lost. The condition is last. */
-export async function unrecorded(
-  record: InstallRecord,
-  { files }: Pick<InstallContext, 'files'>,
-): Promise<FileRecord[]> {
-  const dropIns = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.d'));
-  const paths = [presetPath, ...dropIns.map(name => `${folder}/${name}/50-muster.conf`), conditionPath];
+export async function unrecorded(record: InstallRecord, files: Files): Promise<FileRecord[]> {
+  const dropIns = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d'));
+  const paths = [presetPath, ...dropIns.map(name => `${unitFolder}/${name}/50-muster.conf`), conditionPath];
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
-  const found = unknown.map(async path => {
+  return collect(unknown, async path => {
     const isOurs = (await files.read(path))?.startsWith(head) === true;
     const there = isOurs ? await files.digest(path) : undefined;
     return there ? [{ path, sha256: [there.sha256], replaced: null }] : [];
   });
-  return (await Promise.all(found)).flat();
-}
-
-function file(path: string, what: string, text: readonly string[]): DesiredFile {
-  return textFile({ path, what, mode: 0o644, text: `${head}${text.join('')}`, mayBeEdited: false });
 }

@@ -8,18 +8,13 @@ import type { Commands, Files, Program } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 import { recordPath, replacedFolder } from './layout.ts';
 
-export interface ManPages {
-  readonly command: string;
-  readonly file: string;
-}
-
 export interface InstallContext {
   readonly systemd: SightPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload'>;
   readonly files: Files;
   readonly commands: Commands;
   readonly program: Program;
   /** muster(8) and muster.yaml(5), in roff. */
-  readonly manPages: () => Promise<ManPages>;
+  readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;
   readonly dryRun: boolean;
   /** Prints one line about a step. */
   readonly say: (line: string) => void;
@@ -27,7 +22,7 @@ export interface InstallContext {
 
 export interface Step {
   /** Undefined for bookkeeping, which is not printed. */
-  readonly line: string | undefined;
+  readonly line?: string | undefined;
   readonly run: () => Promise<void>;
 }
 
@@ -37,86 +32,28 @@ export class InstallError extends ToldError {
 }
 
 /** Prints each line after its step. A dry run prints all lines and does nothing. */
-export async function runSteps(
-  steps: readonly Step[],
-  { dryRun, say }: Pick<InstallContext, 'dryRun' | 'say'>,
-): Promise<void> {
+export async function runSteps(steps: readonly Step[], context: Pick<InstallContext, 'dryRun' | 'say'>): Promise<void> {
   for (const { line, run } of steps) {
-    if (!dryRun) {
-      try {
-        await run();
-      } catch (error) {
-        if (error instanceof InstallError) throw error;
-        const reason = messageOf(error);
-        const failure = line === undefined ? reason : `${line}: ${reason}`;
-        throw new InstallError('install-unfinished', { failure });
-      }
+    try {
+      if (!context.dryRun) await run();
+    } catch (error) {
+      if (error instanceof InstallError) throw error;
+      const reason = messageOf(error);
+      throw new InstallError('install-unfinished', { failure: line === undefined ? reason : `${line}: ${reason}` });
     }
-    if (line !== undefined) say(line);
+    if (line !== undefined) context.say(line);
   }
 }
 
-export interface FileChange {
-  /** The entry of the record before the change; undefined if the file is not muster's. */
-  readonly intent: FileRecord | undefined;
-  /** The entry of the record after the change. */
-  readonly result: FileRecord | undefined;
-  readonly step: Step | undefined;
-  /** True if the file was edited. It stays unchanged. */
-  readonly kept: boolean;
+export function unitStep(verb: 'enable' | 'disable', unit: string, { systemd }: InstallContext, why = ''): Step {
+  return { line: `${verb} ${unit}${why && `, because ${why}`}`, run: () => systemd[verb]([unit]) };
 }
 
-/** Writes a file. An older file is kept first, so that `muster uninstall` can restore it. */
-export async function planFile(files: Files, desired: DesiredFile, known: FileRecord | undefined): Promise<FileChange> {
-  const there = await files.digest(desired.path);
-  const result: FileRecord = { path: desired.path, sha256: [desired.sha256], replaced: known?.replaced ?? null };
-  if (there?.sha256 === desired.sha256 && there.mode === desired.mode) {
-    // An identical file of someone else is not muster's, and must not be removed later.
-    return { intent: known, result: known && result, step: undefined, kept: false };
-  }
-  if (known && there && desired.mayBeEdited && !isOurs(known, there.sha256)) {
-    return { intent: known, result: known, step: undefined, kept: true };
-  }
-  const replaced = known ? known.replaced : there ? setAside(desired.path, there) : null;
-  const final = { ...result, replaced };
-  const intent = { ...final, sha256: [...new Set([...(known?.sha256 ?? []), desired.sha256])] };
-  // After an interrupted installation, the record may name a backup that does not exist. The original is still in place then.
-  const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : undefined;
-  const run = async () => {
-    if (toSetAside) await files.copy(desired.path, toSetAside.backup, toSetAside.mode);
-    if ('text' in desired.content) await files.write(desired.path, desired.content.text, desired.mode);
-    else await files.copy(desired.content.copyOf, desired.path, desired.mode);
-  };
-  const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
-  return { intent, result: final, step: { line: `write ${desired.path} (${desired.what})${aside}`, run }, kept: false };
+export function reloadStep({ systemd }: InstallContext): Step {
+  return { line: 'reload the unit files of systemd', run: () => systemd.reload() };
 }
 
-function setAside(
-  path: string,
-  { sha256, mode }: { readonly sha256: string; readonly mode: number },
-): FileRecord['replaced'] {
-  return { backup: `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`, sha256, mode };
-}
-
-/** Removes a file of the record, or restores the previous one. */
-export async function planRemoval(files: Files, known: FileRecord): Promise<{ step: Step | undefined; kept: boolean }> {
-  const there = await files.digest(known.path);
-  const { path, replaced } = known;
-  if (there && !isOurs(known, there.sha256)) return { step: undefined, kept: true };
-  if (replaced) {
-    if (there?.sha256 === replaced.sha256) return { step: undefined, kept: false };
-    const run = () => files.copy(replaced.backup, path, replaced.mode);
-    return { step: { line: `restore ${path} as it was before muster`, run }, kept: false };
-  }
-  return { step: there && { line: `remove ${path}`, run: () => files.remove(path) }, kept: false };
-}
-
-function isOurs({ sha256, replaced }: FileRecord, found: string): boolean {
-  return sha256.includes(found) || replaced?.sha256 === found;
-}
-
-// Describes a file that `muster install` writes.
-
+/** A file that `muster install` writes. */
 export interface DesiredFile {
   readonly path: string;
   /** Describes the file in the output of `muster install`. */
@@ -125,23 +62,67 @@ export interface DesiredFile {
   readonly sha256: string;
   readonly content: { readonly text: string } | { readonly copyOf: string };
   /** True if an administrator may edit it. An edited file is kept. */
-  readonly mayBeEdited: boolean;
+  readonly mayBeEdited?: boolean;
 }
 
-type Named = Pick<DesiredFile, 'path' | 'what' | 'mode'>;
-
-export function textFile({
-  text,
-  ...rest
-}: Named & Pick<DesiredFile, 'mayBeEdited'> & { readonly text: string }): DesiredFile {
-  return { ...rest, sha256: createHash('sha256').update(text).digest('hex'), content: { text } };
+export function textFile(path: string, what: string, text: string, mode = 0o644): DesiredFile {
+  return { path, what, mode, sha256: createHash('sha256').update(text).digest('hex'), content: { text } };
 }
 
-/** Throws InstallError if the source does not exist. */
-export async function copyOf(files: Files, from: string, named: Named): Promise<DesiredFile> {
-  const source = await files.digest(from);
-  if (!source) throw new InstallError('program-gone', { file: from });
-  return { ...named, sha256: source.sha256, content: { copyOf: from }, mayBeEdited: false };
+export interface FileChange {
+  readonly path: string;
+  /** The entry of the record before the change; undefined if the file is not muster's. */
+  readonly intent: FileRecord | undefined;
+  /** The entry of the record after the change. */
+  readonly result?: FileRecord | undefined;
+  readonly step?: Step;
+  /** True if the file was edited. It stays unchanged. */
+  readonly kept?: boolean;
+}
+
+export function stepsOf(changes: readonly FileChange[]): Step[] {
+  return changes.flatMap(({ step }) => step ?? []);
+}
+
+/** Writes a file. An older file is kept first, so that `muster uninstall` can restore it. */
+export async function planFile(files: Files, desired: DesiredFile, record: InstallRecord): Promise<FileChange> {
+  const { path, what, mode, sha256, content, mayBeEdited } = desired;
+  const known = record.files.find(file => file.path === path);
+  const there = await files.digest(path);
+  const backup = `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`;
+  const replaced = there && !known ? { backup, sha256: there.sha256, mode: there.mode } : (known?.replaced ?? null);
+  const result = { path, sha256: [sha256], replaced };
+  // An identical file of someone else is not muster's, and must not be removed later.
+  if (there?.sha256 === sha256 && there.mode === mode) return { path, intent: known, result: known && result };
+  if (known && there && mayBeEdited && isEdited(known, there))
+    return { path, intent: known, result: known, kept: true };
+  const intent = { ...result, sha256: [...new Set(known?.sha256).add(sha256)] };
+  // After an interrupted installation, the record may name a backup that does not exist. The original is still there.
+  const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : undefined;
+  const run = async () => {
+    if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
+    if ('text' in content) await files.write(path, content.text, mode);
+    else await files.copy(content.copyOf, path, mode);
+  };
+  const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
+  return { path, intent, result, step: { line: `write ${path} (${what})${aside}`, run } };
+}
+
+/** Removes a file of the record, or restores the previous one. */
+export async function planRemoval(files: Files, known: FileRecord): Promise<FileChange> {
+  const { path, replaced } = known;
+  const there = await files.digest(path);
+  if (there && isEdited(known, there)) return { path, intent: known, kept: true };
+  // It is as it was before muster: restored, or missing.
+  if (there?.sha256 === replaced?.sha256) return { path, intent: known };
+  const step = replaced
+    ? { line: `restore ${path} as it was before muster`, run: () => files.copy(replaced.backup, path, replaced.mode) }
+    : { line: `remove ${path}`, run: () => files.remove(path) };
+  return { path, intent: known, step };
+}
+
+function isEdited({ sha256, replaced }: FileRecord, there: { readonly sha256: string }): boolean {
+  return !sha256.includes(there.sha256) && replaced?.sha256 !== there.sha256;
 }
 
 // What `muster install` did, so that `muster uninstall` can undo exactly that.
@@ -182,4 +163,12 @@ export async function readRecord(files: Files): Promise<InstallRecord | undefine
 
 export async function writeRecord(files: Files, record: InstallRecord): Promise<void> {
   await files.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
+}
+
+/** The first and the last step of these changes. Between them, the record is not complete. */
+export function recordSteps(files: Files, record: InstallRecord, changes: readonly FileChange[]): [Step, Step] {
+  const others = record.files.filter(file => !changes.some(({ path }) => path === file.path));
+  const write = (stage: 'intent' | 'result', complete: boolean) =>
+    writeRecord(files, { ...record, complete, files: [...others, ...changes.flatMap(change => change[stage] ?? [])] });
+  return [{ run: () => write('intent', false) }, { run: () => write('result', record.complete) }];
 }

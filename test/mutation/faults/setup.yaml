@@ -2,16 +2,16 @@ src/setup/install.ts:
   test: test/install/install.test.ts
   disabled-is-enabled-again:
     means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
-    code: isFirst && known.has(unit) && isDisabled(facts.get(unit))
-    becomes: known.has(unit) && isDisabled(facts.get(unit))
+    code: isFirst && known.has(unit) && isDisabled(unit)
+    becomes: known.has(unit) && isDisabled(unit)
   left-for-the-boot:
     means: the boot starts pacemaker past muster, before its prerequisites hold
     code: 'for (const other of others(wantedBy)) await files.remove(`${unitFolder}/${other}.wants/${unit}`);'
     becomes: ''
   cluster-disable-ignored:
     means: muster starts the cluster at boot after pcs cluster disable, since its condition was never written
-    code: '...(last?.step ? [linksOnDisk(context), last.step] : []),'
-    becomes: ''
+    code: '...links.steps, ...last]'
+    becomes: '...links.steps]'
   broken-program-enabled:
     means: a program that does not run becomes the only way in which the node starts
     code: if (exitCode !== 0) throw new Error(`the installed program
@@ -26,11 +26,11 @@ src/setup/steps.ts:
   test: test/install/install.test.ts
   file-of-others-lost:
     means: a file that an administrator had is overwritten, and cannot be put back
-    code: if (toSetAside) await files.copy(desired.path, toSetAside.backup, toSetAside.mode);
+    code: if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
     becomes: ''
   changed-file-removed:
     means: muster uninstall removes what an administrator has changed
-    code: 'if (there && !isOurs(known, there.sha256)) return { step: undefined, kept: true };'
+    code: 'if (there && isEdited(known, there)) return { path, intent: known, kept: true };'
     becomes: ''
     test: test/install/uninstall.test.ts
 
@@ -45,12 +45,8 @@ src/setup/redirect.ts:
   test: test/install/install.test.ts
   drop-in-not-written:
     means: systemctl enable of a daemon means the boot again, which starts it before its prerequisites hold
-    code: |-
-      ...units.map(unit =>
-        file(dropInOf(unit),
-    becomes: |-
-      ...[].map(unit =>
-        file(dropInOf(unit),
+    code: ...units.map(unit => dropIn(unit,
+    becomes: ...[].map(unit => dropIn(unit,
 
 src/setup/files.ts:
   test: test/install/install.test.ts
@@ -65,9 +61,9 @@ src/setup/uninstall.ts:
     means: after muster uninstall nothing starts the cluster at boot
     code: |-
       ...enabling,
-            ...(trace.isClusterDisabled
+          ...(trace.isClusterDisabled
     becomes: ...(trace.isClusterDisabled
   disabled-comes-back:
     means: muster uninstall enables a cluster that an administrator has disabled
-    code: if (trace.isLeftDisabled(facts)) {
-    becomes: if (false) {
+    code: return trace.isLeftDisabled(facts) ?
+    becomes: return false ?
