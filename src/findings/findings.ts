@@ -4,44 +4,41 @@ import type { Config } from '../config/config.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { checkAutostart, checkConflicts, checkKernelCommandLine } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
-import * as conf from './corosync-conf.ts';
+import * as cluster from './cluster.ts';
 import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
-import { checkFencing, checkGuard, checkGuardWatches, checkSbd, checkSbdQuorum } from './fencing.ts';
-import { checkComments, checkSavedText, checkStars } from './misread.ts';
-import { checkPrograms, checkVersions } from './programs.ts';
+import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './disk.ts';
 import { collect, look, type Check, type Sight, type SightPorts } from './sight.ts';
 import { fullDisk } from './space.ts';
-import { checkDeadlock, checkStopAfterPacemaker, checkStopOrder, checkUnits, checkWrittenOrder } from './units.ts';
+import * as units from './units.ts';
 
 /** Each check with its subject, for the message `not checked: SUBJECT`. */
 const checks: readonly (readonly [Check, string])[] = [
-  [checkKernelCommandLine, 'the kernel command line'],
-  [checkUnits, 'whether all units exist'],
-  [checkDeadlock, 'deadlocks in the start order'],
+  [units.checkKernelCommandLine, 'the kernel command line'],
+  [units.checkUnits, 'whether all units exist'],
+  [units.checkDeadlock, 'deadlocks in the start order'],
   [checkCircular, 'prerequisites that only the cluster provides'],
   [checkOptional, 'optional prerequisites without a timeout'],
   [checkPrograms, 'missing programs'],
-  [checkAutostart, 'what starts the cluster at boot'],
+  [units.checkAutostart, 'what starts the cluster at boot'],
   [checkResourceUnits, 'resources that are enabled at boot'],
   [checkGap, 'services between corosync and pacemaker'],
-  [checkConflicts, 'units that conflict with a service'],
+  [units.checkConflicts, 'units that conflict with a service'],
   [checkRequires, 'requires: of services'],
-  [checkStopOrder, 'the stop order'],
-  [checkWrittenOrder, 'the stop order that is installed'],
-  [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
+  [units.checkStopOrder, 'the stop order'],
+  [units.checkWrittenOrder, 'the stop order that is installed'],
+  [units.checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
-  [checkFencing, 'whether peers may fence this node at boot'],
-  [conf.checkQuorumProvider, 'the quorum provider'],
-  [conf.checkRingLoopback, 'the ring address'],
-  [conf.checkRequireQuorum, 'requireQuorum:'],
-  [conf.checkQuorumDevice, 'the quorum device'],
-  [checkSbd, 'the delay of sbd'],
-  [checkSbdQuorum, 'whether sbd trusts the quorum device'],
+  [cluster.checkFencing, 'whether peers may fence this node at boot'],
+  [cluster.checkQuorumProvider, 'the quorum provider'],
+  [cluster.checkRingLoopback, 'the ring address'],
+  [cluster.checkRequireQuorum, 'requireQuorum:'],
+  [cluster.checkQuorumDevice, 'the quorum device'],
+  [cluster.checkSbd, 'the delay of sbd'],
+  [cluster.checkSbdQuorum, 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
   [checkSavedText, 'how the files of other programs were saved'],
-  [checkGuard, 'the rejoin guard'],
+  [cluster.checkGuard, 'the rejoin guard'],
   [checkSleeps, 'sleeps before the daemons'],
 ];
 
@@ -59,9 +56,9 @@ export function findingsByHand(sight: Sight, commands: Ports['commands'], signal
   const byHand: typeof checks = [
     starsAsErrors,
     [({ services, files }) => fullDisk(services, files), 'free space'],
-    [checkGuardWatches, 'whether the rejoin guard runs'],
+    [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(sight, commands, signal), 'the versions of systemd, corosync and pacemaker'],
-    [() => conf.checkPeers(sight, commands, signal), 'whether the peers have the same corosync.conf'],
+    [() => cluster.checkPeers(sight, commands, signal), 'whether the peers have the same corosync.conf'],
   ];
   return run([...checks, ...byHand], sight);
 }
@@ -73,7 +70,7 @@ export async function prerequisiteFindings(
   ports: SightPorts,
   signal?: AbortSignal,
 ): Promise<Finding[]> {
-  const ofPrerequisites = checks.filter(([check]) => check === checkDeadlock || check === checkCircular);
+  const ofPrerequisites = checks.filter(([check]) => check === units.checkDeadlock || check === checkCircular);
   const found = await run([...ofPrerequisites, starsAsErrors], look(config, ports, { signal }));
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }

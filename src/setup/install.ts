@@ -6,7 +6,7 @@
  * 2. Write the program and its units. They have no effect until the unit is enabled, and systemd must accept it first.
  * 3. Enable muster before anything else changes. While both are enabled, the node starts as before and muster only
  *    checks it.
- * 4. Keep the services enabled, but started by muster (redirect.ts). First change what `enable` does, because anybody
+ * 4. Keep the services enabled, but started by muster (files.ts). First change what `enable` does, because anybody
  *    may use it at any moment. Then change the links of corosync, and last those of pacemaker, which also starts
  *    corosync.
  * 5. Write the condition last. Until then muster starts the cluster, no matter what is enabled.
@@ -18,25 +18,25 @@ import { conditionPath, startsFolder, startsTarget } from '../cluster/enabled.ts
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { autostart, howToKeep } from '../findings/autostart.ts';
-import { checkVersions } from '../findings/programs.ts';
+import { checkVersions } from '../findings/disk.ts';
 import { loadEnabled, look } from '../findings/sight.ts';
-import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
+import { autostart, checkDeadlock, checkServiceUnits, howToKeep } from '../findings/units.ts';
 import { joinNames } from '../lib/words.ts';
 import type { Files } from '../ports.ts';
 import { example } from './embedded.ts';
-import { programFiles, stopOrderFiles } from './files.ts';
-import { byHand, configPath, layoutOf, packaged, recordPath, starterFile, unitName, type Layout } from './layout.ts';
 import {
   condition,
   linksOnDisk,
   pcsd,
   presetPath,
+  programFiles,
   pulledInBy,
   redirections,
   startedByMuster,
+  stopOrderFiles,
   targetStep,
-} from './redirect.ts';
+} from './files.ts';
+import { byHand, configPath, layoutOf, packaged, recordPath, starterFile, unitName, type Layout } from './layout.ts';
 import {
   emptyRecord,
   InstallError,

@@ -9,7 +9,7 @@ import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { CommandResult } from '../ports.ts';
 import { byHand, unitName } from './layout.ts';
-import { condition, linksOnDisk, pcsd, redirections, startedByMuster, targetStep } from './redirect.ts';
+import { condition, linksOnDisk, pcsd, redirections, startedByMuster, targetStep } from './files.ts';
 import { planFile, readRecord, recordSteps, runSteps, stepsOf, writeRecord, type InstallContext } from './steps.ts';
 
 type Offline = Pick<InstallContext, 'files' | 'commands' | 'say'>;

@@ -10,7 +10,7 @@ import { guardFiles, guardFolder, guardUnit } from '../engine/guard.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { byHand, recordPath, replacedFolder, unitName } from './layout.ts';
-import { pcsd, presetPath, pulledInBy, redirectedBy, targetPath, unrecorded } from './redirect.ts';
+import { pcsd, presetPath, pulledInBy, redirectedBy, targetPath, unrecorded } from './files.ts';
 import type { FileChange, FileRecord, InstallContext, InstallRecord, Step } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, stepsOf, unitStep } from './steps.ts';
 

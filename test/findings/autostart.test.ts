@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { autostart, howToKeep } from '../../src/findings/autostart.ts';
+import { autostart, howToKeep } from '../../src/findings/units.ts';
 import { loadEnabled, look } from '../../src/findings/sight.ts';
 import { fakeSystemd, type FakeUnit } from './support/fake-systemd.ts';
 import { config, files, node } from './support/node.ts';

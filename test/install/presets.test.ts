@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { presetPath } from '../../src/setup/redirect.ts';
+import { presetPath } from '../../src/setup/files.ts';
 import { config } from '../findings/support/node.ts';
 import { distribution, machine, nextBoot } from './support/machine.ts';
 

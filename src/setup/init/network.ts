@@ -1,12 +1,19 @@
 /** The rings and the fence devices. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { bindNetworks, clusterNodes, confSections, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
-import { addressesInHosts } from '../../findings/corosync-conf.ts';
-import { isFencingOn } from '../../findings/fencing.ts';
+import { addressesInHosts, isFencingOn } from '../../findings/cluster.ts';
 import { isInNetwork } from '../../kinds/ip.ts';
 import { canonicalAddress, isLoopback } from '../../lib/ip-address.ts';
-import type { Evidence, Part, Proposal } from './evidence.ts';
-import { authkeyPath, hostAndPort, nameFrom, optional, thingOf } from './evidence.ts';
+import {
+  authkeyPath,
+  hostAndPort,
+  nameFrom,
+  optional,
+  thingOf,
+  type Evidence,
+  type Part,
+  type Proposal,
+} from './evidence.ts';
 
 /** What corosync.conf says of this node: its ring addresses, and the host of the quorum device. */
 export function ringPart(evidence: Evidence): Part {

@@ -1,11 +1,18 @@
 /** From what the node shows to the text of its file. Pure. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
 import { printable } from '../../lib/terminal-text.ts';
-import type { Evidence, Part, Proposal, Value } from './evidence.ts';
-import { exists, isRemoteNode, keyOf, thingOf } from './evidence.ts';
-import { fstabPart } from './fstab.ts';
+import {
+  exists,
+  isRemoteNode,
+  keyOf,
+  thingOf,
+  type Evidence,
+  type Part,
+  type Proposal,
+  type Value,
+} from './evidence.ts';
 import { fencingPart, remotePart, ringPart } from './network.ts';
-import { sbdPart, storagePart } from './storage.ts';
+import { fstabPart, sbdPart, storagePart } from './storage.ts';
 import { daemonPart, dropInPart, timePart } from './units.ts';
 
 export interface Starter {

@@ -4,7 +4,7 @@ import { isBelow } from '../../findings/cluster-provides.ts';
 import { isSleep } from '../../findings/delays.ts';
 import { completeUnitName, isUnitName, simplifyPath, unitType } from '../../systemd/unit-name.ts';
 import { exists, isEnabled, isIdle, nameFrom, optional, type Evidence, type Part } from './evidence.ts';
-import { readFstab, whyLeftOut, type Mount } from './fstab.ts';
+import { readFstab, whyLeftOut, type Mount } from './storage.ts';
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);

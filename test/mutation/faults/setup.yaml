@@ -41,15 +41,12 @@ src/setup/migrate.ts:
     code: if ((await files.type(conditionPath)) !== undefined) {
     becomes: if (false) {
 
-src/setup/redirect.ts:
+src/setup/files.ts:
   test: test/install/install.test.ts
   drop-in-not-written:
     means: systemctl enable of a daemon means the boot again, which starts it before its prerequisites hold
     code: ...units.map(unit => dropIn(unit,
     becomes: ...[].map(unit => dropIn(unit,
-
-src/setup/files.ts:
-  test: test/install/install.test.ts
   stop-order-turned-round:
     means: at power-off the storage goes away below the resources that use it, and the node is fenced
     code: '`After=${name}`'
