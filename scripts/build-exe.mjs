@@ -2,6 +2,7 @@
 //
 // A copy of the Node binary that runs this script, with a V8 snapshot in it: the memory of a process that has loaded all
 // of src/executable.ts, from which each start goes on. Nothing is done when nothing it is made from has changed.
+// A start takes less than half the CPU time of the bundle. It also runs on older processors (tried down to SSE3).
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -14,9 +15,17 @@ const run = promisify(execFile);
 const output = resolve(process.argv[2] ?? `${root}dist/muster`);
 const keyFile = join(dirname(output), `.${basename(output)}.made-from`);
 
-/** Against what V8 does for the sake of other programs: docs/decisions.md says of each why it may go. */
+/** Switches off what V8 does for the sake of other programs. */
 const v8Flags = [
-  ...['--no-rehash-snapshot', '--no-memory-reducer', '--min-semi-space-size=4', '--max-semi-space-size=4'],
+  // V8 would hash all strings again at each start, so that nobody who sends keys can make them collide. muster fills no
+  // table with keys from the network, except for the 16 KB of headers that Node lets through.
+  '--no-rehash-snapshot',
+  // It would wake a waiting run every 8 s.
+  '--no-memory-reducer',
+  // With a young generation of 4 MB a start needs no collection, and 1,000 prerequisites do not grow it to 48 MB.
+  ...['--min-semi-space-size=4', '--max-semi-space-size=4'],
+  // Some twenty times V8's own counts. In a run of half a second, optimising costs a tenth of the CPU time and 14 MB,
+  // and comes too late to pay.
   ...['--invocation-count-for-maglev=10000', '--invocation-count-for-turbofan=50000'],
 ];
 
@@ -55,7 +64,10 @@ try {
   await rm(work, { recursive: true });
 }
 
-/** One character beyond ASCII would double the size of the whole text in memory; esbuild escapes all but those in tagged templates. */
+/**
+ * One character beyond ASCII would double the size of the whole text in memory; esbuild escapes all but those in tagged
+ * templates.
+ */
 function refuseWide(text) {
   const at = text.findIndex(byte => byte > 127);
   if (at >= 0) throw new Error(`put what is not ASCII outside the tagged template: ${text.subarray(at - 40, at + 40)}`);
@@ -109,7 +121,10 @@ async function snapshotOf(script) {
   return join(work, options.output);
 }
 
-/** As Node's documentation of single executable applications has it. What postject says is of use only when it fails. */
+/**
+ * As Node's documentation of single executable applications has it; Node 24 has no `--build-sea`. What postject says is
+ * of use only when it fails.
+ */
 async function addSnapshot(executable, blob) {
   const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
   const postject = `${root}node_modules/postject/dist/cli.js`;

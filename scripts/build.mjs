@@ -9,7 +9,10 @@ const program = resolve(process.argv[2] ?? `${root}dist/muster.mjs`);
 const { engines } = JSON.parse(await readFile(`${root}package.json`, 'utf8'));
 const [oldestMajor, oldestMinor] = engines.node.match(/\d+/g);
 
-/** An older Node says what is needed. So it has to get as far as this: hence the old syntax, and nothing imported by the program itself. */
+/**
+ * Any Node since 12 has to get this far, to say which one is needed. Hence the syntax of 2019, which starts no slower,
+ * and the program loads Node's modules only afterwards.
+ */
 const head = `#!/usr/bin/env node
 import { createRequire as createRequireForBundle } from 'module';
 const require = createRequireForBundle(import.meta.url);
@@ -32,6 +35,7 @@ await putInPlace(program, async output => {
     logOverride: { 'empty-import-meta': 'silent' },
   });
   await chmod(output, 0o755);
+  // Not `npm sbom`: npm 9 lacks it, and it misnames the alias dbus-next, leaves out yaml and lists unbundled packages.
   const bill = await billOfMaterials(metafile, root);
   await writeFile(`${program.replace(/\.mjs$/, '')}.cdx.json`, `${JSON.stringify(bill, undefined, 2)}\n`);
 });

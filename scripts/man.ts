@@ -85,7 +85,7 @@ export function musterPage(version: string, date: string): string {
     ...section(
       'EXAMPLES',
       ...all
-        .flatMap(({ examples }) => examples)
+        .flatMap(({ examples }) => Object.entries(examples))
         .flatMap(([command, what]) => (what === '' ? [] : [item(bold(command), prose(what))])),
     ),
     ...section('SEE ALSO', seeAlso.map(reference).join(',\n')),

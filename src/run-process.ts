@@ -13,7 +13,9 @@ import { labelled } from './messages/catalogue.ts';
 declare const MUSTER_VERSION: string | undefined;
 const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-source';
 
-/** A check of a hanging network mount blocks its thread. Node's default of four threads would soon be used up. */
+/**
+ * A check of a hanging mount blocks its thread. Node's default of four would soon be used up, and more cost nothing.
+ */
 const threads = '16';
 
 /** Runs the command line that this process was started with, and ends the process. */
@@ -47,8 +49,8 @@ export async function runProcess(): Promise<void> {
 }
 
 /**
- * Node's own way waits for all threads, also for one that looks at a mount that hangs. Then a program that has none takes the place
- * of this one, and ends as it would have.
+ * `process.exit` waits for all threads, and nothing wakes one that asks a dead NFS server. So a shell replaces this
+ * program then, and ends with the same status.
  */
 function exit(code: number): void {
   const isLooking = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));

@@ -1,58 +1,37 @@
-import type { Config, Prerequisite } from '../config/config.ts';
+import type { Prerequisite } from '../config/config.ts';
 import { prerequisiteFindings } from '../findings/findings.ts';
 import { withHint } from '../kinds/condition.ts';
 import { conditionOf, describeSpec } from '../kinds/registry.ts';
-import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
-import { interruptible, textOptions, withPortsToLook, type CliContext, type CommonOptions } from './context.ts';
-import { expectNames, loadOrExplain } from './load.ts';
+import type { Call } from './context.ts';
+import { expectNames } from './did-you-mean.ts';
+import { loadOrExplain } from './load.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
-export async function check(asked: readonly string[], options: CommonOptions, context: CliContext): Promise<number> {
-  const reading = loadOrExplain(context, options).then(config => ({ config, chosen: choose(config, asked) }));
-  return await interruptible(context, async signal => {
-    const look = async (ports: Ports) => {
+export function check(call: Call, asked: readonly string[]): Promise<number> {
+  const reading = loadOrExplain(call).then(config => ({ config, chosen: choose(config.prerequisites, asked) }));
+  return call.interruptible(async signal => {
+    const [prerequisites, findings] = await call.withPortsToLook(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
-      return await Promise.all([
-        Promise.all(chosen.map(one => lookAt(one, ports, signal))),
-        prerequisiteFindings(config, names, ports, signal),
-      ]);
-    };
-    const [checked, found] = await withPortsToLook(context, options, look, reading);
-    return tell({ checked, found }, options, context);
+      const looks = Promise.all(chosen.map(one => lookAt(one, ports, signal)));
+      return Promise.all([looks, prerequisiteFindings(config, names, ports, signal)]);
+    }, reading);
+    const met = prerequisites.every(({ required, status }) => !required || status === 'met');
+    const text = () => renderCheck(prerequisites, call.style, findings);
+    call.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
+    return met && !findings.some(({ code }) => code === 'not-a-pattern') ? 0 : 1;
   });
 }
 
-interface Looked {
-  readonly checked: readonly Checked[];
-  readonly found: readonly Finding[];
-}
-
-function tell({ checked, found }: Looked, options: CommonOptions, context: CliContext): number {
-  const unmet = checked.some(({ required, status }) => required && status !== 'met');
-  const { console } = context;
-  if (options.format === 'json') {
-    const document = { schema: 'muster.check/1', met: !unmet, prerequisites: checked, findings: found };
-    console.out(`${JSON.stringify(document, null, 2)}\n`);
-  } else if (options.quiet !== true) console.out(renderCheck(checked, textOptions(context, options), found));
-  return unmet || found.some(({ code }) => code === 'not-a-pattern') ? 1 : 0;
-}
-
-function choose({ prerequisites }: Config, names: readonly string[]): readonly Prerequisite[] {
-  if (names.length === 0) return prerequisites;
-  expectNames(
-    names,
-    prerequisites.map(({ name }) => name),
-  );
-  const wanted = new Set(names);
-  return [...wanted].flatMap(name => prerequisites.find(prerequisite => prerequisite.name === name) ?? []);
+function choose(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
+  expectNames(names, all);
+  return names.length === 0 ? all : [...new Set(names)].flatMap(name => all.find(one => one.name === name) ?? []);
 }
 
 async function lookAt(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {
   const { name, spec, polling, required } = prerequisite;
   const { status, reason, hint } = await conditionOf(spec, polling, ports).look(signal);
-  const seen = { status, reason, ...withHint(hint) };
-  return { name, kind: spec.kind, text: describeSpec(spec), required, ...seen };
+  return { name, kind: spec.kind, text: describeSpec(spec), required, status, reason, ...withHint(hint) };
 }

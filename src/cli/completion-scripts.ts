@@ -1,72 +1,62 @@
 /** The completion script of each shell. */
-import {
-  flagParts,
-  isNamed,
-  verbs,
-  visibleOptions,
-  type ArgumentDefinition,
-  type VerbDefinition,
-  type VisibleOption,
-} from './verbs.ts';
+import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
+
+/** By the first word of a placeholder: the names that a shell gets for it from `muster completion --names`. */
+const namesFor: Readonly<Record<string, string>> = {
+  name: 'prerequisites',
+  unit: 'services',
+  code: 'codes',
+  which: 'boots',
+  with: 'comparisons',
+};
+
+/** How to complete a value. `then` follows it in the same word: `=` in `name=30s`. */
+function valueOf({ choices, form, placeholder }: Value) {
+  const [, word = '', then = ''] = /(\w+)(=?)/.exec(form ?? placeholder ?? '') ?? [];
+  return { choices: choices?.join(' '), names: namesFor[word], isFile: word === 'file', then };
+}
+
+type Value = ValueDefinition & { readonly form?: string; readonly placeholder?: string | undefined };
+
+const flagsOf = ({ short, long }: VisibleOption): string[] => (short ? [short, long] : [long]);
+const verbNames = verbs.map(({ name }) => name).join(' ');
+const verbsWithHelp = [...verbs, { name: 'help', description: 'Show the help of a verb.' }];
+const headOf = (shell: string): string => `# ${shell} completion of muster, as printed by: muster completion ${shell}
+# The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]`;
 
 /** Needs only bash 4.4. It never evaluates the command line or a name. */
 export function bashCompletion(): string {
-  const names = verbs.map(({ name }) => name);
-  return `# bash completion of muster, as printed by: muster completion bash
-# The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]
-# Words for what can stand somewhere: of CHOICE..., file, prerequisites, services; = after it: = follows; ...: more may follow.
+  return `${headOf('bash')}
+# What can stand somewhere: of CHOICE..., names KIND, file, anything; = after it: = follows; ...: more may follow.
 
-_muster_value() { # VERB OPTION: what its value is
+_muster_expects() { # VERB options|argument|OPTION
   case $1:$2 in
-${verbs.flatMap(valueCases).join('\n')}
+${verbs.flatMap(bashCases).join('\n')}
+    :argument) REPLY='of ${verbNames} help' ;;
+    :options) REPLY='of --help --version' ;;
+    help:argument) REPLY='of ${verbNames}' ;;
     *) REPLY= ;;
   esac
 }
 
-_muster_argument() { # VERB: what stands beside its options
-  case $1 in
-${verbs.flatMap(argumentCase).join('\n')}
-    '') REPLY='of ${[...names, 'help'].join(' ')}' ;;
-    help) REPLY='of ${names.join(' ')}' ;;
-    *) REPLY= ;;
+_muster_offer() { # WHAT
+  local what=\${1%...} after='' names=() candidate quoted given='' breaks=\${COMP_WORDBREAKS//[^=:]/}
+  [[ $what != *= ]] || { after='='; what=\${what%=}; }
+  case $what in
+    'names '*)
+      mapfile -t names < <(command muster completion --names "\${what#* }" "\${config[@]}" 2>/dev/null </dev/null) ;;
+    'of '*) read -ra names <<<"\${what#* }" ;;
+    file) compopt -o default 2>/dev/null ;;
   esac
-}
-
-_muster_options() { # VERB
-  case $1 in
-${verbs.map(optionsCase).join('\n')}
-    '') REPLY='of --help --version' ;;
-    *) REPLY= ;;
-  esac
-}
-${code}`;
-}
-
-const code = `
-_muster_offer() { # CANDIDATE...
-  local candidate quoted given='' breaks=\${COMP_WORDBREAKS//[^=:]/}
   # bash puts the reply in the place of what stands behind the last character that breaks words.
   [[ ! $breaks ]] || given=\${current%"\${current##*["$breaks"]}"}
-  for candidate; do
+  for candidate in "\${names[@]}"; do
     candidate=$prefix$candidate
     [[ $candidate == "$current"* ]] || continue
     printf -v quoted %q "\${candidate#"$given"}"
     COMPREPLY+=("$quoted$after")
   done
   [[ ! $after ]] || compopt -o nospace 2>/dev/null
-}
-
-_muster_complete() { # WHAT
-  local what=\${1%...} after='' names=()
-  [[ $what != *= ]] || { after='='; what=\${what%=}; }
-  case $what in
-    prerequisites | services | codes | boots | comparisons)
-      mapfile -t names < <(command muster completion --names "$what" "\${config[@]}" 2>/dev/null </dev/null)
-      ;;
-    'of '*) read -ra names <<<"\${what#of }" ;;
-    file) compopt -o default 2>/dev/null ;;
-  esac
-  _muster_offer "\${names[@]}"
 }
 
 _muster() {
@@ -79,7 +69,7 @@ _muster() {
   for word in "\${words[@]:1:\${#words[@]}-2}"; do
     if [[ $word == -* ]]; then
       option=$word
-      _muster_value "$verb" "$word"
+      _muster_expects "$verb" "$word"
       what=$REPLY
       [[ $word != --config=* ]] || config=(--config "\${word#*=}")
     elif [[ $what ]]; then
@@ -91,63 +81,50 @@ _muster() {
   done
   if [[ $current == --*=* ]]; then
     prefix=\${current%%=*}=
-    _muster_value "$verb" "\${prefix%=}"
+    _muster_expects "$verb" "\${prefix%=}"
   elif [[ $what && ! ( $what == *... && $current == -* ) ]]; then
     REPLY=$what
   elif [[ $current == -* ]]; then
-    _muster_options "$verb"
+    _muster_expects "$verb" options
   else
-    _muster_argument "$verb"
+    _muster_expects "$verb" argument
   fi
-  _muster_complete "$REPLY"
+  _muster_offer "$REPLY"
 }
 
 complete -F _muster muster
 `;
-
-function valueCases(verb: VerbDefinition): string[] {
-  return visibleOptions(verb)
-    .filter(({ placeholder }) => placeholder !== undefined)
-    .map(option => {
-      const flags = [option.short, option.long].filter(flag => flag !== undefined);
-      const what = `${whatOf(option)}${option.then ?? ''}${option.several ? '...' : ''}`;
-      return `    ${flags.map(flag => `${verb.name}:${flag}`).join(' | ')}) REPLY='${what}' ;;`;
-    });
 }
 
-function argumentCase({ name, argument }: VerbDefinition): string[] {
-  return argument ? [`    ${name}) REPLY='${whatOf(argument)}' ;;`] : [];
+function bashCases(verb: VerbDefinition): string[] {
+  const line = (place: string, what: string) => `    ${verb.name}:${place}) REPLY='${what}' ;;`;
+  const options = visibleOptions(verb);
+  const values = options
+    .filter(({ placeholder }) => placeholder)
+    .flatMap(option => flagsOf(option).map(flag => line(flag, bashValue(option) + (option.several ? '...' : ''))));
+  const argument = verb.argument ? [line('argument', bashValue(verb.argument))] : [];
+  return [line('options', `of ${options.map(({ long }) => long).join(' ')}`), ...argument, ...values];
 }
 
-function optionsCase(verb: VerbDefinition): string {
-  const longs = visibleOptions(verb).map(({ long }) => long);
-  return `    ${verb.name}) REPLY='of ${longs.join(' ')}' ;;`;
-}
-
-function whatOf({ choices, value = 'anything' }: ArgumentDefinition | VisibleOption): string {
-  if (choices) return `of ${choices.join(' ')}`;
-  return isNamed(value) ? `${value}s` : value;
+function bashValue(value: Value): string {
+  const { choices, names, isFile, then } = valueOf(value);
+  if (choices) return `of ${choices}`;
+  if (names) return `names ${names}${then}`;
+  return isFile ? 'file' : 'anything';
 }
 
 /** Source it, or save it as `_muster` in a folder of `fpath`. */
 export function zshCompletion(): string {
-  const described = verbs.map(({ name, description }) => `    ${quotedForZsh(`${name}:${description}`)}`);
   return `#compdef muster
-# zsh completion of muster, as printed by: muster completion zsh
-# The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]
+${headOf('zsh')}
 
-_muster_names() { # KIND, and what compadd takes
+_muster_names() { # what compadd takes, and KIND
   local -a names config
   local file=\${(Q)\${opt_args[--config]:-\${opt_args[-c]}}}
   [[ -z $file ]] || config=(--config "\${file/#\\~\\//$HOME/}")
-  names=("\${(@f)$(command muster completion --names $1 $config 2>/dev/null </dev/null)}")
-  compadd "\${@:2}" -a names
+  names=("\${(@f)$(command muster completion --names $argv[-1] $config 2>/dev/null </dev/null)}")
+  compadd "\${@[1,-2]}" -a names
 }
-_muster_prerequisites() { _muster_names prerequisites "$@" }
-_muster_services() { _muster_names services "$@" }
-_muster_codes() { _muster_names codes "$@" }
-_muster_boots() { _muster_names boots "$@" }
-_muster_comparisons() { _muster_names comparisons "$@" }
 
 _muster_goes_on() { # OPTION KIND: another value of the last option
   [[ \${words[(R)-*]} == $1 ]] && _muster_names $2
@@ -155,8 +132,7 @@ _muster_goes_on() { # OPTION KIND: another value of the last option
 
 _muster_verbs() {
   local -a verbs=(
-${described.join('\n')}
-    'help:Show the help of a verb.'
+${verbsWithHelp.map(({ name, description }) => `    ${quotedForZsh(`${name}:${description}`)}`).join('\n')}
   )
   _describe -t verbs verb verbs
 }
@@ -168,7 +144,7 @@ _muster() {
     '1: :_muster_verbs' '*:: :->rest' && ret=0
   [[ $state == rest ]] || return ret
   case $words[1] in
-${verbs.map(verbCase).join('\n')}
+${verbs.map(zshCase).join('\n')}
     help) _arguments '1: :_muster_verbs' && ret=0 ;;
   esac
   return ret
@@ -178,37 +154,29 @@ if [[ $funcstack[1] == _muster ]]; then _muster "$@"; else compdef _muster muste
 `;
 }
 
-function verbCase(verb: VerbDefinition): string {
-  const specs = [...visibleOptions(verb).flatMap(optionSpecs), ...argumentSpecs(verb)];
-  return [`    ${verb.name})`, '      _arguments \\', ...specs.map(spec => `        ${quotedForZsh(spec)} \\`)]
-    .concat('        && ret=0', '      ;;')
-    .join('\n');
+function zshCase(verb: VerbDefinition): string {
+  const { name, argument } = verb;
+  const specs = visibleOptions(verb).flatMap(zshOption);
+  if (argument)
+    specs.push(`${argument.form.includes('...') ? '*' : '1'}:${argument.description}:${zshValue(argument)}`);
+  return [`    ${name}) _arguments`, ...specs.map(quotedForZsh), '&& ret=0 ;;'].join(' \\\n      ');
 }
 
-function optionSpecs(option: VisibleOption): string[] {
+function zshOption(option: VisibleOption): string[] {
   const { short, long, description, placeholder, optional, each, several } = option;
-  const flags = [short, long].filter(flag => flag !== undefined);
-  const before = each || several ? '*' : flags.length > 1 ? `(${flags.join(' ')})` : '';
+  const before = each || several ? '*' : short ? `(${short} ${long})` : '';
   const what = `[${description.replaceAll(/[[\]\\]/g, '\\$&')}]`;
-  if (placeholder === undefined) return flags.map(flag => `${before}${flag}${what}`);
-  const after = `${optional ? '::' : ':'}${placeholder.replaceAll(/[[:\\]/g, '\\$&')}:${actionOf(option)}`;
-  return flags.map(flag => `${before}${flag}${flag === long ? '=' : ''}${what}${after}`);
+  if (placeholder === undefined) return flagsOf(option).map(flag => `${before}${flag}${what}`);
+  const after = `${optional ? '::' : ':'}${placeholder.replaceAll(/[[:\\]/g, '\\$&')}:${zshValue(option)}`;
+  const specs = flagsOf(option).map(flag => `${before}${flag}${flag === long ? '=' : ''}${what}${after}`);
+  return several ? [...specs, `*: : _muster_goes_on ${long} ${valueOf(option).names}`] : specs;
 }
 
-function argumentSpecs({ argument, ...verb }: VerbDefinition): string[] {
-  const goingOn = verb.options
-    .map(option => ({ ...option, ...flagParts(option.flags) }))
-    .filter(({ several }) => several)
-    .map(({ long, value = '' }) => `*: : _muster_goes_on ${long} ${value}s`);
-  if (!argument) return goingOn;
-  return [`${argument.form.includes('...') ? '*' : '1'}:${argument.description}:${actionOf(argument)}`];
-}
-
-function actionOf({ choices, value, ...rest }: ArgumentDefinition | VisibleOption): string {
-  if (choices) return `(${choices.join(' ')})`;
-  const then = 'then' in rest ? ` -S ${rest.then}` : '';
-  if (isNamed(value)) return `_muster_${value}s${then}`;
-  return value === 'file' ? '_files' : ' ';
+function zshValue(value: Value): string {
+  const { choices, names, isFile, then } = valueOf(value);
+  if (choices) return `(${choices})`;
+  if (names) return `_muster_names${then && ` -S ${then}`} ${names}`;
+  return isFile ? '_files' : ' ';
 }
 
 function quotedForZsh(text: string): string {
@@ -216,9 +184,7 @@ function quotedForZsh(text: string): string {
 }
 
 export function fishCompletion(): string {
-  const described = [...verbs, { name: 'help', description: 'Show the help of a verb.' }];
-  return `# fish completion of muster, as printed by: muster completion fish
-# The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]
+  return `${headOf('fish')}
 
 function __muster_names # KIND
     set -l config
@@ -235,24 +201,13 @@ function __muster_names # KIND
 end
 
 function __muster_verb # VERB: whether that is the verb of the line; '': whether it has none yet
-    set -l tokens (commandline -opc)
-    for token in $tokens[2..-1]
-        if not string match -q -- '-*' $token
-            test "$token" = "$argv[1]"
-            return
-        end
-    end
-    test -z "$argv[1]"
+    set -l words (string match -v -- '-*' (commandline -opc))
+    test "$words[2]" = "$argv[1]"
 end
 
 function __muster_goes_on # OPTION...: whether more of its values may follow
-    set -l last
-    for token in (commandline -opc)
-        if string match -q -- '-*' $token
-            set last $token
-        end
-    end
-    contains -- "$last" $argv
+    set -l options (string match -- '-*' (commandline -opc))
+    contains -- "$options[-1]" $argv
 end
 
 function __muster_follows # OPTION...: whether what is typed stands right behind one of them
@@ -263,40 +218,31 @@ end
 complete -c muster -f
 complete -c muster -n "__muster_verb ''" -s h -l help -d 'show this help'
 complete -c muster -n "__muster_verb ''" -s V -l version -d 'print the version'
-${described.map(({ name, description }) => `complete -c muster -n "__muster_verb ''" -a ${name} -d ${quotedForFish(description)}`).join('\n')}
-complete -c muster -n '__muster_verb help' -a '${verbs.map(({ name }) => name).join(' ')}'
-${verbs.flatMap(verbLines).join('\n')}
+${verbsWithHelp.map(({ name, description }) => `complete -c muster -n "__muster_verb ''" -a ${name} -d ${quotedForFish(description)}`).join('\n')}
+complete -c muster -n '__muster_verb help' -a '${verbNames}'
+${verbs.flatMap(fishLines).join('\n')}
 `;
 }
 
-function verbLines(verb: VerbDefinition): string[] {
-  const start = `complete -c muster -n '__muster_verb ${verb.name}'`;
-  const options = visibleOptions(verb);
-  return [
-    ...options.map(option => `${start}${optionWords(option)}`),
-    ...options.flatMap(option => {
-      const condition = option.several ? '__muster_goes_on' : option.optional ? '__muster_follows' : undefined;
-      if (condition === undefined) return [];
-      const names = [option.short, option.long].filter(name => name !== undefined).join(' ');
-      return `complete -c muster -n '__muster_verb ${verb.name}; and ${condition} ${names}'${valueWords(option)}`;
-    }),
-    ...(verb.argument ? [`${start}${valueWords(verb.argument)} -d ${quotedForFish(verb.argument.description)}`] : []),
-  ];
+function fishLines(verb: VerbDefinition): string[] {
+  const { name, argument } = verb;
+  const when = (more = '') => `complete -c muster -n '__muster_verb ${name}${more}'`;
+  const lines = visibleOptions(verb).flatMap(option => {
+    const { short, long, description, placeholder, optional, several } = option;
+    const flag = `${when()}${short ? ` -s ${short.slice(1)}` : ''} -l ${long.slice(2)} -d ${quotedForFish(description)}`;
+    const valueIf = (test: string) => when(`; and ${test} ${flagsOf(option).join(' ')}`) + fishValue(option);
+    if (placeholder === undefined) return flag;
+    if (optional) return [flag, valueIf('__muster_follows')];
+    if (valueOf(option).isFile) return `${flag} -r -F`;
+    return [`${flag} -x${fishValue(option)}`, ...(several ? [valueIf('__muster_goes_on')] : [])];
+  });
+  return argument ? [...lines, `${when()}${fishValue(argument)} -d ${quotedForFish(argument.description)}`] : lines;
 }
 
-function optionWords(option: VisibleOption): string {
-  const { short, long, description, placeholder, optional } = option;
-  const flags = `${short === undefined ? '' : ` -s ${short.slice(1)}`} -l ${long.slice(2)} -d ${quotedForFish(description)}`;
-  if (placeholder === undefined || optional) return flags;
-  return option.value === 'file' ? `${flags} -r -F` : `${flags} -x${valueWords(option)}`;
-}
-
-function valueWords({ choices, value, ...rest }: ArgumentDefinition | VisibleOption): string {
-  if (choices) return ` -a ${quotedForFish(choices.join(' '))}`;
-  if (!isNamed(value)) return '';
-  const names = `__muster_names ${value}s`;
-  const then = 'then' in rest ? rest.then : undefined;
-  return ` -a ${quotedForFish(then === undefined ? `(${names})` : `(${names} | string replace -r '$' '${then}')`)}`;
+function fishValue(value: Value): string {
+  const { choices, names, then } = valueOf(value);
+  const words = choices ?? (names && `(__muster_names ${names})${then}`);
+  return words ? ` -a ${quotedForFish(words)}` : '';
 }
 
 /** In single quotes fish knows \\\\ and \\' only. */

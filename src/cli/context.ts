@@ -1,15 +1,17 @@
+/** What the verbs work with: the console, the machine, and one call of a verb on them. */
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Trigger } from '../engine/event.ts';
 import { Stop, Stopped } from '../engine/stop.ts';
-import { untilAborted } from '../lib/async.ts';
+import { untilAborted, within, type timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { printable, printableLines } from '../lib/terminal-text.ts';
-import { labelled, type Said } from '../messages/catalogue.ts';
+import { printableLines } from '../lib/terminal-text.ts';
+import { labelled, ToldError, type Said } from '../messages/catalogue.ts';
 import type { Ports, Program } from '../ports.ts';
+import type { History } from '../report/history.ts';
 import type { Patience } from '../systemd/bus-link.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 
-/** What the verbs work with. run-process.ts makes the real one, tests a virtual one. */
+/** run-process.ts makes the real one, tests a virtual one. */
 export interface CliContext {
   readonly console: Console;
   readonly system: System;
@@ -33,11 +35,9 @@ export interface Console {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-export type HostPorts = Omit<Ports, 'systemd'>;
-
 export interface System {
-  readonly host: HostPorts;
-  /** Returns before there is an answer: whatever is asked waits for the connection. Rejects with SystemdError when it cannot be known where the bus is. */
+  readonly host: Omit<Ports, 'systemd'>;
+  /** Returns at once, and each question waits for the connection. Rejects with SystemdError if the bus is unknown. */
   connect(bus: 'system' | 'user', patience: Patience): Promise<Systemd>;
   identity(): Identity;
   readonly userId: number;
@@ -51,7 +51,7 @@ export interface System {
   /** sd_notify(3), when this is a service that systemd listens to. Never rejects. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
   program(): Program;
-  /** SIGINT and SIGTERM go to `stop` from here on; SIGHUP goes to `onHangup`, without which it, a lost terminal, counts as SIGTERM. */
+  /** From now on SIGINT and SIGTERM go to `stop`. So does SIGHUP, a lost terminal, unless there is an `onHangup`. */
   stopOnSignals(stop: Stop, onHangup?: () => void): void;
   /** SIGTSTP (Ctrl-Z) does nothing but call `refused`, until the function that is returned is called. */
   refuseSuspend(refused: () => void): () => void;
@@ -71,140 +71,174 @@ export type Lock = { readonly acquired: true; release(): void } | { readonly acq
 export interface CommonOptions {
   readonly config?: string;
   readonly user?: boolean;
-  readonly format: 'text' | 'json';
+  /** One of the verb's formats. */
+  readonly format: string;
   readonly quiet?: boolean;
   readonly verbose?: boolean;
   readonly plain?: boolean;
   readonly color?: 'auto' | 'always' | 'never';
 }
 
-export function busOf(options: Pick<CommonOptions, 'user'>): 'system' | 'user' {
-  return options.user === true ? 'user' : 'system';
+/** The same machine with a changed console. The machine is only touched on use. */
+export function withConsole(context: CliContext, changes: Partial<Console>): CliContext {
+  return {
+    console: { ...context.console, ...changes },
+    get system() {
+      return context.system;
+    },
+  };
+}
+
+/** Prints what went wrong, to the journal as errors. */
+export function complain({ console }: CliContext, text: string): void {
+  const lines = printableLines(text).split('\n');
+  const told = console.errIsJournal ? lines.filter(line => line !== '').map(line => `<3>${line}`) : lines;
+  console.err(`${told.join('\n')}\n`);
+}
+
+export function misplaced(options: string, what: string): ToldError {
+  return new ToldError('option-misplaced', { what, options });
+}
+
+export function wrongValue(option: string, what: string, given: string): ToldError {
+  return new ToldError('option-value', { option, what, given });
 }
 
 /** How long to wait for the bus. A run survives a restart of the bus, but a command by hand should fail soon. */
 const patienceOfRuns: Milliseconds = 25_000;
 const patienceOfLooks: Milliseconds = 5_000;
 
-/**
- * Runs `work` with all ports, and closes the connection to systemd after it. The connection is made while the file is
- * `read`; when that fails, it is all that is told.
- */
-export function withPorts<T>(
-  context: CliContext,
-  options: CommonOptions,
-  work: (ports: Ports) => Promise<T>,
-  read?: Promise<unknown>,
-) {
-  const first = context.system.identity().trigger === 'boot' ? patienceOfRuns : patienceOfLooks;
-  return withConnection(context, options, { patience: { first, later: patienceOfRuns }, read }, work);
-}
+export type Style = Call['style'];
+/** Returns a text, or a document to print as JSON. */
+type Renderer<Result> = (result: Result, style: Style) => string | object;
 
-/** The same, for verbs that only look. */
-export function withPortsToLook<T>(
-  context: CliContext,
-  options: CommonOptions,
-  work: (ports: Ports) => Promise<T>,
-  read?: Promise<unknown>,
-) {
-  const patience = { first: patienceOfLooks, later: patienceOfLooks };
-  return withConnection(context, options, { patience, read }, work);
-}
+/** One call of a verb: its options, and what they mean for its output and for its access to the machine. */
+export class Call<Options = object> implements CliContext {
+  readonly console: Console;
+  readonly system: System;
+  readonly host: System['host'];
+  readonly options: CommonOptions & Options;
+  readonly bus: 'system' | 'user';
+  /** Root, or a user with their own systemd manager. Others can change nothing, and see less. */
+  readonly isPrivileged: boolean;
+  /** The call uses the file that a boot reads. */
+  readonly usesBootFile: boolean;
 
-/** Throws SystemdError soon when systemd does not answer. A boot is more patient, by the run's own time limit. */
-export async function expectSystemd({ systemd }: Ports, { system }: CliContext): Promise<void> {
-  if (system.identity().trigger !== 'boot') await systemd.version();
-}
-
-async function withConnection<T>(
-  { system }: CliContext,
-  options: CommonOptions,
-  { patience, read }: { readonly patience: Patience; readonly read: Promise<unknown> | undefined },
-  work: (ports: Ports) => Promise<T>,
-): Promise<T> {
-  const connecting = system.connect(busOf(options), patience);
-  // Thrown below, when nothing is wrong with the file.
-  connecting.catch(() => undefined);
-  try {
-    await read;
-    return await work({ ...system.host, systemd: await connecting });
-  } finally {
-    await connecting.then(
-      systemd => systemd.close(),
-      () => undefined,
-    );
+  constructor({ console, system }: CliContext, options: CommonOptions & Options) {
+    this.console = console;
+    this.system = system;
+    this.host = system.host;
+    this.options = options;
+    this.bus = options.user ? 'user' : 'system';
+    this.isPrivileged = system.userId === 0 || this.bus === 'user';
+    this.usesBootFile = options.config === undefined && !options.user;
   }
-}
 
-/** Tells a message under its code, to the journal as an error. */
-export function tellOf(context: Pick<CliContext, 'console'>, ...said: Said): void {
-  complain(context, `muster: ${labelled(...said)}`);
-}
-
-/** Prints a notice and continues. */
-export function noticeTo({ console }: Pick<CliContext, 'console'>): (...said: Said) => void {
-  return (...said) => console.err(`${console.errIsJournal ? '<4>' : 'muster: '}${printableLines(labelled(...said))}\n`);
-}
-
-/** Tells what went wrong, to the journal as errors. */
-export function complain({ console }: Pick<CliContext, 'console'>, text: string): void {
-  const lines = printableLines(text).split('\n');
-  const told = console.errIsJournal ? lines.filter(line => line !== '').map(line => `<3>${line}`) : lines;
-  console.err(`${told.join('\n')}\n`);
-}
-
-/** Looks until a signal ends it: programs that it runs are in process groups of their own and would outlive muster. */
-export async function interruptible(
-  { system }: CliContext,
-  look: (signal: AbortSignal) => Promise<number>,
-): Promise<number> {
-  const stop = new Stop();
-  system.stopOnSignals(stop);
-  try {
-    return await untilAborted(look(stop.signal), stop.signal);
-  } catch (error) {
-    if (error instanceof Stopped) return exitCodeOf('interrupted', error.cause);
-    throw error;
+  get atBoot(): boolean {
+    return this.system.identity().trigger === 'boot';
   }
-}
 
-/** Who runs this command, for the report: behind sudo the one who asked for it. */
-export function whoAsks({ console, system }: CliContext): string {
-  const behindSudo = console.environment['SUDO_USER'];
-  if (system.userId === 0 && behindSudo !== undefined) return `${printable(behindSudo.slice(0, 64))} (sudo)`;
-  return system.userId === 0 ? 'root' : `uid ${system.userId}`;
-}
+  /** The folder of the live run and the lock. */
+  get runtime(): string {
+    return this.system.folders(this.bus).runtime;
+  }
 
-/** `NO_COLOR` and `--color` decide; else a terminal gets colours. */
-export function wantsColor(
-  { console }: CliContext,
-  options: Pick<CommonOptions, 'color'>,
-  isTerminal: boolean,
-): boolean {
-  if (options.color === 'always') return true;
-  if (options.color === 'never' || (console.environment['NO_COLOR'] ?? '') !== '') return false;
-  return isTerminal && console.environment['TERM'] !== 'dumb';
-}
+  get history(): History {
+    return { files: this.host.files, folder: this.system.folders(this.bus).boots, notice: this.notice };
+  }
 
-/** Whether lines may be drawn over: not where nothing knows how to, nor for those who have each line read out to them. */
-export function canRedraw({ console }: CliContext, { plain }: CommonOptions, isTerminal: boolean): boolean {
-  const terminal = console.environment['TERM'] ?? '';
-  return isTerminal && plain !== true && terminal !== '' && terminal !== 'dumb';
-}
+  /** The absolute path of `--config`. */
+  get givenFile(): string | undefined {
+    return this.options.config === undefined ? undefined : this.system.absolute(this.options.config);
+  }
 
-export function hasUtf8({ console }: CliContext): boolean {
-  const { LC_ALL, LC_CTYPE, LANG } = console.environment;
-  return /utf-?8/i.test([LC_ALL, LC_CTYPE, LANG].find(value => value) ?? '');
-}
+  /** For what is drawn on stdout. */
+  get style() {
+    return this.styleOn(this.console.outIsTerminal);
+  }
 
-/** For what is drawn on stdout. */
-export function textOptions(context: CliContext, options: Pick<CommonOptions, 'color' | 'verbose'>) {
-  const { console } = context;
-  return {
-    columns: console.outIsTerminal ? console.columns() : 80,
-    rows: console.outIsTerminal ? console.rows() : undefined,
-    colour: wantsColor(context, options, console.outIsTerminal),
-    utf8: hasUtf8(context),
-    all: options.verbose === true,
+  styleOn(isTerminal: boolean) {
+    const { color, verbose = false } = this.options;
+    const { NO_COLOR, TERM, LC_ALL, LC_CTYPE, LANG } = this.console.environment;
+    return {
+      columns: isTerminal ? this.console.columns() : 80,
+      rows: isTerminal ? this.console.rows() : undefined,
+      colour: color === 'always' || (color !== 'never' && !NO_COLOR && isTerminal && TERM !== 'dumb'),
+      utf8: /utf-?8/i.test(LC_ALL || LC_CTYPE || LANG || ''),
+      all: verbose,
+    };
+  }
+
+  /** Whether lines may be drawn over. A dumb terminal cannot do it, and a screen reader would read each one out. */
+  canRedraw(isTerminal: boolean): boolean {
+    return isTerminal && !this.options.plain && (this.console.environment['TERM'] || 'dumb') !== 'dumb';
+  }
+
+  /** Prints the result in the chosen format. Without a renderer, JSON is the result itself and text is left out. */
+  print<Result extends object>(result: Result, renderers: Readonly<Record<string, Renderer<Result>>> = {}): void {
+    const { format, quiet } = this.options;
+    if (format === 'text' && (quiet || !renderers[format])) return;
+    const shown = renderers[format]?.(result, this.style) ?? result;
+    this.console.out(typeof shown === 'string' ? shown : `${JSON.stringify(shown, null, 2)}\n`);
+  }
+
+  /** Prints a line of progress. */
+  readonly say = (line: string): void => {
+    if (!this.options.quiet) this.console.err(`${line}\n`);
   };
+
+  /** Prints a message under its code, to the journal as a warning. */
+  readonly notice = (...said: Said): void =>
+    this.console.err(`${this.console.errIsJournal ? '<4>' : 'muster: '}${printableLines(labelled(...said))}\n`);
+
+  /** Prints a message under its code, to the journal as an error. */
+  error(...said: Said): void {
+    complain(this, `muster: ${labelled(...said)}`);
+  }
+
+  /**
+   * Runs `work` with all ports, and then closes the connection to systemd. It connects while the file is `read`. If
+   * the reading fails, only that error is thrown.
+   */
+  withPorts<T>(work: (ports: Ports) => Promise<T>, read?: Promise<unknown>): Promise<T> {
+    return this.connected({ first: this.atBoot ? patienceOfRuns : patienceOfLooks, later: patienceOfRuns }, work, read);
+  }
+
+  /** The same, for verbs that only look. */
+  withPortsToLook<T>(work: (ports: Ports) => Promise<T>, read?: Promise<unknown>): Promise<T> {
+    return this.connected({ first: patienceOfLooks, later: patienceOfLooks }, work, read);
+  }
+
+  private async connected<T>(patience: Patience, work: (ports: Ports) => Promise<T>, read?: Promise<unknown>) {
+    const connecting = this.system.connect(this.bus, patience);
+    const toClose = connecting.catch(() => undefined);
+    try {
+      await read;
+      return await work({ ...this.host, systemd: await connecting });
+    } finally {
+      (await toClose)?.close();
+    }
+  }
+
+  /** Throws SystemdError soon if systemd does not answer. A boot is more patient, by the run's own time limit. */
+  async expectSystemd({ systemd }: Ports): Promise<void> {
+    if (!this.atBoot) await systemd.version();
+  }
+
+  /** Looks until a signal ends it. The programs that it runs have their own process groups and would outlive muster. */
+  async interruptible(look: (signal: AbortSignal) => Promise<number>): Promise<number> {
+    const stop = new Stop();
+    this.system.stopOnSignals(stop);
+    try {
+      return await untilAborted(look(stop.signal), stop.signal);
+    } catch (error) {
+      if (error instanceof Stopped) return exitCodeOf('interrupted', error.cause);
+      throw error;
+    }
+  }
+
+  /** A time limit that no signal cuts short. */
+  within<T>(limit: Milliseconds, work: Promise<T>): Promise<T | typeof timedOut> {
+    return within(work, limit, this.host.clock, new AbortController().signal);
+  }
 }

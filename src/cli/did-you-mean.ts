@@ -1,162 +1,121 @@
 /** Turns commander's errors into muster's messages, and suggests what the user may have meant. */
 import { nearest } from '../lib/nearest.ts';
 import { printable } from '../lib/terminal-text.ts';
-import type { Said } from '../messages/catalogue.ts';
-import { commonOptions, flagParts, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
+import { count } from '../lib/words.ts';
+import { ToldError, type Said } from '../messages/catalogue.ts';
+import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
-/** The names that other tools use. */
-const otherVerbs: Readonly<Record<string, string>> = {
-  start: 'up',
-  run: 'up',
-  boot: 'up',
-  wait: 'up',
-  restart: 'up --recover',
-  recover: 'up --recover',
-  stop: 'down',
-  shutdown: 'down',
-  validate: 'plan',
-  lint: 'plan',
-  graph: 'plan',
-  dot: 'plan',
-  tree: 'plan',
-  verify: 'check',
-  test: 'check',
-  simulate: 'rehearse',
-  'dry-run': 'up --dry-run',
-  show: 'status',
-  state: 'status',
-  info: 'status',
-  log: 'report',
-  logs: 'report',
-  history: 'report',
-  enable: 'install',
-  setup: 'install',
-  disable: 'uninstall',
-  remove: 'uninstall',
-  unhold: 'release',
-  resume: 'release',
-  continue: 'release',
-  version: '--version',
+/** What other tools call muster's verbs and options. */
+const otherVerbs = {
+  up: ['start', 'run', 'boot', 'wait'],
+  'up --recover': ['restart', 'recover'],
+  'up --dry-run': ['dry-run'],
+  down: ['stop', 'shutdown'],
+  plan: ['validate', 'lint', 'graph', 'dot', 'tree'],
+  check: ['verify', 'test'],
+  rehearse: ['simulate'],
+  status: ['show', 'state', 'info'],
+  report: ['log', 'logs', 'history'],
+  install: ['enable', 'setup'],
+  uninstall: ['disable', 'remove'],
+  release: ['unhold', 'resume', 'continue'],
+  '--version': ['version'],
+};
+const otherOptions = {
+  '--format json': ['--json', '--xml'],
+  '--format': ['--output', '-o'],
+  '--config': ['--file', '-f'],
+  '--color never': ['--no-color'],
+  '--color': ['--colour'],
+  '--verbose': ['--debug'],
+  '--quiet': ['--silent'],
+  '--dry-run': ['--simulate', '-n', '--noop'],
+  '--without': ['--skip', '--exclude'],
 };
 
-const otherOptions: Readonly<Record<string, string>> = {
-  '--json': '--format json',
-  '--xml': '--format json',
-  '--output': '--format',
-  '-o': '--format',
-  '--file': '--config',
-  '-f': '--config',
-  '--no-color': '--color never',
-  '--colour': '--color',
-  '--debug': '--verbose',
-  '--silent': '--quiet',
-  '--simulate': '--dry-run',
-  '-n': '--dry-run',
-  '--noop': '--dry-run',
-  '--skip': '--without',
-  '--exclude': '--without',
-};
-
-/** `message` is commander's text, including `error: `. */
-export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Said {
-  const [, what = '', word = ''] = /^error: unknown (command|option) '([^']*)'/.exec(message) ?? [];
-  const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
-  if (what === 'command') return unknown('verb', word, ownOr(otherVerbs, word, guess));
-  if (what === 'option')
-    return dashMissing(word, verb, argv) ?? (verb ? unknownOption(word, guess, verb) : optionTooEarly(word, guess));
-  return (
-    wrongValue(message, verb) ??
-    wrongCount(message, verb) ?? ['wrong-usage', { reason: printable(message.replace(/^error: /, '').trim()) }]
-  );
+function translate(word: string, others: Readonly<Record<string, readonly string[]>>): string | undefined {
+  return Object.keys(others).find(own => others[own]?.includes(word));
 }
 
-function unknown(what: string, word: string, guess: string | undefined, see = 'muster --help'): Said {
-  return [
-    'unknown-name',
-    { what, names: `${printable(word)} (${guess === undefined ? `see: ${see}` : `did you mean ${guess}?`})` },
-  ];
+function withGuess(word: string, guess: string | undefined, otherwise = 'see: muster --help'): string {
+  return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
 }
 
-/** Finds `-config`. commander would read it as `-c onfig`, and report a missing file. */
-export function dashForgotten([name, ...words]: readonly string[]): Said | undefined {
+/** One error for all these names. Each gets a suggestion, or `otherwise` if no known name is like it. */
+export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): ToldError {
+  const told = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
+  return new ToldError('unknown-name', { what, names: told.join(', ') });
+}
+
+/** Throws if a name belongs to none of these prerequisites. */
+export function expectNames(names: readonly string[], among: readonly { name: string }[], whose = 'the file'): void {
+  const known = among.map(({ name }) => name);
+  const unknown = names.filter(name => !known.includes(name));
+  if (unknown.length > 0)
+    throw unknownNames('prerequisite', unknown, known, `${whose} has: ${known.join(', ') || 'none'}`);
+}
+
+/** Throws for `-config`. commander would read it as `-c onfig`, and report a missing file. */
+export function expectTwoDashes([name, ...words]: readonly string[]): void {
   const verb = verbs.find(one => one.name === name);
   const known = verb ? visibleOptions(verb).map(({ long }) => long) : [];
   const typed = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
-  return typed === undefined ? undefined : unknown(optionOf(verb), typed, `-${typed}`);
+  if (typed)
+    throw new ToldError('unknown-name', { what: `option of muster ${name}`, names: withGuess(typed, `-${typed}`) });
+}
+
+/** `message` is commander's text, including `error: `. */
+export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Said {
+  const command = verb ? `muster ${verb.name}` : 'muster';
+  const [, problem, word = ''] = /^error: ([a-z ]+) '([^']*)'/.exec(message) ?? [];
+  const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
+  if (problem === 'unknown command')
+    return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, otherVerbs) ?? guess) }];
+  if (problem === 'unknown option') {
+    const what = verb ? `option of ${command}` : 'option before the verb';
+    return ['unknown-name', { what, names: dashMissing(word, verb, argv) ?? unknownOption(word, guess, verb) }];
+  }
+  if (problem === 'missing required argument') return ['argument-missing', { verb: command, what: word }];
+  if (message.startsWith(`error: option '${word}' argument missing`)) {
+    const { long, placeholder = 'value' } = flagParts(word);
+    return ['value-missing', { option: long, what: placeholder }];
+  }
+  const reason = printable(message.replace(/^error: /, '').trim());
+  return wrongChoice(message, command) ?? tooMany(message, command) ?? ['wrong-usage', { reason }];
 }
 
 /** Finds `-wach`. commander would read it as `-w -ach`, and report `-ach`. */
-function dashMissing(word: string, verb: VerbDefinition | undefined, argv: readonly string[]): Said | undefined {
-  if (word.startsWith('--')) return undefined;
-  const known = verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version'];
+function dashMissing(word: string, verb: VerbDefinition | undefined, argv: readonly string[]): string | undefined {
   const typed = argv.find(one => /^-[^-]/.test(one) && one.endsWith(word.slice(1)));
-  const guess = typed === undefined ? undefined : nearest(`-${typed}`, known);
-  return typed === undefined || guess === undefined ? undefined : unknown(optionOf(verb), typed, guess);
+  if (word.startsWith('--') || typed === undefined) return undefined;
+  const guess = nearest(`-${typed}`, verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version']);
+  return guess && withGuess(typed, guess);
 }
 
-function optionOf(verb: VerbDefinition | undefined): string {
-  return verb ? `option of muster ${verb.name}` : 'option before the verb';
-}
-
-function unknownOption(word: string, guess: string | undefined, verb: VerbDefinition): Said {
-  const what = optionOf(verb);
-  const other = Object.hasOwn(otherOptions, word) ? otherOptions[word] : undefined;
-  const [flag] = other?.split(' ') ?? [];
-  if (takes(verb, flag)) return unknown(what, word, other);
+function unknownOption(word: string, guess: string | undefined, verb: VerbDefinition | undefined): string {
+  const takes = (one: VerbDefinition, flag = '') =>
+    visibleOptions(one).some(({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag));
   const takers = verbs.filter(one => takes(one, word)).map(({ name }) => name);
-  if (takers.length > 0)
-    return ['unknown-name', { what, names: `${printable(word)} (it is one of: ${takers.join(', ')})` }];
-  return unknown(what, word, guess, `muster ${verb.name} --help`);
+  if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : withGuess(word, guess);
+  const own = translate(word, otherOptions);
+  if (takes(verb, own?.split(' ')[0])) return withGuess(word, own);
+  if (takers.length > 0) return `${word} (it is one of: ${takers.join(', ')})`;
+  return withGuess(word, guess, `see: muster ${verb.name} --help`);
 }
 
-function optionTooEarly(word: string, guess: string | undefined): Said {
-  const what = optionOf(undefined);
-  return verbs.some(one => takes(one, word))
-    ? ['unknown-name', { what, names: `${printable(word)} (options come after the verb)` }]
-    : unknown(what, word, guess);
+function wrongChoice(message: string, command: string): Said | undefined {
+  const pattern =
+    /(?:option '[^']*?(--[\w-]+)[^']*' argument|command-argument value) '([^']*)' is invalid(?: for argument '[^']*')?\. Allowed choices are ([^\n]*)\.\n?$/;
+  const [, option = command, typed = '', choices] = pattern.exec(message) ?? [];
+  if (choices === undefined) return undefined;
+  const guess = nearest(typed, choices.split(', '));
+  const given = guess ? withGuess(typed, guess) : printable(typed);
+  return ['option-value', { option, what: choices.replace(/, (\S+)$/, ' or $1'), given }];
 }
 
-/** A value that is none of the choices, or is missing. */
-function wrongValue(message: string, verb: VerbDefinition | undefined): Said | undefined {
-  const [, lacking] = /^error: option '([^']*)' argument missing/.exec(message) ?? [];
-  if (lacking !== undefined) {
-    const { long, placeholder = 'value' } = flagParts(lacking);
-    return ['value-missing', { option: long, what: placeholder }];
-  }
-  const [, option, given = '', listed] =
-    /(?:option '[^']*?(--[\w-]+)[^']*' argument|command-argument value) '([^']*)' is invalid(?: for argument '[^']*')?\. Allowed choices are ([^\n]*)\.\n?$/.exec(
-      message,
-    ) ?? [];
-  if (listed === undefined) return undefined;
-  const choices = listed.split(', ');
-  const guess = nearest(given, choices);
-  const what = `${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`;
-  const meant = guess === undefined ? '' : ` (did you mean ${guess}?)`;
-  return [
-    'option-value',
-    { option: option ?? (verb ? `muster ${verb.name}` : 'muster'), what, given: printable(given) + meant },
-  ];
-}
-
-/** Too many words, or too few. */
-function wrongCount(message: string, verb: VerbDefinition | undefined): Said | undefined {
-  const name = verb ? `muster ${verb.name}` : 'muster';
-  const [, lacking] = /^error: missing required argument '([^']*)'/.exec(message) ?? [];
-  if (lacking !== undefined) return ['argument-missing', { verb: name, what: lacking }];
-  const [, expected, words] =
-    /^error: too many arguments.* Expected (\d+) arguments? but got \d+: (.*)\.\n?$/.exec(message) ?? [];
-  if (expected === undefined || words === undefined) return undefined;
-  const extra = words.split(', ').slice(Number(expected)).map(printable).join(' ');
-  const most = expected === '0' ? 'no argument' : expected === '1' ? '1 argument' : `${expected} arguments`;
-  return ['arguments-left', { verb: name, most, extra }];
-}
-
-function ownOr(known: Readonly<Record<string, string>>, word: string, guess: string | undefined): string | undefined {
-  return Object.hasOwn(known, word) ? known[word] : guess;
-}
-
-function takes(verb: VerbDefinition, flag: string | undefined): boolean {
-  return [...verb.options, ...commonOptions(verb)].some(
-    ({ flags, hidden }) => hidden !== true && flags.split(/[, ]+/).includes(flag ?? ''),
-  );
+function tooMany(message: string, verb: string): Said | undefined {
+  const [, most, words] = /^error: too many .* Expected (\d+) arguments? but got \d+: (.*)\.\n?$/.exec(message) ?? [];
+  if (words === undefined) return undefined;
+  const extra = words.split(', ').slice(Number(most)).map(printable).join(' ');
+  return ['arguments-left', { verb, most: most === '0' ? 'no argument' : count(Number(most), 'argument'), extra }];
 }

@@ -3,16 +3,15 @@ import type { Rerun } from '../cluster/evidence.ts';
 import { inBothTools } from '../cluster/remedies.ts';
 import { catalogue } from '../diagnose/diagnosis.ts';
 import type { Outcome } from '../engine/event.ts';
-import { nearest } from '../lib/nearest.ts';
-import { printable } from '../lib/terminal-text.ts';
-import { messages, ToldError } from '../messages/catalogue.ts';
+import { messages } from '../messages/catalogue.ts';
 import { interrupted, invalid, type Explanation } from '../messages/entry.ts';
 import { findings } from '../messages/findings.ts';
 import { problems } from '../messages/problems.ts';
 import { clean, cut, wrap } from '../report/text/layout.ts';
 import { outcomeMeaning } from '../report/words/outcome.ts';
 import { objections } from '../services/stop-objections.ts';
-import { textOptions, type CliContext, type CommonOptions } from './context.ts';
+import type { Call, Style } from './context.ts';
+import { unknownNames } from './did-you-mean.ts';
 
 /** Results that `systemctl status` shows, and muster's codes for them. */
 const ofSystemd: ReadonlyMap<string, string> = new Map([
@@ -22,56 +21,48 @@ const ofSystemd: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Prints the cause and the remedy of codes, or a list of all codes. */
-export function explain(asked: readonly string[], options: CommonOptions, context: CliContext): Promise<number> {
-  const { console } = context;
+export function explain(call: Call, asked: readonly string[]): number {
   const groups = codeGroups();
-  const entries = groups.flatMap(group => group.entries);
+  const all = groups.flatMap(group => group.entries);
   // Reports print outcomes in capitals.
   const codes = asked.map(code => code.toLowerCase()).map(code => ofSystemd.get(code) ?? code);
-  expectCodes(codes, entries);
-  const chosen = [...new Set(codes)].flatMap(code => entries.filter(entry => entry.code === code));
-  if (options.format === 'json')
-    console.out(`${JSON.stringify(documentOf(codes.length > 0 ? chosen : entries), null, 2)}\n`);
-  else if (options.quiet !== true) {
-    const style = textOptions(context, options);
-    console.out(
-      codes.length > 0 ? chosen.map(entry => renderCode(entry, style)).join('\n') : renderCodes(groups, style),
-    );
-  }
-  return Promise.resolve(0);
+  const known = all.map(({ code }) => code);
+  const unknown = codes.filter(code => !known.includes(code));
+  if (unknown.length > 0) throw unknownNames('code', unknown, known, 'muster explain lists all');
+  const chosen = codes.length > 0 ? [...new Set(codes)].flatMap(code => all.filter(one => one.code === code)) : all;
+  // `page` is the page of the documentation that explains the code.
+  const entries = chosen.map(one => ({ code: one.code, page: 'messages.md', text: paragraphsOf(one).join('\n\n') }));
+  const text = () => (codes.length > 0 ? renderEntries(chosen, call.style) : renderList(groups, call.style));
+  call.print({ schema: 'muster.explain/1', entries }, { text });
+  return 0;
 }
 
-function expectCodes(codes: readonly string[], entries: readonly CodeEntry[]): void {
-  const known = entries.map(({ code }) => code);
-  const unknown = [...new Set(codes)].filter(code => !known.includes(code));
-  if (unknown.length === 0) return;
-  const names = unknown.map(code => {
-    const guess = nearest(code, known);
-    return `${printable(code)} (${guess === undefined ? 'muster explain lists all' : `did you mean ${guess}?`})`;
-  });
-  throw new ToldError('unknown-name', { what: 'code', names: names.join(', ') });
+function paragraphsOf({ words, says, cause, remedy }: CodeEntry): string[] {
+  return [...(words === undefined ? [] : [words]), `${says}: ${cause}`, `To do: ${remedy}`];
 }
 
-/** `page` is the page of the documentation that explains the code. */
-function documentOf(entries: readonly CodeEntry[]) {
-  const told = entries.map(entry => ({
-    code: entry.code,
-    page: 'messages.md',
-    text: paragraphsOf(entry).join('\n\n'),
-  }));
-  return { schema: 'muster.explain/1', entries: told };
+function renderEntries(entries: readonly CodeEntry[], style: Style): string {
+  const blocks = entries.flatMap(entry => [
+    wrap('', `${entry.code} (${entry.kind})`, style.columns),
+    ...paragraphsOf(entry).map(text => wrap('  ', clean(text, style), style.columns)),
+  ]);
+  return blocks.map(lines => `${lines.join('\n')}\n`).join('\n');
 }
 
-// All codes that muster prints, with what `muster explain` and docs/messages.md say about each.
+/** One line for each code. */
+function renderList(groups: readonly CodeGroup[], style: Style): string {
+  const width = Math.max(...groups.flatMap(({ entries }) => entries.map(({ code }) => code.length)));
+  const line = ({ code, words, cause }: CodeEntry) =>
+    cut(clean(`  ${code.padEnd(width)}  ${words ?? cause}`, style), style.columns, style);
+  return groups.map(({ title, entries }) => `${[title, ...entries.map(line)].join('\n')}\n`).join('\n');
+}
 
-export interface CodeEntry {
+export interface CodeEntry extends Explanation {
   readonly code: string;
   /** What kind of code it is, with its exit status or severity: `message, exit status 2`. */
   readonly kind: string;
   /** A fact in a few words, if the code has one. Text in backticks is code. */
   readonly words?: string;
-  readonly cause: string;
-  readonly remedy: string;
   /** What `cause` says: why it happened, or for a cause what it leads to. */
   readonly says: 'Cause' | 'Effect';
 }
@@ -107,74 +98,65 @@ export function codeGroups(): readonly CodeGroup[] {
     {
       title: 'Messages',
       intro: 'Printed on stderr and in the journal as `muster: CODE: …`.',
-      entries: entriesOf(messages, ({ exit, ...rest }) => ({ ...rest, kind: `message, ${statusOf(exit)}` })),
+      entries: entriesOf(messages, ({ exit }) => `message, ${statusOf(exit)}`),
     },
     {
       title: 'Outcomes',
       intro: 'The first word of a report, and its `outcome` in JSON.',
-      entries: entriesOf(endings, ({ exit, ...rest }, code) => ({
-        ...rest,
-        kind: `outcome, exit status ${exit}`,
-        words: outcomeMeaning[code],
-      })),
+      entries: entriesOf(endings, ({ exit }) => `outcome, exit status ${exit}`, outcomeMeaning),
     },
     {
       title: 'States of a node',
       intro: 'The first word of `muster status` if only corosync or only pacemaker runs.',
-      entries: entriesOf(states, entry => ({ ...entry, kind: 'state of a node' })),
+      entries: entriesOf(states, () => 'state of a node'),
     },
     {
       title: 'Findings',
       intro:
         'What `muster plan` and a run report about this node, with a severity. An `error` means that muster cannot do its job, a `warning` that it cannot always or not soon. A finding never stops a run.',
-      entries: entriesOf(findings, ({ severity, ...rest }) => ({ ...rest, kind: `finding, ${severity}` })),
+      entries: entriesOf(findings, ({ severity }) => `finding, ${severity}`),
     },
     {
       title: 'Causes of a failure',
       intro:
         'If the cluster does not start, muster looks for the cause. The report names it, with the line of a log or the state that showed it.',
-      entries: catalogue
-        .map(({ code, message, why, todo, rerun }) => ({
-          code,
-          kind: 'cause of a failure',
-          words: inCapitals(message),
-          says: 'Effect' as const,
-          cause: inCapitals(why),
-          remedy: `${inBothTools(inCapitals(todo))}; ${lastSteps[rerun]}`,
-        }))
-        .toSorted(byCode),
+      entries: catalogue.toSorted(byCode).map(({ code, message, why, todo, rerun }) => ({
+        code,
+        kind: 'cause of a failure',
+        words: inCapitals(message),
+        says: 'Effect' as const,
+        cause: inCapitals(why),
+        remedy: `${inBothTools(inCapitals(todo))}; ${lastSteps[rerun]}`,
+      })),
     },
     {
       title: 'Reasons not to stop',
       intro: 'Why `muster down` and `muster up --recover` refuse to stop this node.',
-      entries: entriesOf(objections, entry => ({ ...entry, kind: 'reason not to stop' })),
+      entries: entriesOf(objections, () => 'reason not to stop'),
     },
     {
       title: 'Problems of the file',
       intro: `Printed as \`FILE:LINE:COLUMN: CODE: …\`, with the line and what is allowed there. Exit status ${invalid}.`,
-      entries: entriesOf(problems, entry => ({ ...entry, kind: 'problem of the file' })),
+      entries: entriesOf(problems, () => 'problem of the file'),
     },
   ];
 }
 
-function entriesOf<Code extends string, Value>(
-  all: Readonly<Record<Code, Value>>,
-  tell: (value: Value, code: Code) => Omit<CodeEntry, 'code' | 'says'>,
+function entriesOf<Value extends Explanation & { readonly words?: string }>(
+  all: Readonly<Record<string, Value>>,
+  kindOf: (value: Value) => string,
+  wordsByCode: Readonly<Record<string, string>> = {},
 ): CodeEntry[] {
-  return (Object.entries(all) as [Code, Value][])
-    .map(([code, value]) => {
-      const { words = '', ...rest } = tell(value, code);
-      // Words that are only a fact say nothing without it.
-      const hasWords = words.replaceAll(/\{\w+\}/g, '') !== '';
-      const remedy = inBothTools(rest.remedy);
-      return { code, says: 'Cause' as const, ...rest, remedy, ...(hasWords ? { words: inCapitals(words) } : {}) };
-    })
-    .toSorted(byCode);
+  const entries = Object.entries(all).map(([code, value]): CodeEntry => {
+    const { words = wordsByCode[code] ?? '', cause, remedy } = value;
+    // Words that are only a fact say nothing without it.
+    const shown = words.replaceAll(/\{\w+\}/g, '') === '' ? {} : { words: inCapitals(words) };
+    return { code, kind: kindOf(value), says: 'Cause', cause, remedy: inBothTools(remedy), ...shown };
+  });
+  return entries.toSorted(byCode);
 }
 
-function byCode(one: CodeEntry, other: CodeEntry): number {
-  return one.code < other.code ? -1 : 1;
-}
+const byCode = (one: { code: string }, other: { code: string }): number => (one.code < other.code ? -1 : 1);
 
 function statusOf(exit: number | null): string {
   if (exit === null) return 'muster continues';
@@ -186,12 +168,8 @@ function inCapitals(text: string): string {
   return text.replaceAll(/\{(\w+)\}/g, (_, name: string) => name.toUpperCase());
 }
 
-interface Ending extends Explanation {
-  readonly exit: string;
-}
-
 /** Every way in which a run can end, in more words than {@link outcomeMeaning}. */
-const endings: Readonly<Record<Outcome, Ending>> = {
+const endings: Readonly<Record<Outcome, Explanation & { exit: string }>> = {
   ready: {
     exit: '0',
     cause: 'All services run, and muster has checked that each one works.',
@@ -234,36 +212,3 @@ const endings: Readonly<Record<Outcome, Ending>> = {
     remedy: '`muster up` starts again and keeps what is already done.',
   },
 };
-
-// What `muster explain` prints.
-
-interface Width {
-  readonly columns: number;
-  readonly utf8: boolean;
-}
-
-function renderCode(entry: CodeEntry, style: Width): string {
-  const paragraphs = paragraphsOf(entry).map(text => wrap('  ', clean(text, style), style.columns));
-  return [wrap('', `${entry.code} (${entry.kind})`, style.columns), ...paragraphs]
-    .map(lines => `${lines.join('\n')}\n`)
-    .join('\n');
-}
-
-/** One line for each code. */
-function renderCodes(groups: readonly CodeGroup[], style: Width): string {
-  const width = Math.max(...groups.flatMap(({ entries }) => entries.map(({ code }) => code.length)));
-  return groups
-    .map(({ title, entries }) => {
-      const lines = entries.map(entry => {
-        const line = `  ${entry.code.padEnd(width)}  ${entry.words ?? entry.cause}`;
-        return cut(clean(line, style), style.columns, style);
-      });
-      return [title, ...lines].map(line => `${line}\n`).join('');
-    })
-    .join('\n');
-}
-
-function paragraphsOf({ words, says, cause, remedy }: CodeEntry): string[] {
-  const first = words === undefined ? [] : [words];
-  return [...first, `${says}: ${cause}`, `To do: ${remedy}`];
-}

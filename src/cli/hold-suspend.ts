@@ -1,78 +1,38 @@
+import { pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { EventSink } from '../engine/event.ts';
-import { pacemaker } from '../cluster/units.ts';
 import { labelled } from '../messages/catalogue.ts';
-import type { CliContext } from './context.ts';
+import type { Call } from './context.ts';
 
 /**
- * Ignores Ctrl-Z between `hold()` and `release()`, and says why once. A suspended muster could leave corosync without pacemaker, and the peers
- * might fence the node.
+ * Ignores Ctrl-Z until the returned function is called, and says why once: "until `end`". A suspended muster could
+ * leave corosync without pacemaker, and the peers might fence the node.
  */
-interface SuspendHold {
-  readonly hold: () => void;
-  readonly release: () => void;
-}
-
-/** `end` completes the message: "until …". */
-function createSuspendHold({ system, console }: Pick<CliContext, 'system' | 'console'>, end: string): SuspendHold {
-  let letGo: (() => void) | undefined;
-  return {
-    hold() {
-      let told = false;
-      letGo ??= system.refuseSuspend(() => {
-        if (!told) console.err(`muster: ${labelled('suspend-refused', { end })}\n`);
-        told = true;
-      });
-    },
-    release() {
-      letGo?.();
-      letGo = undefined;
-    },
-  };
-}
-
-/** Ignores Ctrl-Z during an orderly stop. */
-export async function holdingSuspend<T>(context: CliContext, stopping: () => Promise<T>): Promise<T> {
-  const { hold, release } = createSuspendHold(context, 'the stop has ended');
-  hold();
-  try {
-    return await stopping();
-  } finally {
-    release();
-  }
+export function holdSuspend({ system, console }: Call, end: string): () => void {
+  let told = false;
+  return system.refuseSuspend(() => {
+    if (!told) console.err(`muster: ${labelled('suspend-refused', { end })}\n`);
+    told = true;
+  });
 }
 
 /**
- * Ignores Ctrl-Z while corosync runs without pacemaker: after a failure of pacemaker or a stop of the cluster, until pacemaker starts again,
- * everything has stopped or the run ends. The first start needs no such protection, because systemd starts both in one transaction.
+ * Ignores Ctrl-Z while corosync runs without pacemaker: after a failure of pacemaker or a stop of the cluster, until
+ * pacemaker starts again, everything has stopped or the run ends. The first start needs no such protection, because
+ * systemd starts both in one transaction.
  */
-export function holdHalfWay(
-  { services }: Config,
-  context: Pick<CliContext, 'system' | 'console'>,
-): EventSink | undefined {
+export function holdHalfWay(call: Call, { services }: Config): EventSink | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;
-  const { hold, release } = createSuspendHold(context, 'pacemaker is started');
+  let release: (() => void) | undefined;
   return event => {
-    switch (event.type) {
-      case 'service-stopping':
-        hold();
-        break;
-      case 'service-starting':
-      case 'service-active':
-      case 'service-found-active':
-        if (event.unit === pacemaker) release();
-        break;
-      case 'service-attempt-ended':
-        if (event.unit === pacemaker && !event.active) hold();
-        break;
-      case 'service-failed':
-        if (event.unit === pacemaker) hold();
-        break;
-      case 'stack-retry':
-      case 'run-ended':
-        release();
-        break;
-      default:
+    const { type } = event;
+    const fails = type === 'service-failed' || (type === 'service-attempt-ended' && !event.active);
+    const starts = type === 'service-starting' || type === 'service-active' || type === 'service-found-active';
+    if (type === 'service-stopping' || (fails && event.unit === pacemaker))
+      release ??= holdSuspend(call, 'pacemaker is started');
+    else if (type === 'stack-retry' || type === 'run-ended' || (starts && event.unit === pacemaker)) {
+      release?.();
+      release = undefined;
     }
   };
 }

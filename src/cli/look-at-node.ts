@@ -12,15 +12,15 @@ import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
 import type { Ports } from '../ports.ts';
-import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/status-view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
-import { isCalm, type ClusterFacts, type Readiness, type ReadinessLook } from '../services/readiness.ts';
+import { isCalm, type ClusterFacts } from '../services/readiness.ts';
 import { unitName } from '../setup/layout.ts';
-import { isUp, type UnitDetails } from '../systemd/systemd.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/why.ts';
-import type { CliContext, CommonOptions } from './context.ts';
+import type { Call } from './context.ts';
 import { guardOf } from './load.ts';
 
 // The daemons and the boot unit as they are at this moment.
@@ -31,9 +31,8 @@ async function usualServices({ files }: Pick<Ports, 'files'>): Promise<string[]>
   return ['corosync.service', 'pacemaker.service', ...(pcsd ? ['pcsd.service'] : [])];
 }
 
-export interface Looking {
-  readonly options: CommonOptions;
-  readonly context: CliContext;
+interface Looking {
+  readonly call: Call;
   readonly ports: Ports;
   readonly signal: AbortSignal;
   /** How long to wait for a service before it counts as hanging. */
@@ -44,23 +43,22 @@ type Live = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit' | '
 
 /** At all of them at the same time. */
 export async function lookAtUnits(config: Config | undefined, looking: Looking): Promise<Live> {
-  const units = config?.services.map(({ unit }) => unit) ?? (await usualServices(looking.ports));
+  const { call, ports, signal } = looking;
+  const units = config?.services.map(({ unit }) => unit) ?? (await usualServices(ports));
   const [bootUnit, ...looks] = await Promise.all([
-    looking.options.user === true ? undefined : lookAtBootUnit(looking.ports),
+    call.options.user ? undefined : lookAtBootUnit(ports),
     ...units.map(unit => lookAtDaemon(unit, config, looking)),
   ]);
+  const unitsWhere = (holds: (look: DaemonLook) => unknown) => looks.filter(holds).map(({ daemon }) => daemon.unit);
+  // Each service knows another part.
   const facts = looks.flatMap(({ cluster }) => cluster ?? []);
-  const cluster = facts.length > 0 ? clusterOf(facts) : undefined;
-  const finished = looks.flatMap(({ daemon, isFinished }) => (isFinished === true ? [daemon.unit] : []));
+  const known = Object.assign({}, ...facts) as ClusterFacts;
+  const { quorate = null, waitForAll = null, dc = null, standby = null, maintenance = null } = known;
+  const cluster = facts.length > 0 ? { quorate, waitForAll, dc, standby, maintenance } : undefined;
+  const finished = unitsWhere(({ isFinished }) => isFinished);
   // A daemon that has just given no answer is not asked again.
-  const answering = looks.filter(
-    ({ daemon, cluster }) => cluster !== undefined || (daemon.active === 'active' && daemon.detail === ''),
-  );
-  const obstacles = await findObstacles(
-    { units: answering.map(({ daemon }) => daemon.unit), calm: looks.some(({ calm }) => calm) },
-    looking.ports,
-    looking.signal,
-  );
+  const answering = unitsWhere(({ daemon, cluster }) => cluster ?? (daemon.active === 'active' && !daemon.detail));
+  const obstacles = await findObstacles({ units: answering, calm: looks.some(({ calm }) => calm) }, ports, signal);
   return { bootUnit, daemons: looks.map(({ daemon }) => daemon), finished, cluster, obstacles };
 }
 
@@ -88,64 +86,42 @@ interface DaemonLook {
 }
 
 async function lookAtDaemon(unit: string, config: Config | undefined, looking: Looking): Promise<DaemonLook> {
-  const { options, context, ports } = looking;
-  const details = await ports.systemd.unit(unit);
-  const daemon = { unit, active: details.activeState, enabled: details.unitFileState || details.loadState };
-  if (details.activeState === 'inactive') {
-    const isFinished = endsWithItsWork(await ports.systemd.details(unit));
-    return { daemon: { ...daemon, ready: undefined, detail: '' }, isFinished };
+  const { call, ports, patience } = looking;
+  const state = await ports.systemd.unit(unit);
+  const enabled = state.unitFileState || state.loadState;
+  const daemon = { unit, active: state.activeState, enabled, ready: undefined, detail: '' };
+  if (state.activeState === 'inactive') {
+    // Once it is down, systemd may have forgotten that it ran at all. It only remembers a failure for sure.
+    const { type, remainAfterExit, result } = (await ports.systemd.details(unit)).service ?? {};
+    return { daemon, isFinished: type === 'oneshot' && !remainAfterExit && result === 'success' };
   }
-  // What the file itself calls ready is asked at the start alone: a resource may have moved on since, and a command have its price.
+  // Only a start checks the file's own `ready`: a resource may have moved since, and a command may be expensive.
   const hasOwn = config?.services.find(service => service.unit === unit)?.ready !== undefined;
   const requireQuorum = config?.stack.requireQuorum ?? false;
-  const readiness = isUp(details) && !hasOwn ? readinessOf(unit, ports, { requireQuorum }) : undefined;
-  if (readiness === undefined) return { daemon: { ...daemon, ready: undefined, detail: '' } };
-  const look = await lookWithin(readiness, looking);
-  if (look.status === 'met')
-    return { daemon: { ...daemon, ready: true, detail: look.reason }, cluster: look.cluster, calm: isCalm(look) };
-  // The daemons answer root: to others they seem not to be there.
-  const isSeen = look.status !== 'unknown' && (context.system.userId === 0 || options.user === true);
-  const detail = isSeen ? look.reason : `cannot be told${withoutRoot(options, context)}: ${look.reason}`;
-  return { daemon: { ...daemon, ready: isSeen ? false : undefined, detail }, cluster: look.cluster };
+  const readiness = isUp(state) && !hasOwn ? readinessOf(unit, ports, { requireQuorum }) : undefined;
+  if (readiness === undefined) return { daemon };
+  const look = await inTime(looking, ({ signal }) => readiness.look(signal));
+  const cluster = look?.cluster;
+  const reason = look?.reason ?? `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`;
+  if (look?.status === 'met')
+    return { daemon: { ...daemon, ready: true, detail: reason }, cluster, calm: isCalm(look) };
+  // The daemons answer only root. To others they seem not to be there.
+  const isSeen = look?.status !== 'unknown' && call.isPrivileged;
+  const detail = isSeen ? reason : `cannot be told${call.isPrivileged ? '' : ' without root'}: ${reason}`;
+  return { daemon: { ...daemon, ready: isSeen ? false : undefined, detail }, cluster };
 }
 
-/** Once it is down systemd may have forgotten that it ran at all: only a failure is remembered for sure. */
-function endsWithItsWork({ service }: UnitDetails): boolean {
-  return service?.type === 'oneshot' && !service.remainAfterExit && service.result === 'success';
-}
-
-/** Limits the time of a check, because a missing answer is also a result. */
-async function lookWithin(
-  readiness: Readiness,
-  { ports: { clock }, signal, patience }: Looking,
-): Promise<ReadinessLook> {
+/** Ends a look that takes too long and returns undefined, because a missing answer is also a result. */
+async function inTime<Seen>(looking: Looking, look: (bounded: Looking) => Promise<Seen>): Promise<Seen | undefined> {
+  const { ports, signal, patience } = looking;
   const enough = new AbortController();
   try {
-    const look = await within(readiness.look(AbortSignal.any([signal, enough.signal])), patience, clock, signal);
-    if (look !== timedOut) return look;
-    return {
-      status: 'unmet',
-      reason: `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`,
-    };
+    const bounded = { ...looking, signal: AbortSignal.any([signal, enough.signal]) };
+    const seen = await within(look(bounded), patience, ports.clock, signal);
+    return seen === timedOut ? undefined : seen;
   } finally {
     enough.abort(new Error('the look is over'));
   }
-}
-
-/** Each service knows another part. */
-function clusterOf(facts: readonly ClusterFacts[]): ReportedCluster {
-  const {
-    quorate = null,
-    waitForAll = null,
-    dc = null,
-    standby = null,
-    maintenance = null,
-  } = Object.assign({}, ...facts) as ClusterFacts;
-  return { quorate, waitForAll, dc, standby, maintenance };
-}
-
-function withoutRoot({ user }: CommonOptions, { system }: CliContext): string {
-  return system.userId === 0 || user === true ? '' : ' without root';
 }
 
 // Checks whether the reason for the last run still holds, before `muster status` repeats it.
@@ -154,36 +130,23 @@ const patience: Milliseconds = 3000;
 
 /** Empty if only another start can tell. */
 export async function lookAgain(report: Report, config: Config, looking: Looking): Promise<SecondLook[]> {
-  const enough = new AbortController();
-  const bounded = { ...looking, signal: AbortSignal.any([looking.signal, enough.signal]) };
-  const inTime = async (look: Promise<SecondLook | undefined>) => {
-    const seen = await within(look, patience, looking.ports.clock, looking.signal).catch(() => undefined);
-    return seen === timedOut ? undefined : seen;
-  };
+  const attempt = (look: (bounded: Looking) => Promise<SecondLook | undefined>) =>
+    inTime({ ...looking, patience }, look).catch(() => undefined);
   const looks = missedPrerequisites(report).map(async then => {
-    const unchecked = {
-      isOver: false,
-      fact: `${then.name} gave no answer now, and was not met in the last run: ${then.detail}`,
-    };
-    return { name: then.name, ...((await inTime(atPrerequisite(then, config, bounded))) ?? unchecked) };
+    const seen = await attempt(bounded => atPrerequisite(then, config, bounded));
+    const fact = `${then.name} gave no answer now, and was not met in the last run: ${then.detail}`;
+    return { name: then.name, ...(seen ?? { isOver: false, fact }) };
   });
-  try {
-    const seen = await Promise.all(looks.length > 0 ? looks : [inTime(atCause(report, config, bounded))]);
-    return seen.filter(look => look !== undefined);
-  } finally {
-    enough.abort(new Error('the look is over'));
-  }
+  if (looks.length > 0) return Promise.all(looks);
+  const cause = await attempt(bounded => atCause(report, config, bounded));
+  return cause ? [cause] : [];
 }
 
-async function atPrerequisite(
-  then: ReportedPrerequisite,
-  config: Config,
-  { ports, signal }: Looking,
-): Promise<SecondLook> {
+async function atPrerequisite(then: ReportedPrerequisite, config: Config, looking: Looking): Promise<SecondLook> {
   const { name } = then;
   const now = config.prerequisites.find(one => one.name === name);
   if (!now) return { isOver: true, fact: `${name} is no longer in the file` };
-  const { status, reason, hint } = await conditionOf(now.spec, now.polling, ports).look(signal);
+  const { status, reason, hint } = await conditionOf(now.spec, now.polling, looking.ports).look(looking.signal);
   if (status === 'met') return { isOver: true, fact: `${name} is met now` };
   return { isOver: false, fact: reason === then.detail ? '' : `${name} is not met: ${reason}`, hint };
 }
@@ -194,18 +157,15 @@ const needSpace: Readonly<Record<string, readonly string[]>> = {
   'shared-memory-full': ['/dev/shm'],
 };
 
-async function atCause(
-  { outcome, events, diagnosis }: Report,
-  config: Config,
-  { options, context, ports, signal }: Looking,
-): Promise<SecondLook | undefined> {
+async function atCause(report: Report, config: Config, looking: Looking): Promise<SecondLook | undefined> {
+  const { outcome, events, diagnosis } = report;
+  const { call, ports, signal } = looking;
   const overIf = (isOver: boolean, fact: string) => ({ isOver, fact: isOver ? fact : '' });
   const heldBy = events.findLast(event => event.type === 'run-ended')?.heldBy;
-  if (heldBy === guardUnit)
-    return overIf(
-      (await guardOf(config, options, context)?.look())?.held === undefined,
-      'the rejoin guard no longer holds this node',
-    );
+  if (heldBy === guardUnit) {
+    const guard = await guardOf(call, config)?.look();
+    return overIf(guard?.held === undefined, 'the rejoin guard no longer holds this node');
+  }
   if (heldBy === startsTarget)
     return overIf(!(await isClusterDisabled(config, ports.files)), 'the cluster is enabled again');
   // The kernel command line and a request to stop last for the whole boot.
@@ -214,11 +174,10 @@ async function atCause(
   if (unit && ['masked', 'not-found', 'bad-setting', 'error'].includes(unit.loadState))
     return overIf((await ports.systemd.unit(unit.unit)).loadState === 'loaded', `systemd can load ${unit.unit} now`);
   const ready = config.services.find(service => service.unit === unit?.unit)?.ready;
-  if (ready && unit?.activeState === 'active')
-    return overIf(
-      (await conditionOf(ready, defaults.polling, ports).look(signal)).status === 'met',
-      `${unit.unit} is ready now`,
-    );
+  if (ready && unit?.activeState === 'active') {
+    const { status } = await conditionOf(ready, defaults.polling, ports).look(signal);
+    return overIf(status === 'met', `${unit.unit} is ready now`);
+  }
   const folders = needSpace[diagnosis?.cause?.code ?? ''];
   if (folders === undefined) return undefined;
   const full = await Promise.all(folders.map(folder => isFull(folder, ports.files)));
@@ -235,9 +194,7 @@ export async function lookAtFall(
   const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
   if (culprit === undefined || report.exitCode !== 0) return undefined;
   const question = { reason: '', culprit, services: worked, since: dateOf(report.startedAt) };
-  const {
-    diagnosis: { cause },
-    remedy,
-  } = await diagnose(ports, question, signal);
+  const { diagnosis, remedy } = await diagnose(ports, question, signal);
+  const { cause } = diagnosis;
   return cause && remedy ? { why: `${cause.message} [${cause.code}]`, remedy: remedy.todo } : undefined;
 }

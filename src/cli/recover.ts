@@ -1,175 +1,107 @@
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { exitCodeOf } from '../engine/ending.ts';
 import type { Finding } from '../engine/event.ts';
-import {
-  describeTrouble,
-  findTroubles,
-  goOn,
-  objectionsToRestart,
-  pacemakerIsUp,
-  patience,
-  recovered,
-  ringTime,
-  toRestart,
-  unmetNow,
-  type Diagnosed,
-} from '../engine/recover.ts';
-import { stopInOrder } from '../engine/stop-in-order.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
+import * as recovery from '../engine/recover.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { complain, tellOf, withPorts, type CliContext, type CommonOptions } from './context.ts';
-import { describeStop, tellObjections } from './down.ts';
-import { holdingSuspend } from './hold-suspend.ts';
+import { complain, misplaced, type Call } from './context.ts';
+import { endInterrupted, object, stopServices, stopSignal } from './down.ts';
 
-export interface RecoverOptions extends CommonOptions {
-  readonly dryRun?: boolean;
-  readonly yes?: boolean;
-  readonly without?: readonly string[];
-}
+export type UpCall = Call<{ dryRun?: boolean; recover?: boolean; yes?: boolean; without?: readonly string[] }>;
 
-const ofTheRing = [corosync, pacemaker];
-
-export type Recovery =
-  /** The run may begin; `finding` is for its report. */
-  | { readonly is: 'done'; readonly finding: Finding | undefined }
-  | { readonly is: 'refused'; readonly exitCode: number };
+/** Without an `exitCode` the run may begin. `finding` is for its report. */
+type Recovered = { readonly exitCode?: number; readonly finding?: Finding | undefined };
 
 /**
- * Resumes or stops active services that do not work, after it has asked. Throws ToldError if it must not, or if there is no terminal to ask
- * on.
+ * Resumes or stops active services that do not work, after it has asked. The run that follows starts them again.
+ * Throws ToldError if it must not, or if there is no terminal to ask on.
  */
-export async function recover(config: Config, options: RecoverOptions, context: CliContext): Promise<Recovery> {
-  const { system, console } = context;
-  if (system.identity().trigger === 'boot') {
-    throw new ToldError('by-hand-only');
-  }
-  if (options.user === true) {
-    throw new ToldError('option-misplaced', {
-      what: '--recover is about the daemons of the system',
-      options: '--user',
-    });
-  }
-  if (options.dryRun !== true && options.yes !== true && console.confirm === undefined) {
-    throw new ToldError('no-terminal');
-  }
-  const stop = new Stop();
-  // Ignore a closed terminal, or the cluster would stay half stopped. The run that follows starts it again.
-  system.stopOnSignals(stop, () => undefined);
-  try {
-    return await withPorts(context, options, ports => proceed(config, ports, { options, context, stop }));
-  } catch (error) {
-    if (!(error instanceof Stopped)) throw error;
-    tellOf(context, 'stop-interrupted', { command: 'muster up' });
-    return { is: 'refused', exitCode: exitCodeOf('interrupted', stop.cause) };
-  }
+export async function recover(call: UpCall, config: Config): Promise<Recovered> {
+  const { user, dryRun, yes } = call.options;
+  if (call.atBoot) throw new ToldError('by-hand-only');
+  if (user) throw misplaced('--user', '--recover is about the daemons of the system');
+  if (!dryRun && !yes && !call.console.confirm) throw new ToldError('no-terminal');
+  const signal = stopSignal(call);
+  const repairing = call.withPorts(ports => repair(call, config, ports, signal));
+  return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(call, error, 'muster up') }));
 }
 
-interface Scene {
-  readonly options: RecoverOptions;
-  readonly context: CliContext;
-  readonly stop: Stop;
-}
+async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortSignal): Promise<Recovered> {
+  const { dryRun, yes, without = [] } = call.options;
 
-async function proceed(config: Config, ports: Ports, scene: Scene): Promise<Recovery> {
-  const { options, context, stop } = scene;
-  const tell = (text: string) => {
-    if (options.quiet !== true) context.console.err(`${text}\n`);
+  /** Prints the objections. Throws if a stopped cluster would have to wait before it could start again. */
+  const wouldHarm = async ({ troubles }: recovery.Diagnosed) => {
+    const units = recovery.toRestart(config, troubles);
+    const unmet = units.includes(corosync) ? await recovery.unmetNow(config, without, ports, signal) : [];
+    if (unmet.length > 0) throw new ToldError('recover-would-wait', { unmet: unmet.join('; ') });
+    const objections = await recovery.objectionsToRestart(units, troubles, ports, signal);
+    if (objections.length > 0) object(call, labelled('would-harm', { done: 'restarted' }), objections);
+    return objections.length > 0;
   };
-  tell(`checking for up to ${formatDuration(patience)} whether the active services work`);
-  const seen = await findTroubles(config, ports, stop.signal);
-  const plan = planOf(config, seen);
+
+  /** Resumes suspended services, and checks again when corosync has had time to rebuild its membership. */
+  const resume = async (units: readonly string[]) => {
+    for (const unit of units) {
+      const reason = await recovery.goOn(unit, ports, signal);
+      if (reason !== undefined) throw new ToldError('resume-failed', { unit, reason });
+    }
+    const ringStood = units.includes(corosync) || units.includes(pacemaker);
+    const wasUp = ringStood && (await recovery.pacemakerIsUp(ports));
+    if (ringStood) {
+      const time = await recovery.ringTime(ports, signal);
+      const waiting = `waiting ${formatDuration(time)} for corosync to rebuild its membership`;
+      call.say(`${waiting}; until then the services report outdated states`);
+      await ports.clock.sleep(time, signal);
+    }
+    const left = await recovery.findTroubles(config, ports, signal);
+    // pacemaker stays down after its node was fenced, and an administrator has to find out why. systemd may have lost
+    // the exit status 100.
+    if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new ToldError('fell-meanwhile');
+    return left;
+  };
+
+  call.say(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
+  const seen = await recovery.findTroubles(config, ports, signal);
+  const stalled = seen.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
+  const plan = planOf(config, seen, stalled);
   if (plan.length === 0) {
-    tell('no active service needs a restart');
-    return { is: 'done', finding: undefined };
+    call.say('no active service needs a restart');
+    return {};
   }
-  const stalled = seen.troubles.filter(trouble => trouble.stalled);
   // Resuming a service cannot harm the cluster.
-  const first = stalled.length > 0 ? [] : await objections(config, seen, ports, scene);
-  if (first.length > 0) return refuse(first, context);
-  complain(context, plan.join('\n'));
-  if (options.dryRun === true) return { is: 'done', finding: undefined };
-  if (options.yes !== true && (await context.console.confirm?.('Continue? [y/N] ')) !== true) {
-    tellOf(context, 'restart-declined');
-    return { is: 'refused', exitCode: 1 };
+  if (stalled.length === 0 && (await wouldHarm(seen))) return { exitCode: 1 };
+  complain(call, plan.join('\n'));
+  if (dryRun) return {};
+  if (!yes && !(await call.console.confirm?.('Continue? [y/N] '))) {
+    call.error('restart-declined');
+    return { exitCode: 1 };
   }
-  const left = stalled.length > 0 ? await resume(config, stalled, ports, { stop, tell }) : seen;
-  const done = [
-    ...(seen.corosyncIsMissing ? ['had corosync.service started under pacemaker.service'] : []),
-    ...stalled.map(({ unit }) => `resumed ${unit} (SIGCONT)`),
-  ];
-  const units = toRestart(config, left.troubles);
+  const left = stalled.length > 0 ? await resume(stalled) : seen;
+  const done = stalled.map(unit => `resumed ${unit} (SIGCONT)`);
+  if (seen.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
+  const units = recovery.toRestart(config, left.troubles);
   if (units.length > 0) {
-    const second = stalled.length > 0 ? await objections(config, left, ports, scene) : [];
-    if (second.length > 0) return refuse(second, context);
-    const stopped = await holdingSuspend(context, () =>
-      stopInOrder(units, ports, step => describeStop(step, tell), stop.signal),
-    );
-    const stuck = stopped.find(({ result }) => result === 'failed');
-    if (stuck) throw new ToldError('stop-failed', { unit: stuck.unit, detail: stuck.detail });
-    done.push(`stopped ${units.toReversed().join(', ')}, because ${left.troubles.map(describeTrouble).join('; ')}`);
+    if (stalled.length > 0 && (await wouldHarm(left))) return { exitCode: 1 };
+    const stuck = (await stopServices(call, units, ports, signal)).find(({ result }) => result === 'failed');
+    if (stuck) throw new ToldError('stop-failed', stuck);
+    const why = left.troubles.map(recovery.describeTrouble).join('; ');
+    done.push(`stopped ${units.toReversed().join(', ')}, because ${why}`);
   }
-  return { is: 'done', finding: recovered(done) };
-}
-
-/** Resumes suspended services, and checks again when corosync has had time to rebuild its membership. */
-async function resume(
-  config: Config,
-  stalled: Diagnosed['troubles'],
-  ports: Ports,
-  { stop, tell }: { readonly stop: Stop; readonly tell: (text: string) => void },
-): Promise<Diagnosed> {
-  for (const { unit } of stalled) {
-    const failed = await goOn(unit, ports, stop.signal);
-    if (failed !== undefined) throw new ToldError('resume-failed', { unit, reason: failed });
-  }
-  const ringStood = stalled.some(({ unit }) => ofTheRing.includes(unit));
-  const wasUp = ringStood && (await pacemakerIsUp(ports));
-  if (ringStood) {
-    const time = await ringTime(ports, stop.signal);
-    tell(
-      `waiting ${formatDuration(time)} for corosync to rebuild its membership; until then the services report outdated states`,
-    );
-    await ports.clock.sleep(time, stop.signal);
-  }
-  const left = await findTroubles(config, ports, stop.signal);
-  // pacemaker stays down after its node was fenced, and an administrator has to find out why. systemd may have lost the exit status 100.
-  if (wasUp && !(await pacemakerIsUp(ports))) throw new ToldError('fell-meanwhile');
-  return left;
-}
-
-/** Throws if a stopped cluster would have to wait before it could start again. */
-async function objections(config: Config, { troubles }: Diagnosed, ports: Ports, { options, stop }: Scene) {
-  const { signal } = stop;
-  const units = toRestart(config, troubles);
-  const unmet = units.includes(corosync) ? await unmetNow(config, options.without ?? [], ports, signal) : [];
-  if (unmet.length > 0) throw new ToldError('recover-would-wait', { unmet: unmet.join('; ') });
-  return objectionsToRestart(units, troubles, ports, signal);
-}
-
-function refuse(found: Awaited<ReturnType<typeof objections>>, context: CliContext): Recovery {
-  complain(context, tellObjections(found, [`muster: ${labelled('would-harm', { done: 'restarted' })}`, []]));
-  return { is: 'refused', exitCode: 1 };
+  return { finding: recovery.recovered(done) };
 }
 
 /** One line for each problem and each action; empty if there is nothing to do. */
-function planOf(config: Config, { troubles, corosyncIsMissing }: Diagnosed): string[] {
-  const wrong = troubles.map(describeTrouble);
-  const stalled = troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
-  const units = toRestart(config, troubles);
+function planOf(config: Config, { troubles, corosyncIsMissing }: recovery.Diagnosed, stalled: string[]): string[] {
+  const lines = troubles.map(recovery.describeTrouble);
+  const units = recovery.toRestart(config, troubles);
   const order = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
-  return [
-    ...wrong,
-    ...(corosyncIsMissing
-      ? [
-          'corosync.service is down although pacemaker.service is active, so muster will start it; pacemaker rejoins by itself',
-        ]
-      : []),
-    ...(stalled.length > 0
-      ? [`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${order}`]
-      : []),
-    ...(stalled.length === 0 && units.length > 0 ? [`muster will ${order}`] : []),
-  ];
+  if (corosyncIsMissing)
+    lines.push(
+      `${corosync} is down although ${pacemaker} is active, so muster will start it; pacemaker rejoins by itself`,
+    );
+  if (stalled.length > 0)
+    lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${order}`);
+  else if (units.length > 0) lines.push(`muster will ${order}`);
+  return lines;
 }

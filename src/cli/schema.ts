@@ -1,9 +1,9 @@
 import { scenarioSchema } from '../rehearsal/scenario-file.ts';
 import { schemas } from '../setup/embedded.ts';
-import type { CliContext } from './context.ts';
+import type { Call } from './context.ts';
 
 /** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */
-export function schema(of: 'file' | 'scenario', { console }: CliContext): Promise<number> {
+export function schema({ console }: Call, [of = 'file']: readonly string[]): number {
   console.out(of === 'file' ? schemas.file : `${JSON.stringify(scenarioSchema(), null, 2)}\n`);
-  return Promise.resolve(0);
+  return 0;
 }

@@ -14,184 +14,141 @@ import { configPath, layoutOf, starterFile } from '../setup/layout.ts';
 import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
-import { interruptible, withPorts, withPortsToLook, type CliContext, type CommonOptions } from './context.ts';
+import { misplaced, type Call } from './context.ts';
 import { load, loadOrExplain } from './load.ts';
 import { tryLock } from './take-lock.ts';
 
-export interface InitOptions extends CommonOptions {
-  readonly force?: boolean;
-  readonly stdout?: boolean;
-}
-
 /** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
-export async function init(options: InitOptions, context: CliContext): Promise<number> {
-  const { console, system } = context;
-  const file = options.config === undefined ? configPath : system.absolute(options.config);
-  if (options.stdout !== true) await refuseToReplace(file, options, context);
-  return await interruptible(context, signal =>
-    withPortsToLook(context, options, async ports => {
-      const { schema } = await layoutOf(system.host.files, system.program());
-      const { text, taken } = propose(await gather(ports, signal), schema);
-      const source = { file, text };
-      const { diagnostics } = readConfig([source]);
-      if (diagnostics) throw new ToldError('init-invalid', { problems: printDiagnostics(diagnostics, [source]) });
-      if (options.quiet !== true) for (const line of taken) console.err(`${line}\n`);
+export async function init(call: Call<{ force?: boolean; stdout?: boolean }>): Promise<number> {
+  const { stdout, force, format } = call.options;
+  const file = call.givenFile ?? configPath;
+  if (!stdout && !call.givenFile) expectRoot(call, `muster init writes ${file}`, 'muster init --stdout');
+  if (!stdout && !force && (await isEdited(call, file))) throw new ToldError('file-exists', { file });
+  return call.interruptible(signal =>
+    call.withPortsToLook(async ports => {
+      const layout = await layoutOf(ports.files, call.system.program());
+      const { text, taken } = propose(await gather(ports, signal), layout.schema);
+      const sources = [{ file, text }];
+      const { diagnostics } = readConfig(sources);
+      if (diagnostics) throw new ToldError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
+      taken.forEach(call.say);
       signal.throwIfAborted();
-      const json = options.format === 'json';
-      if (json) console.out(`${JSON.stringify({ schema: 'muster.init/1', file, taken, text }, null, 2)}\n`);
-      else if (options.stdout === true) console.out(text);
-      if (options.stdout !== true) {
-        await system.host.files.write(file, text, 0o644).catch((error: unknown) => {
-          throw inWords(error);
-        });
-        if (options.quiet !== true)
-          console.err(`wrote ${file}; add what only you know, such as your storage, then run: muster plan\n`);
-      }
+      call.print({ schema: 'muster.init/1', file, taken, text });
+      if (!stdout) {
+        await ports.files.write(file, text, 0o644).catch(throwInWords);
+        call.say(`wrote ${file}; add what only you know, such as your storage, then run: muster plan`);
+      } else if (format === 'text') call.console.out(text);
       return 0;
     }),
   );
 }
 
-/** Throws if somebody has written the file that is there. A starter file may be replaced. */
-async function refuseToReplace(file: string, { config, force }: InitOptions, { system }: CliContext): Promise<void> {
-  if (system.userId !== 0 && config === undefined)
-    throw new ToldError('needs-root', { what: `muster init writes ${file}`, look: 'muster init --stdout' });
-  if (force === true || (await system.host.files.entry(file)) === undefined) return;
-  // The starter file of a package, or of `muster install`, that nobody has touched: nothing is lost.
-  const starter = starterFile(example, await layoutOf(system.host.files, system.program()));
-  if (file !== configPath || (await system.host.files.read(file)) !== starter)
-    throw new ToldError('file-exists', { file });
+/** False for the untouched starter file of a package or of `muster install`, because nothing is lost with it. */
+async function isEdited({ host: { files }, system }: Call, file: string): Promise<boolean> {
+  if ((await files.entry(file)) === undefined) return false;
+  const starter = starterFile(example, await layoutOf(files, system.program()));
+  return file !== configPath || (await files.read(file)) !== starter;
 }
 
-export interface InstallOptions extends CommonOptions {
-  readonly dryRun?: boolean;
-  /** Set when the package is upgraded. */
-  readonly migrate?: boolean;
-}
+/** `migrate` is set when the package is upgraded. */
+type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean }>;
 
 /** Makes muster start the cluster at boot. Starts and stops nothing. */
-export async function install(options: InstallOptions, context: CliContext): Promise<number> {
-  if (options.migrate === true) return await migrateOffline(options, context);
-  return await changeInstallation('install', options, context, async ports => {
-    const config = await configToInstall(context, options);
-    await putInPlace(config, ports);
-    if (options.dryRun === true) return 0;
-    await keepFile(context, options);
-    if (options.quiet !== true && !(await isClusterDisabled(config, ports.files)))
-      context.console.err('from the next boot on, muster starts the cluster; after that boot, see: muster report\n');
+export function install(call: InstallCall): Promise<number> {
+  if (call.options.migrate) return migrateOffline(call);
+  return changeInstallation(call, 'install', async installing => {
+    const config = await configToInstall(call);
+    await putInPlace(config, installing);
+    if (call.options.dryRun) return 0;
+    await keepFile(call);
+    if (!call.options.quiet && !(await isClusterDisabled(config, installing.files)))
+      call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
     return 0;
   });
 }
 
+/** Restores the autostart from before muster. Starts and stops nothing. */
+export function uninstall(call: InstallCall): Promise<number> {
+  return changeInstallation(call, 'uninstall', async installing => ((await putBack(installing)) ? 0 : 1));
+}
+
 /** Works without systemd and /proc, because a package may be upgraded in a chroot. */
-async function migrateOffline(options: InstallOptions, context: CliContext): Promise<number> {
-  const { console, system } = context;
-  const release = await takeInstallLock(context);
+async function migrateOffline(call: Call): Promise<number> {
+  const lock = await takeInstallLock(call);
   try {
-    const config = await configToInstall(context, options);
-    await migrate(config, { ...system.host, say: line => console.out(`${line}\n`) });
-    await keepFile(context, options);
+    await migrate(await configToInstall(call), { ...call.host, say: line => call.console.out(`${line}\n`) });
+    await keepFile(call);
     return 0;
   } catch (error) {
-    throw inWords(error);
+    return throwInWords(error);
   } finally {
-    release();
+    lock.release();
   }
 }
 
-/** Keeps the file for a later boot that finds a mistake in the current one. */
-async function keepFile(context: CliContext, options: CommonOptions): Promise<void> {
-  const { config, sources } = await load(context, options);
-  if (config) await keepValid(sources, context.system.host.files).catch(() => undefined);
-}
-
-/** Checks permissions, takes the lock and reports errors for both install and uninstall. */
-export async function changeInstallation(
-  verb: 'install' | 'uninstall',
-  options: InstallOptions,
-  context: CliContext,
-  change: (installing: InstallContext) => Promise<number>,
-): Promise<number> {
-  const { console, system } = context;
-  const dryRun = options.dryRun === true;
-  if (options.user === true || options.config !== undefined) {
-    throw new ToldError('option-misplaced', {
-      what: `muster ${verb} is about the boot of this machine, which reads ${configPath}`,
-      options: '--user and --config',
-    });
-  }
-  if (system.userId !== 0 && !dryRun) {
-    throw new ToldError('needs-root', {
-      what: `muster ${verb} changes what systemd starts at boot`,
-      look: `muster ${verb} --dry-run`,
-    });
-  }
-  const release = dryRun ? () => undefined : await takeInstallLock(context);
-  const json = options.format === 'json';
-  const steps: string[] = [];
-  const say = (line: string) => {
-    steps.push(line);
-    if (!json && options.quiet !== true) console.out(`${line}\n`);
-  };
-  try {
-    const code = await withPorts(context, options, ports => change(installContext(context, ports, say, dryRun)));
-    if (dryRun) console.err('dry run: nothing was changed\n');
-    return code;
-  } catch (error) {
-    throw inWords(error);
-  } finally {
-    release();
-    // Print this even after a failure, because the listed steps have been done.
-    if (json) console.out(`${JSON.stringify({ schema: `muster.${verb}/1`, dryRun, steps }, null, 2)}\n`);
-  }
-}
-
-/** An error of the system becomes a message. A bug in muster keeps its stack trace. */
-export function inWords(error: unknown): unknown {
-  const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
-  if (!(error instanceof Error) || error instanceof ToldError || isBug) return error;
-  return new ToldError('install-failed', { reason: error.message });
-}
-
-export function installContext(
-  { system }: CliContext,
-  ports: Ports,
-  say: (line: string) => void,
-  dryRun = false,
-): InstallContext {
-  const { systemd, files, commands } = ports;
-  const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
-  return {
-    systemd,
-    files,
-    commands,
-
-    program: system.program(),
-    manPages: () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) }),
-    dryRun,
-    say,
-  };
-}
-
-/** Two installations at the same time could lose what the other one recorded. */
-async function takeInstallLock({ system }: CliContext): Promise<() => void> {
-  const lock = await tryLock(`${system.folders('system').runtime}/install.lock`, '', system);
-  if (!lock.acquired) throw new ToldError('install-in-progress');
-  return () => lock.release();
-}
-
-/** Without a file, the starter file is used. An invalid file is refused, because the node could not start its cluster with it. */
-async function configToInstall(context: CliContext, options: CommonOptions): Promise<Config> {
-  if ((await context.system.host.files.type(configPath)) !== undefined) return await loadOrExplain(context, options);
-  const { files } = context.system.host;
-  const { config } = readConfig([{ file: configPath, text: example }], undefined, await surroundings(files));
+/**
+ * Without a file, the starter file is used. An invalid file is refused, because the cluster could not start with it.
+ */
+async function configToInstall(call: Call): Promise<Config> {
+  if ((await call.host.files.type(configPath)) !== undefined) return loadOrExplain(call);
+  const { config } = readConfig([{ file: configPath, text: example }], undefined, await surroundings(call.host.files));
   if (!config) throw new Error('the starter file is not valid');
   return config;
 }
 
-/** Restores the autostart from before muster. Starts and stops nothing. */
-export async function uninstall(options: InstallOptions, context: CliContext): Promise<number> {
-  return await changeInstallation('uninstall', options, context, async installing =>
-    (await putBack(installing)) ? 0 : 1,
-  );
+/** Keeps the file for a later boot that finds a mistake in the current one. */
+async function keepFile(call: Call): Promise<void> {
+  const { config, sources } = await load(call);
+  if (config) await keepValid(sources, call.host.files).catch(() => undefined);
+}
+
+type Change = (installing: InstallContext) => Promise<number>;
+
+/** Checks permissions, takes the lock and reports errors for both install and uninstall. */
+async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstall', change: Change): Promise<number> {
+  const { dryRun = false, format, quiet } = call.options;
+  const command = `muster ${verb}`;
+  if (!call.usesBootFile)
+    throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
+  if (!dryRun) expectRoot(call, `${command} changes what systemd starts at boot`, `${command} --dry-run`);
+  const lock = dryRun ? undefined : await takeInstallLock(call);
+  const steps: string[] = [];
+  const say = (line: string) => {
+    steps.push(line);
+    if (format === 'text' && !quiet) call.console.out(`${line}\n`);
+  };
+  try {
+    const changing = call.withPorts(ports => change(installContext(call, ports, say, dryRun)));
+    const exitCode = await changing.catch(throwInWords);
+    if (dryRun) call.console.err('dry run: nothing was changed\n');
+    return exitCode;
+  } finally {
+    lock?.release();
+    // Print this even after a failure, because the listed steps have been done.
+    call.print({ schema: `muster.${verb}/1`, dryRun, steps });
+  }
+}
+
+export function expectRoot({ system }: Call, what: string, look: string): void {
+  if (system.userId !== 0) throw new ToldError('needs-root', { what, look });
+}
+
+/** An error of the system becomes a message. A bug in muster keeps its stack trace. */
+export function throwInWords(error: unknown): never {
+  const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
+  if (!(error instanceof Error) || error instanceof ToldError || isBug) throw error;
+  throw new ToldError('install-failed', { reason: error.message });
+}
+
+export function installContext({ system }: Call, ports: Ports, say: Call['say'], dryRun = false): InstallContext {
+  const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
+  const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
+  return { ...ports, program: system.program(), manPages: pages, dryRun, say };
+}
+
+/** Two installations at the same time could lose what the other one recorded. */
+async function takeInstallLock(call: Call): Promise<{ release(): void }> {
+  const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
+  if (!lock.acquired) throw new ToldError('install-in-progress');
+  return lock;
 }

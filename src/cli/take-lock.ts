@@ -11,47 +11,43 @@ import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/json.ts';
 import { unitName } from '../setup/layout.ts';
-import { busOf, noticeTo, withPorts, type CliContext, type CommonOptions, type Lock } from './context.ts';
+import type { Call, Lock } from './context.ts';
 
-const holderSchema = z.looseObject({
+export const daemonsOfTheStack = [corosync, pacemaker, pacemakerRemote];
+
+const holderSchema = z.object({
   pid: z.number(),
   trigger: z.string(),
   since: z.string(),
   verb: z.optional(z.string()),
 });
 
-type Held = Extract<Lock, { acquired: true }>;
-
+/** `waited` is true if another run came first. */
+type Held = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
- * Allows only one run at a time. The lock disappears with its process. A waiting run of the boot unit gives way to a command by hand, and
- * continues afterwards; not after `muster down`.
+ * Allows only one run at a time. The lock disappears with its process. A waiting run of the boot unit gives way to a
+ * command by hand, and continues afterwards; not after `muster down`.
  */
-export async function takeLock(context: CliContext, options: CommonOptions, verb: Verb): Promise<Held> {
-  const lock = await tryRunLock(context, options, verb);
+export async function takeLock(call: Call, verb: Verb): Promise<Held> {
+  const lock = await tryRunLock(call, verb);
   if (lock.acquired) return lock;
-  const holder = describeHolder(lock.holder);
-  const isOfBoot = readHolder(lock.holder)?.trigger === 'boot' && busOf(options) === 'system';
-  const own = isOfBoot
-    ? await withPorts(context, options, ports => takeOver(ports, context, options, verb))
-    : undefined;
-  if (own === undefined) throw new ToldError('run-in-progress', { holder });
-  if (verb === 'down') noticeTo(context)('boot-run-ended');
-  else noticeTo(context)('boot-run-put-off', { holder });
+  const { holder, trigger } = readHolder(lock.holder);
+  const isOfBoot = trigger === 'boot' && call.bus === 'system';
+  const own = isOfBoot ? await call.withPorts(ports => takeOver(call, ports, verb)) : undefined;
+  if (!own?.acquired) throw new ToldError('run-in-progress', { holder });
+  if (verb === 'down') call.notice('boot-run-ended');
+  else call.notice('boot-run-put-off', { holder });
   return own;
 }
 
-async function takeOver(
-  ports: Ports,
-  context: CliContext,
-  options: CommonOptions,
-  verb: Verb,
-): Promise<Held | undefined> {
-  if (!(await isClusterDown(ports)) || !(await endBootRun(ports))) return undefined;
+/** Stops the boot unit and starts it again, because a stop calls none of the hooks that report trouble. */
+async function takeOver(call: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
+  const hasStartedNothing = (await ports.systemd.list(daemonsOfTheStack)).every(isDown);
+  if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
   try {
-    const lock = await tryRunLock(context, options, verb);
-    return lock.acquired ? lock : undefined;
+    return await tryRunLock(call, verb);
   } finally {
     // It then waits for the lock. Start it even if another process was faster or the lock failed.
     if (verb !== 'down') await ports.systemd.start(unitName);
@@ -64,44 +60,37 @@ const pause: Milliseconds = 5000;
 const mostFailures = 12;
 
 /**
- * At boot, `up` waits for another `up` by hand, because that one may fail and nothing would start the boot run again. It does not wait for
- * `muster down`. `waited` is true if the file has to be read again.
+ * At boot, `up` waits for another `up` by hand, because that one may fail and nothing would start the boot run again.
+ * It does not wait for `muster down`, because somebody wants the cluster down then.
  */
-export async function takeLockToStart(
-  context: CliContext,
-  options: CommonOptions,
-  ports: Ports,
-): Promise<Held & { readonly waited: boolean }> {
-  const { system } = context;
-  if (system.identity().trigger !== 'boot') return { ...(await takeLock(context, options, 'up')), waited: false };
+export async function takeLockToStart(call: Call, ports: Ports): Promise<Held> {
+  if (!call.atBoot) return takeLock(call, 'up');
   let waited = false;
   for (let failures = 0; ;) {
-    const lock = await tryRunLock(context, options, 'up').catch((error: unknown) => {
-      failures += 1;
-      if (failures >= mostFailures) throw error;
-      return undefined;
+    const lock = await tryRunLock(call, 'up').catch((error: unknown) => {
+      if (++failures >= mostFailures) throw error;
     });
-    if (lock?.acquired === true) return { ...lock, waited };
-    if (lock) {
-      const holder = describeHolder(lock.holder);
-      if (readHolder(lock.holder)?.verb === 'down') throw new ToldError('run-in-progress', { holder });
-      if (!waited) noticeTo(context)('run-awaited', { holder });
-      if (!waited) letBootEnd(ports);
-      if (!waited) await system.notify?.([`STATUS=waiting for another run to finish (${holder})`]);
+    if (lock?.acquired) return { ...lock, waited };
+    const other = lock ? readHolder(lock.holder) : undefined;
+    if (other?.verb === 'down') throw new ToldError('run-in-progress', other);
+    if (other && !waited) {
+      call.notice('run-awaited', other);
+      letBootEnd(ports);
+      await call.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
-    await system.host.clock.sleep(pause, new AbortController().signal);
+    await ports.clock.sleep(pause, new AbortController().signal);
   }
 }
 
-function tryRunLock({ system }: CliContext, options: CommonOptions, verb: Verb): Promise<Lock> {
-  const { pid, trigger } = system.identity();
-  const holder = JSON.stringify({ pid, verb, trigger, since: system.host.clock.wallTime().toISOString() });
-  return tryLock(`${system.folders(busOf(options)).runtime}/lock`, holder, system);
+function tryRunLock(call: Call, verb: Verb): Promise<Lock> {
+  const { pid, trigger } = call.system.identity();
+  const since = call.host.clock.wallTime().toISOString();
+  return tryLock(call, `${call.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
 /** Locking may fail because of a full disk or a missing `flock`, which is no bug in muster. */
-export async function tryLock(path: string, holder: string, system: CliContext['system']): Promise<Lock> {
+export async function tryLock({ system }: Call, path: string, holder: string): Promise<Lock> {
   try {
     return await system.lock(path, holder);
   } catch (error) {
@@ -109,25 +98,20 @@ export async function tryLock(path: string, holder: string, system: CliContext['
   }
 }
 
-function readHolder(text: string) {
-  return holderSchema.safeParse(parseJson(text)).data;
-}
-
-function describeHolder(text: string): string {
-  const holder = readHolder(text);
+function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
+  const { data } = holderSchema.safeParse(parseJson(text));
   // The process has not written it yet, or is another version of muster.
-  if (!holder) return 'an unknown process';
-  const { pid, trigger, since } = holder;
-  return `process ${pid}, started ${trigger === 'boot' ? 'by the boot unit' : 'by hand'} at ${formatMoment(printable(since))}`;
+  if (!data) return { holder: 'an unknown process' };
+  const how = data.trigger === 'boot' ? 'by the boot unit' : 'by hand';
+  return { ...data, holder: `process ${data.pid}, started ${how} at ${formatMoment(printable(data.since))}` };
 }
-
-// Handles a waiting run of muster.service when a command is run by hand, or when the boot should finish.
 
 /** A waiting run ends at once. If its disk hangs, systemd kills it within two minutes. */
 const stopLimit: Milliseconds = 150_000;
 
 /**
- * multi-user.target waits for the start job of this unit. Cancelling the job lets the boot finish, and the run continues.
+ * multi-user.target waits for the start job of this unit, also after `Restart=` (systemd 252 and 257). Cancelling the
+ * job lets the boot finish, and the run continues.
  */
 export function letBootEnd({ systemd }: Ports): void {
   const leaveQueue = async () => {
@@ -139,13 +123,10 @@ export function letBootEnd({ systemd }: Ports): void {
   leaveQueue().catch(() => undefined);
 }
 
-/** True if no cluster service is active or starting. Then a run of the boot unit has started nothing. */
-async function isClusterDown({ systemd }: Ports): Promise<boolean> {
-  const states = await systemd.list([corosync, pacemaker, pacemakerRemote]);
-  return states.every(isDown);
-}
-
-/** Ends a waiting run of the boot unit, or the pause before its next attempt. Returns false if there is none or it does not end. */
+/**
+ * Ends a waiting run of the boot unit, or the pause before its next attempt. Returns false if there is none or it does
+ * not end.
+ */
 export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
   const [own] = await systemd.list([unitName]);
   if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;

@@ -1,235 +1,216 @@
-/** All verbs. `--help` shows them in this order within their group. An option's description has at most twelve words. */
+/**
+ * The verbs and their options. The parser, `--help`, completion, the man page and docs/commands.md are made from this.
+ */
+
+/** What an argument and an option have in common. */
+export interface ValueDefinition {
+  readonly description: string;
+  readonly choices?: readonly string[];
+  readonly default?: string;
+}
+
+export interface OptionDefinition extends ValueDefinition {
+  /** In commander's form: `-c, --config <file>`, `--without <name...>`. */
+  readonly flags: string;
+  /** May be given several times. */
+  readonly each?: boolean;
+  /** Accepted, but not shown. */
+  readonly hidden?: boolean;
+}
+
+export interface VerbDefinition {
+  readonly name: string;
+  /** The heading in `--help`. */
+  readonly group: string;
+  readonly description: string;
+  /** `form` is like `<name...>` or `[of]`. */
+  readonly argument?: ValueDefinition & { readonly form: string };
+  readonly options: readonly OptionDefinition[];
+  /** The formats of `--format`; text and json by default. */
+  readonly formats?: readonly string[];
+  /** Hides `--config` and `--user`, because this verb cannot use them. */
+  readonly hidesFile?: boolean;
+  /** Commands with their purpose. */
+  readonly examples: Readonly<Record<string, string>>;
+}
+
+/** The description has at most twelve words. */
+function option(flags: string, description: string, more?: Partial<OptionDefinition>): OptionDefinition {
+  return { flags, description, ...more };
+}
+
+const repeatable = (flags: string, description: string): OptionDefinition => ({ flags, description, each: true });
 
 const dailyWork = 'Daily work:';
 const lookAhead = 'Test and plan, start nothing:';
 const setUp = 'Set up:';
 export const forTools = 'Help, editors and shells:';
 
-const dryRun: OptionDefinition = {
-  flags: '--dry-run',
-  description: 'show what would be done and change nothing; needs no root',
-};
+export const helpOption = option('-h, --help', 'show this help');
+const dryRun = option('--dry-run', 'show what would be done and change nothing; needs no root');
 
+/** `--help` shows them in this order within their group. */
 export const verbs = [
   {
     name: 'up',
     group: dailyWork,
     description: 'Wait for the prerequisites, start the services in order and check that each one works.',
     options: [
-      { flags: '--dry-run', description: 'wait as usual, but start nothing; needs no root' },
-      {
-        flags: '--without <name...>',
-        description: 'do not wait for these prerequisites; the result is degraded at best',
-        value: 'prerequisite',
-      },
-      { flags: '--recover', description: 'also restart active services that do not work; asks first' },
-      { flags: '-y, --yes', description: 'do not ask before --recover restarts anything' },
+      option('--dry-run', 'wait as usual, but start nothing; needs no root'),
+      option('--without <name...>', 'do not wait for these prerequisites; the result is degraded at best'),
+      option('--recover', 'also restart active services that do not work; asks first'),
+      option('-y, --yes', 'do not ask before --recover restarts anything'),
     ],
-    examples: [
-      ['muster up', 'start the node'],
-      ['muster up --dry-run', 'wait as at boot, but start nothing'],
-      ['muster up --without nas', 'start although the NAS is down'],
-      ['muster up --recover', 'repair a node whose services hang'],
-    ],
+    examples: {
+      'muster up': 'start the node',
+      'muster up --dry-run': 'wait as at boot, but start nothing',
+      'muster up --without nas': 'start although the NAS is down',
+      'muster up --recover': 'repair a node whose services hang',
+    },
   },
   {
     name: 'check',
     group: lookAhead,
     description: 'Test each prerequisite once. The exit status is 1 if a required one is unmet.',
-    argument: { form: '[name...]', description: 'test only these prerequisites', value: 'prerequisite' },
+    argument: { form: '[name...]', description: 'test only these prerequisites' },
     options: [],
-    examples: [
-      ['muster check', 'test all prerequisites'],
-      ['muster check data ring0', 'test two of them'],
-    ],
+    examples: { 'muster check': 'test all prerequisites', 'muster check data ring0': 'test two of them' },
   },
   {
     name: 'plan',
     group: lookAhead,
     description: 'Show the start order, the longest possible wait and any problems of this node.',
     options: [
-      { flags: '--strict', description: 'exit with 1 for warnings too, not only for errors' },
-      { flags: '--fix', description: "first make systemd stop the file's units and mounts after pacemaker" },
+      option('--strict', 'exit with 1 for warnings too, not only for errors'),
+      option('--fix', "first make systemd stop the file's units and mounts after pacemaker"),
     ],
     formats: ['text', 'json', 'dot'],
-    examples: [
-      ['muster plan', ''],
-      ['muster plan --fix', 'after you changed the file'],
-      ['muster plan --format dot | dot -Tsvg >plan.svg', ''],
-    ],
+    examples: {
+      'muster plan': '',
+      'muster plan --fix': 'after you changed the file',
+      'muster plan --format dot | dot -Tsvg >plan.svg': '',
+    },
   },
   {
     name: 'rehearse',
     group: lookAhead,
     description: 'Simulate muster up in virtual time, with the faults you choose. Needs no root.',
     options: [
-      {
-        flags: '--delay <name=time>',
-        description: 'meet this prerequisite only after this time',
-        value: 'prerequisite',
-        then: '=',
-        each: true,
-      },
-      {
-        flags: '--never <name>',
-        description: 'never meet this prerequisite',
-        value: 'prerequisite',
-        each: true,
-      },
-      {
-        flags: '--flap <name[=period]>',
-        description: 'this prerequisite comes and goes three times, then stays (default: every 2s)',
-        value: 'prerequisite',
-        each: true,
-      },
-      {
-        flags: '--fail <unit[:times]>',
-        description: 'make this service fail to start: always, or so many times',
-        value: 'service',
-        each: true,
-      },
-      { flags: '--shutdown-at <time>', description: 'shut the system down at this time' },
-      {
-        flags: '--scenario <file>',
-        description: 'read a scenario from this YAML file; other options override it',
-        value: 'file',
-      },
-      {
-        flags: '--explore <count>',
-        description: 'try COUNT random scenarios and show the simplest one for each outcome',
-      },
-      { flags: '--seed <number>', description: 'random seed; the same seed repeats the run' },
+      repeatable('--delay <name=time>', 'meet this prerequisite only after this time'),
+      repeatable('--never <name>', 'never meet this prerequisite'),
+      repeatable(
+        '--flap <name[=period]>',
+        'this prerequisite comes and goes three times, then stays (default: every 2s)',
+      ),
+      repeatable('--fail <unit[:times]>', 'make this service fail to start: always, or so many times'),
+      option('--shutdown-at <time>', 'shut the system down at this time'),
+      option('--scenario <file>', 'read a scenario from this YAML file; other options override it'),
+      option('--explore <count>', 'try COUNT random scenarios and show the simplest one for each outcome'),
+      option('--seed <number>', 'random seed; the same seed repeats the run'),
     ],
     formats: ['text', 'json', 'svg', 'html'],
-    examples: [
-      ['muster rehearse', 'a start without faults'],
-      ['muster rehearse --delay data=5min --fail corosync:2', ''],
-      ['muster rehearse --explore 1000', 'find out what can go wrong'],
-    ],
+    examples: {
+      'muster rehearse': 'a start without faults',
+      'muster rehearse --delay data=5min --fail corosync:2': '',
+      'muster rehearse --explore 1000': 'find out what can go wrong',
+    },
   },
   {
     name: 'status',
     group: dailyWork,
     description: 'Show what the node is waiting for or how its last start ended, and the state of the services.',
     options: [
-      { flags: '-w, --watch', description: 'keep updating until Ctrl-C' },
-      {
-        flags: '--cluster',
-        description: 'show all nodes and the results they published (publish: true)',
-      },
-      { flags: '--check', description: 'print one line and exit with 0 to 3, like Nagios plugins' },
+      option('-w, --watch', 'keep updating until Ctrl-C'),
+      option('--cluster', 'show all nodes and the results they published (publish: true)'),
+      option('--check', 'print one line and exit with 0 to 3, like Nagios plugins'),
     ],
     formats: ['text', 'json', 'prometheus'],
-    examples: [
-      ['muster status', ''],
-      ['muster status --watch', 'follow a start'],
-      ['muster status --cluster', 'show all nodes'],
-      ['muster status --check', 'for monitoring'],
-    ],
+    examples: {
+      'muster status': '',
+      'muster status --watch': 'follow a start',
+      'muster status --cluster': 'show all nodes',
+      'muster status --check': 'for monitoring',
+    },
   },
   {
     name: 'report',
     group: dailyWork,
     description: 'Show the report of the last run or an earlier one, list the runs, or compare them.',
     options: [
-      {
-        flags: '--boot <which>',
-        description: 'which boot: 0 (current), -1 (previous) or the start of its id',
-        value: 'boot',
-      },
-      { flags: '--run <number>', description: 'which run of that boot; 1 is the first (default: the last)' },
-      { flags: '--list', description: 'list all kept runs, newest first' },
-      {
-        flags: '--compare [with]',
-        description: 'compare with the previous boot, another one (as in --boot) or all',
-        value: 'comparison',
-      },
+      option('--boot <which>', 'which boot: 0 (current), -1 (previous) or the start of its id'),
+      option('--run <number>', 'which run of that boot; 1 is the first (default: the last)'),
+      option('--list', 'list all kept runs, newest first'),
+      option('--compare [with]', 'compare with the previous boot, another one (as in --boot) or all'),
     ],
     formats: ['text', 'json', 'junit', 'prometheus', 'svg', 'html'],
-    examples: [
-      ['muster report -v', 'show every prerequisite'],
-      ['muster report --list', 'list all kept runs'],
-      ['muster report --boot -1', 'show the previous boot'],
-      ['muster report --compare', 'what got slower?'],
-      ['muster report --compare all', 'slower than usual?'],
-      ['muster report --format junit >muster.xml', 'write a file for a CI system'],
-      ['muster report --format html >boot.html', 'draw a timeline for a browser'],
-      ["muster report --format json | jq '.services[].readyMs'", ''],
-    ],
+    examples: {
+      'muster report -v': 'show every prerequisite',
+      'muster report --list': 'list all kept runs',
+      'muster report --boot -1': 'show the previous boot',
+      'muster report --compare': 'what got slower?',
+      'muster report --compare all': 'slower than usual?',
+      'muster report --format junit >muster.xml': 'write a file for a CI system',
+      'muster report --format html >boot.html': 'draw a timeline for a browser',
+      "muster report --format json | jq '.services[].readyMs'": '',
+    },
   },
   {
     name: 'explain',
     group: dailyWork,
     description: 'Show the cause of a message and what to do about it.',
-    argument: {
-      form: '[code...]',
-      description: 'the code printed before a message; without a code, list all',
-      value: 'code',
-    },
+    argument: { form: '[code...]', description: 'the code printed before a message; without a code, list all' },
     options: [],
     hidesFile: true,
-    examples: [
-      ['muster explain run-in-progress', ''],
-      ['muster explain', 'list all codes'],
-    ],
+    examples: { 'muster explain run-in-progress': '', 'muster explain': 'list all codes' },
   },
   {
     name: 'skip',
     group: dailyWork,
     description: 'Stop waiting for these prerequisites in the current run. Its result is degraded at best.',
-    argument: { form: '<name...>', description: 'prerequisites that the run waits for', value: 'prerequisite' },
+    argument: { form: '<name...>', description: 'prerequisites that the run waits for' },
     options: [],
-    examples: [['muster skip nas', 'start although the NAS is down']],
+    examples: { 'muster skip nas': 'start although the NAS is down' },
   },
   {
     name: 'down',
     group: dailyWork,
     description: 'Stop the services in reverse order, unless that would harm the cluster.',
     options: [
-      { flags: '--force', description: 'stop even if it harms the cluster' },
-      { flags: '--dry-run', description: 'show what would be stopped and any objections; needs no root' },
+      option('--force', 'stop even if it harms the cluster'),
+      option('--dry-run', 'show what would be stopped and any objections; needs no root'),
     ],
-    examples: [
-      ['muster down --dry-run', 'see whether the node can be stopped now'],
-      ['muster down', 'stop it, for example before maintenance'],
-    ],
+    examples: {
+      'muster down --dry-run': 'see whether the node can be stopped now',
+      'muster down': 'stop it, for example before maintenance',
+    },
   },
   {
     name: 'release',
     group: dailyWork,
     description: 'Release a node that muster held after a crash, and start its cluster.',
-    options: [{ flags: '--once', description: 'for one start in this boot; keeps the count of unclean boots' }],
-    examples: [
-      ['muster release', 'the cause of the crash is fixed'],
-      ['muster release --once', 'try once, and keep counting crashes'],
-    ],
+    options: [option('--once', 'for one start in this boot; keeps the count of unclean boots')],
+    examples: {
+      'muster release': 'the cause of the crash is fixed',
+      'muster release --once': 'try once, and keep counting crashes',
+    },
   },
   {
     name: 'init',
     group: setUp,
     description: "Write a first prerequisites file from this node's configuration.",
     options: [
-      { flags: '--stdout', description: 'print the file instead of writing it' },
-      { flags: '--force', description: 'replace the file even if it was edited' },
+      option('--stdout', 'print the file instead of writing it'),
+      option('--force', 'replace the file even if it was edited'),
     ],
-    examples: [
-      ['muster init --stdout', 'see what it would write'],
-      ['muster init', ''],
-    ],
+    examples: { 'muster init --stdout': 'see what it would write', 'muster init': '' },
   },
   {
     name: 'install',
     group: setUp,
     description: 'Let muster start the cluster from the next boot on. Starts nothing now.',
-    options: [
-      dryRun,
-      { flags: '--migrate', description: 'apply only what a package upgrade has to change', hidden: true },
-    ],
+    options: [dryRun, option('--migrate', 'apply only what a package upgrade has to change', { hidden: true })],
     hidesFile: true,
-    examples: [
-      ['muster install --dry-run', 'see what it would change'],
-      ['muster install', ''],
-    ],
+    examples: { 'muster install --dry-run': 'see what it would change', 'muster install': '' },
   },
   {
     name: 'uninstall',
@@ -237,10 +218,7 @@ export const verbs = [
     description: 'Restore the autostart that install replaced. Starts and stops nothing.',
     options: [dryRun],
     hidesFile: true,
-    examples: [
-      ['muster uninstall --dry-run', ''],
-      ['muster uninstall', ''],
-    ],
+    examples: { 'muster uninstall --dry-run': '', 'muster uninstall': '' },
   },
   {
     name: 'schema',
@@ -254,7 +232,7 @@ export const verbs = [
     },
     options: [],
     hidesFile: true,
-    examples: [['muster schema >muster.schema.json', '']],
+    examples: { 'muster schema >muster.schema.json': '' },
   },
   {
     name: 'completion',
@@ -262,107 +240,41 @@ export const verbs = [
     description: 'Print a shell completion script.',
     argument: { form: '[shell]', description: 'your shell', choices: ['bash', 'zsh', 'fish'] },
     options: [
-      {
-        flags: '--names <of>',
-        description: 'print the names of this kind, one per line',
+      option('--names <of>', 'print the names of this kind, one per line', {
         choices: ['prerequisites', 'services', 'codes', 'boots', 'comparisons'],
         hidden: true,
-      },
+      }),
     ],
     hidesFile: true,
-    examples: [
-      ['muster completion bash >/etc/bash_completion.d/muster', ''],
-      ['muster completion zsh >/usr/local/share/zsh/site-functions/_muster', ''],
-      ['muster completion fish >/etc/fish/completions/muster.fish', ''],
-      ['source <(muster completion bash)', 'for this shell only'],
-    ],
+    examples: {
+      'muster completion bash >/etc/bash_completion.d/muster': '',
+      'muster completion zsh >/usr/local/share/zsh/site-functions/_muster': '',
+      'muster completion fish >/etc/fish/completions/muster.fish': '',
+      'source <(muster completion bash)': 'for this shell only',
+    },
   },
 ] as const satisfies readonly VerbDefinition[];
 
 export type VerbName = (typeof verbs)[number]['name'];
 
-// Describes a verb. The command line, `--help`, shell completion, the man page and docs/commands.md are made from this.
-
-/** The kinds whose values a shell gets from `muster completion --names`. */
-export const namedKinds = ['prerequisite', 'service', 'code', 'boot', 'comparison'] as const;
-
-export function isNamed(value: ValueKind | undefined): boolean {
-  return (namedKinds as readonly unknown[]).includes(value);
-}
-
-/** Tells a shell how to complete a value. */
-export type ValueKind = 'prerequisite' | 'service' | 'code' | 'boot' | 'comparison' | 'file' | 'anything';
-
-export interface OptionDefinition {
-  /** In commander's form: `-c, --config <file>`, `--without <name...>`. */
-  readonly flags: string;
-  readonly description: string;
-  readonly value?: ValueKind;
-  /** Follows the value in the same word: `=` in `name=30s`. */
-  readonly then?: '=';
-  readonly choices?: readonly string[];
-  readonly default?: string;
-  /** May be given several times. */
-  readonly each?: boolean;
-  /** Accepted, but not shown. */
-  readonly hidden?: boolean;
-}
-
-export interface ArgumentDefinition {
-  /** `<name...>`, `[of]`. */
-  readonly form: string;
-  readonly description: string;
-  readonly value?: ValueKind;
-  readonly choices?: readonly string[];
-  readonly default?: string;
-}
-
-export interface VerbDefinition {
-  readonly name: string;
-  /** The heading in `--help`. */
-  readonly group: string;
-  readonly description: string;
-  readonly argument?: ArgumentDefinition;
-  readonly options: readonly OptionDefinition[];
-  /** The formats of `--format`; text and json by default. */
-  readonly formats?: readonly string[];
-  /** Hides `--config` and `--user`, because this verb cannot use them. */
-  readonly hidesFile?: boolean;
-  /** Commands with their purpose. */
-  readonly examples: readonly (readonly [command: string, what: string])[];
-}
-
 export function commonOptions({ formats = ['text', 'json'], hidesFile = false }: VerbDefinition): OptionDefinition[] {
   return [
-    {
-      flags: '-c, --config <file>',
-      description: 'the prerequisites file (default: /etc/muster/muster.yaml and muster.d/*.yaml)',
-      value: 'file',
+    option('-c, --config <file>', 'the prerequisites file (default: /etc/muster/muster.yaml and muster.d/*.yaml)', {
       hidden: hidesFile,
-    },
-    { flags: '--user', description: 'use your own systemd manager, as systemctl --user does', hidden: hidesFile },
-    {
-      flags: '--format <format>',
-      description: 'output format',
-      choices: formats,
-      default: formats[0] ?? 'text',
-    },
-    { flags: '-q, --quiet', description: 'print nothing but errors and JSON' },
-    {
-      flags: '-v, --verbose',
-      description: 'show every prerequisite in reports, and events as JSON on stderr',
-    },
-    { flags: '--plain', description: 'print progress line by line, for logs and screen readers' },
-    {
-      flags: '--color <when>',
-      description: 'use colours; auto means on a terminal, unless NO_COLOR is set',
+    }),
+    option('--user', 'use your own systemd manager, as systemctl --user does', { hidden: hidesFile }),
+    option('--format <format>', 'output format', { choices: formats, default: 'text' }),
+    option('-q, --quiet', 'print nothing but errors and JSON'),
+    option('-v, --verbose', 'show every prerequisite in reports, and events as JSON on stderr'),
+    option('--plain', 'print progress line by line, for logs and screen readers'),
+    option('--color <when>', 'use colours; auto means on a terminal, unless NO_COLOR is set', {
       choices: ['auto', 'always', 'never'],
       default: 'auto',
-    },
+    }),
   ];
 }
 
-export interface FlagParts {
+interface FlagParts {
   /** `-c`. */
   readonly short: string | undefined;
   /** `--config`. */
@@ -385,9 +297,8 @@ export type VisibleOption = OptionDefinition & FlagParts;
 
 /** Includes `--help`. */
 export function visibleOptions(verb: VerbDefinition): VisibleOption[] {
-  const help: OptionDefinition = { flags: '-h, --help', description: 'show this help' };
-  return [...verb.options, ...commonOptions(verb), help]
-    .filter(({ hidden }) => hidden !== true)
+  return [...verb.options, ...commonOptions(verb), helpOption]
+    .filter(({ hidden }) => !hidden)
     .map(option => ({ ...option, ...flagParts(option.flags) }));
 }
 

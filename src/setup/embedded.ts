@@ -1,4 +1,7 @@
-/** The files that `muster install` writes. The build puts their texts in the place of this module (scripts/bundling.mjs). */
+/**
+ * The files that `muster install` writes. The build puts their texts in the place of this module
+ * (scripts/bundling.mjs).
+ */
 import { readFileSync } from 'node:fs';
 import { fileSchema } from '../../scripts/json-schema.ts';
 import { filePage, musterPage } from '../../scripts/man.ts';

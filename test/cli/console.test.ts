@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noticeTo } from '../../src/cli/context.ts';
+import { Call, type CliContext } from '../../src/cli/context.ts';
 import { bootId, node, type NodeOptions } from './support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
@@ -30,7 +30,7 @@ test.each<[string, NodeOptions]>([
 test('a notice says nothing that a terminal obeys, whatever it quotes', () => {
   let told = '';
   const console = { err: (text: string) => void (told += text), errIsJournal: false };
-  const notice = noticeTo({ console } as unknown as Parameters<typeof noticeTo>[0]);
+  const { notice } = new Call({ console, system: {} } as unknown as CliContext, { format: 'text' });
   notice('nothing-to-skip', { why: 'ring0 is late: \u001b[2J\u001b]0;owned\u0007' });
   expect(told).toContain('ring0 is late: ');
   expect(told).not.toMatch(/[\u001b\u0007]/);
