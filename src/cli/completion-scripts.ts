@@ -1,5 +1,41 @@
-/** The completion script of each shell. */
+/** `muster completion`: the script of each shell, and the names that the scripts ask for. */
+import { timedOut } from '../lib/async.ts';
+import { ToldError } from '../messages/catalogue.ts';
+import { numberBoots, readBoots } from '../report/history.ts';
+import type { Call } from './context.ts';
+import { load } from './load.ts';
 import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
+
+/** Somebody waits with a finger on the key. */
+const patience = 2000;
+
+/** Prints the script of a shell, or the names that such a script asks for. */
+export async function completion(call: Call<{ names?: string }>, [shell = '']: readonly string[]): Promise<number> {
+  const { names } = call.options;
+  const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
+  if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));
+  else if (script) call.console.out(script());
+  else throw new ToldError('no-shell');
+  return 0;
+}
+
+/** A file that is missing, invalid or does not answer gives no names, because completion cannot report errors. */
+async function namesOf(kind: string, call: Call): Promise<readonly string[]> {
+  if (kind === 'codes') {
+    // Only loaded here: completion must be quick.
+    const { codeGroups } = await import('./explain.ts');
+    return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
+  }
+  if (kind === 'comparisons') return ['all', ...(await namesOf('boots', call))];
+  if (kind === 'boots') {
+    const kept = await call.within(patience, readBoots({ ...call.history, notice: () => undefined }));
+    return kept === timedOut ? [] : numberBoots(kept, call.system.identity().bootId).map(boot => String(boot.offset));
+  }
+  const loaded = await call.within(patience, load(call, { trusting: true }));
+  if (loaded === timedOut || !loaded.config) return [];
+  if (kind === 'services') return loaded.config.services.map(({ unit }) => unit.replace(/\.service$/, ''));
+  return loaded.config.prerequisites.map(({ name }) => name);
+}
 
 /** By the first word of a placeholder: the names that a shell gets for it from `muster completion --names`. */
 const namesFor: Readonly<Record<string, string>> = {

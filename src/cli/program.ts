@@ -17,19 +17,19 @@ type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
 const modules: { readonly [Name in VerbName]: () => Promise<Record<Name, Verb>> } = {
   up: () => import('./up.ts'),
   check: () => import('./check.ts'),
-  plan: () => import('./plan.ts'),
+  plan: () => import('./setup.ts'),
   rehearse: () => import('./rehearse.ts'),
   status: () => import('./status.ts'),
   report: () => import('./report.ts'),
-  skip: () => import('./skip.ts'),
+  skip: () => import('./live-run.ts'),
   explain: () => import('./explain.ts'),
-  down: () => import('./down.ts'),
+  down: () => import('./stop.ts'),
   release: () => import('./release.ts'),
   init: () => import('./setup.ts'),
   install: () => import('./setup.ts'),
   uninstall: () => import('./setup.ts'),
-  completion: () => import('./completion.ts'),
-  schema: () => import('./schema.ts'),
+  completion: () => import('./completion-scripts.ts'),
+  schema: () => import('./setup.ts'),
 };
 
 async function loadVerb<Name extends VerbName>(name: Name): Promise<Record<Name, Verb>[Name]> {

@@ -27,12 +27,10 @@ import { renderText } from '../report/text/report.ts';
 import { toReport } from '../report/to-report.ts';
 import { Call, complain, misplaced, withConsole } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
-import { holdHalfWay } from './hold-suspend.ts';
-import { readState } from './live-run.ts';
+import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
 import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
 import { startProgress } from './progress.ts';
-import { recover, type UpCall } from './recover.ts';
-import { followSkips, skipPath, whoAsks } from './skip.ts';
+import { holdHalfWay, recover, type UpCall } from './stop.ts';
 import { daemonsOfTheStack, endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
 /** After these outcomes an administrator has to act. */
