@@ -1,5 +1,6 @@
 /** Where times stand on the axis of a picture, and what of a long quiet wait is left out so that the rest can be read. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 
 export interface Tick {
   readonly at: Milliseconds;
@@ -7,19 +8,11 @@ export interface Tick {
   readonly label: string;
 }
 
-interface Stretch {
-  readonly from: Milliseconds;
-  readonly to: Milliseconds;
-}
-
-/** In it nothing began and nothing ended. */
-export type Break = Stretch;
-
 export interface Axis {
   readonly until: Milliseconds;
   readonly ticks: readonly Tick[];
-  /** What is not drawn to scale. */
-  readonly breaks: readonly Break[];
+  /** What is not drawn to scale. Nothing began or ended in these. */
+  readonly breaks: readonly Stretch[];
   /** From 0, the beginning of the run, to 1; what comes after `until` stands there. */
   readonly place: (at: Milliseconds) => number;
 }
@@ -30,18 +23,13 @@ const mostBreaks = 3;
 /** When less than this is left to be drawn larger, there is nothing to be seen in it. */
 const leastToScale: Milliseconds = 1000;
 
-/** What of a run may be drawn short, and how far. */
-export interface Shortening {
-  /** What comes later is drawn to scale. */
-  readonly until: Milliseconds;
-  /** What the run waited for before the start, one after the other. */
-  readonly waits: readonly Stretch[];
-}
+/** What comes after `until` is drawn to scale. `waits`: what the run waited for before the start, in order. */
+type Shortening = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
 
 /** `changes`: the times at which something began or ended. */
 export function axisOf(
   until: Milliseconds,
-  changes: Iterable<Milliseconds>,
+  changes: readonly Milliseconds[],
   shortening: Shortening = { until, waits: [] },
 ): Axis {
   const breaks = breaksIn(until, changes, shortening.until);
@@ -68,12 +56,12 @@ export function axisOf(
  * When a few waits are nearly all of the run, what decided stands in the last hundredth of a linear axis. So those in which nothing
  * changes are drawn short when they make more than three quarters together.
  */
-function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Break[] {
+function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Stretch[] {
   const moments = [...new Set([0, ...changes, until])].filter(at => at >= 0 && at <= until).sort((a, b) => a - b);
   const quiet = moments
     .map((from, index) => ({ from, to: moments[index + 1] ?? from }))
     .filter(({ from, to }) => to <= shortUntil && to - from > until / (mostBreaks + 2))
-    .sort((one, other) => other.to - other.from - (one.to - one.from))
+    .sort((one, other) => lengthOf(other) - lengthOf(one))
     .slice(0, mostBreaks)
     .sort((one, other) => one.from - other.from);
   const inAll = total(quiet);
@@ -81,13 +69,13 @@ function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUnt
 }
 
 /** A wait that is drawn short is no narrower than one that is not: only the start after them may look longer than it was. */
-function widthOfBreaks(breaks: readonly Break[], waits: readonly Stretch[], toScale: Milliseconds): number {
+function widthOfBreaks(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
   const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
   const longest = Math.max(0, ...waits.map(wait => (isShort(wait) ? 0 : wait.to - wait.from)));
   return Math.max(leastBreak, longest / (toScale + breaks.length * longest));
 }
 
-export function total(breaks: readonly Break[]): Milliseconds {
+export function total(breaks: readonly Stretch[]): Milliseconds {
   return breaks.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
@@ -111,11 +99,8 @@ function stepFor(span: Milliseconds): Milliseconds {
 }
 
 function ticksBetween(from: Milliseconds, to: Milliseconds, step: Milliseconds): Tick[] {
-  const count = Math.floor((to - from) / step);
-  const sign = from === 0 ? '' : '+';
-  const further = Array.from({ length: count }, (_, index) => (index + 1) * step);
-  return [
-    { at: from, label: formatDuration(from) },
-    ...further.map(after => ({ at: from + after, label: `${sign}${formatDuration(after)}` })),
-  ];
+  return Array.from({ length: Math.floor((to - from) / step) + 1 }, (_, index) => ({
+    at: from + index * step,
+    label: index === 0 ? formatDuration(from) : `${from === 0 ? '' : '+'}${formatDuration(index * step)}`,
+  }));
 }

@@ -1,26 +1,11 @@
 /** The colours and style sheets of both pictures. */
-import { stylesheet, type Markup } from './markup.ts';
+import { Markup } from './markup.ts';
 
 /**
  * The colours of pictures. Text has a contrast of at least 4.5 to what it stands on, bars have 3 to the paper, and what they mean
  * shows in their pattern as well; the hues are told apart by the colour-blind (after Okabe and Ito).
  */
-export interface Palette {
-  readonly paper: string;
-  readonly band: string;
-  readonly ink: string;
-  readonly muted: string;
-  readonly line: string;
-  readonly wait: string;
-  readonly start: string;
-  readonly bad: string;
-  readonly doubtful: string;
-  readonly grey: string;
-  /** Of text on a bar. */
-  readonly onBar: string;
-}
-
-export const light: Palette = {
+export const light = {
   paper: '#ffffff',
   band: '#f4f6f8',
   ink: '#1b1f24',
@@ -31,8 +16,11 @@ export const light: Palette = {
   bad: '#b13a00',
   doubtful: '#7d5700',
   grey: '#66707a',
+  /** Of text on a bar. */
   onBar: '#ffffff',
 };
+
+export type Palette = Readonly<typeof light>;
 
 export const dark: Palette = {
   paper: '#0f1419',
@@ -49,7 +37,7 @@ export const dark: Palette = {
 };
 
 /** Plain rules for each scheme: programs that know no variables draw it as well. */
-export const svgStyle: Markup = stylesheet(`
+export const svgStyle = new Markup(`
 text { font-family: system-ui, "Segoe UI", "DejaVu Sans", sans-serif; font-size: 12px }
 .word { font-size: 24px; font-weight: 700 } .strong { font-weight: 700; font-size: 13px } .small { font-size: 11px }
 .end { text-anchor: end } .middle { text-anchor: middle }
@@ -59,8 +47,7 @@ ${rules(dark)}
 }
 `);
 
-function rules(colours: Palette): string {
-  const { paper, band, ink, muted, line, wait, start, bad, doubtful, grey, onBar } = colours;
+function rules({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey, onBar }: Palette): string {
   return `text { fill: ${ink} } .muted { fill: ${muted} }
 .paper { fill: ${paper} } .band { fill: ${band} } .grid { stroke: ${line}; stroke-width: 1 }
 .good { fill: ${start} } .bad { fill: ${bad} } .doubtful { fill: ${doubtful} } .none { fill: ${muted} }
@@ -79,7 +66,7 @@ function rules(colours: Palette): string {
 }
 
 /** Of the page around the picture. */
-export const htmlStyle: Markup = stylesheet(`
+export const htmlStyle = new Markup(`
 :root { color-scheme: light dark; ${variables(light)} }
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(dark)} } }
 * { box-sizing: border-box }
@@ -103,9 +90,8 @@ section > details > summary { cursor: pointer; padding: .3rem 0 } footer { margi
 @media print { body { max-width: none; padding: 0; font-size: 11px; -webkit-print-color-adjust: exact; print-color-adjust: exact } .row, .facts, tr { break-inside: avoid } details::details-content { content-visibility: visible; display: block } .data { display: none } }
 `);
 
-function variables({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey, onBar }: Palette): string {
-  const all = { paper, band, ink, muted, line, wait, start, bad, doubtful, grey, on: onBar };
-  return Object.entries(all)
+function variables({ onBar, ...colours }: Palette): string {
+  return Object.entries({ ...colours, on: onBar })
     .map(([name, colour]) => `--${name}: ${colour}`)
     .join('; ');
 }

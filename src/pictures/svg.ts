@@ -1,25 +1,21 @@
 /** The timeline of a run as one SVG that needs nothing else. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { chainLook, type Bar, type Lane, type Mark, type Verdict } from '../report/lane.ts';
+import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 import type { Report } from '../report/report.ts';
-import type { ChainSegment } from '../report/spans.ts';
-import { cut, widthOf, wrap } from '../report/text/layout.ts';
-import type { Heading } from '../report/words/outcome.ts';
-import { lookWords, stageName } from '../report/words/stage.ts';
-import type { Axis } from './axis.ts';
+import { cut, present, widthOf, wrap, type Verdict } from '../report/text/layout.ts';
+import { daemonName, stageName } from '../report/words/stage.ts';
+import { total } from './axis.ts';
 import { markup, nothing, type Markup } from './markup.ts';
 import { svgStyle } from './styles.ts';
-import { legendOf, markWords, timelineOf, wordsOfBreaks, type Timeline } from './timeline.ts';
+import { lookOf, lookWords, timelineOf, type Bar, type Lane, type Mark, type Timeline } from './timeline.ts';
 
 export function renderSvg(report: Report): string {
   const timeline = timelineOf(report);
   const { heading } = timeline;
-  const head = drawHead(heading);
-  const chart = drawChart(timeline, wide, head.bottom + 20);
-  const list = drawChain(timeline, chart.bottom + 26);
-  const legend = drawLegend(timeline, wide, list.bottom + 14);
   const { width } = wide;
-  const height = legend.bottom + 12;
+  const plot = plotOf(timeline, wide);
+  const parts = [drawHead(plot), drawChart(plot), drawChain(plot), drawLegend(plot)];
+  const height = plot.y + 12;
   const description = [
     heading.begun,
     ...heading.lines.map(([what, words]) => `${what}: ${words}`),
@@ -31,324 +27,250 @@ export function renderSvg(report: Report): string {
 <style>${svgStyle}</style>
 ${patterns}
 <rect class="paper" width="${width}" height="${height}"/>
-${head.drawn}${chart.drawn}${list.drawn}${legend.drawn}</svg>
+${parts}</svg>
 `);
+}
+
+/** The chart and its legend for a page, with the names beside the bars or above them. */
+export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup {
+  const plot = plotOf(timeline, names === 'beside' ? wide : narrow);
+  const parts = [drawChart(plot, { linked: true }), drawLegend(plot)];
+  const box = `${left - 1} 0 ${plot.right - left + 2} ${plot.y}`;
+  return markup`<svg class="picture ${names}" viewBox="${box}" aria-hidden="true">${parts}</svg>`;
 }
 
 /** Of a chain with many segments the last ones are listed: they are nearest to how it ended. */
 const mostListed = 12;
 const columns = 122;
+const nameColumns = 26;
+const noteColumns = 33;
+const left = 20;
 
-function drawHead({ word, verdict, sentence, begun, lines }: Heading): Drawn {
-  const beside = left + 26 + wordWidth(word);
-  const sentences = fewLines(sentence, boldColumnsIn(rightOf(wide) - beside, 13));
+/** The bars begin at `trackLeft`, and `barsDown` below the top of their row: in a narrow picture under the names. */
+const wide = { width: 1000, trackLeft: 270, barsDown: 0, rowHeight: 36 };
+const narrow = { width: 400, trackLeft: 24, barsDown: 28, rowHeight: 64 };
+
+/** A picture that is being drawn. */
+interface Plot extends Timeline, Readonly<typeof wide> {
+  readonly right: number;
+  readonly scale: (at: Milliseconds) => number;
+  /** Where the next part begins. Each part moves it down. */
+  y: number;
+}
+
+function plotOf(timeline: Timeline, frame: typeof wide): Plot {
+  const right = frame.width - left;
+  const scale = (at: Milliseconds) => frame.trackLeft + (right - frame.trackLeft) * timeline.axis.place(at);
+  return { ...timeline, ...frame, right, scale, y: 0 };
+}
+
+/** What took no time can still be seen. */
+function extentOf({ scale, right }: Plot, { from, to }: Stretch): [x: number, width: number] {
+  const width = Math.max(1.5, scale(to) - scale(from));
+  return [Math.min(scale(from), right - width), width];
+}
+
+function drawHead(plot: Plot): Markup {
+  const { word, verdict, sentence, begun, lines } = plot.heading;
+  const beside = left + 40 + word.length * 20;
+  const boldCharacter = 13 * 0.75;
+  const sentences = fewLines(sentence, Math.floor((plot.right - beside) / boldCharacter));
   let y = 47 + 17 * sentences.length;
-  const told: Markup[] = [text({ x: beside, y: y - 16, look: 'small muted' }, begun)];
+  const below = [text(beside, y - 16, 'small muted', begun)];
   for (const [what, words] of lines) {
-    told.push(text({ x: left, y: y + 14, look: 'strong' }, what));
-    for (const line of fewLines(words, columns - 12)) told.push(text({ x: left + 74, y: (y += 18) - 4 }, line));
+    below.push(text(left, y + 14, 'strong', what));
+    for (const line of fewLines(words, columns - 12)) below.push(text(left + 74, (y += 18) - 4, '', line));
   }
-  return {
-    bottom: y,
-    drawn: markup`<g>${sign(verdict, left + 9, 32, 1.6)}${text({ x: left + 26, y: 40, look: `word ${verdict}` }, word)}
-${sentences.map((line, index) => text({ x: beside, y: 31 + 17 * index, look: 'strong' }, line))}
-${told}</g>
-`,
-  };
+  plot.y = y + 20;
+  return markup`<g>${sign(verdict, left + 9, 32, 1.6)}${text(left + 26, 40, `word ${verdict}`, word)}
+${sentences.map((line, index) => text(beside, 31 + 17 * index, 'strong', line))}
+${below}</g>\n`;
 }
 
 /** At most three, and none longer than there is room for. */
 function fewLines(words: string, room: number): string[] {
-  const fit = (line: string) => cut(line, room, { utf8: true });
-  const broken = wrap('', words, room).map(fit);
-  return broken.length > 3 ? [...broken.slice(0, 2), fit(`${broken[2] ?? ''} …`)] : broken;
+  const broken = wrap('', words, room).map(line => fit(line, room));
+  return broken.length > 3 ? [...broken.slice(0, 2), fit(`${broken[2] ?? ''} …`, room)] : broken;
 }
 
-function wordWidth(word: string): number {
-  return word.length * 20 + 14;
+function drawChain(plot: Plot): Markup {
+  const worth = plot.chain.filter(segment => lengthOf(segment) >= plot.axis.until / 200);
+  plot.y += 26;
+  if (worth.length === 0) return nothing;
+  const more = worth.length > mostListed ? `, THE LAST ${mostListed} OF ${worth.length}` : '';
+  const parts = [text(left, plot.y, 'small muted', `CRITICAL CHAIN: WHAT THE RUN WAITED FOR${more}`)];
+  plot.y += 20;
+  for (const { from, to, name, words } of worth.slice(-mostListed)) {
+    parts.push(text(left + 150, plot.y, 'strong end', formatDuration(to - from)));
+    parts.push(text(left + 20, plot.y, 'muted', formatDuration(from)));
+    parts.push(text(left + 166, plot.y, '', fit(present(name, words).join(': '), columns - 18)));
+    plot.y += 17;
+  }
+  return group(parts);
 }
 
-function drawChain({ chain, axis: { until } }: Timeline, y: number): Drawn {
-  const worth = chain.filter(({ from, to }) => to - from >= until / 200);
-  const shown = worth.slice(-mostListed);
-  if (shown.length === 0) return { drawn: nothing, bottom: y };
-  const lines = shown.map(({ from, to, name, words }, index) => {
-    const at = y + 20 + index * 17;
-    return markup`${text({ x: left + 150, y: at, look: 'strong end' }, formatDuration(to - from))}${text({ x: left + 20, y: at, look: 'muted' }, formatDuration(from))}${text({ x: left + 166, y: at }, cut(name === '' ? words : `${name}: ${words}`, columns - 18, { utf8: true }))}`;
-  });
-  const more = worth.length - shown.length;
-  const title =
-    more > 0
-      ? `CRITICAL CHAIN: WHAT THE RUN WAITED FOR, THE LAST ${shown.length} OF ${worth.length}`
-      : 'CRITICAL CHAIN: WHAT THE RUN WAITED FOR';
-  return {
-    bottom: y + 20 + shown.length * 17,
-    drawn: markup`<g>${text({ x: left, y, look: 'small muted' }, title)}${lines}</g>
-`,
-  };
-}
-
-/**
- * The rows under their time axis. With `href`, each row is a link: the page has the details of the row there. It is no stop for the
- * Tab key, since the details are one.
- */
-export function drawChart(timeline: Timeline, frame: Frame, y: number, href?: (index: number) => string): Drawn {
-  const plot = plotOf(timeline.axis, frame);
-  const labels = drawMoments(timeline, plot, y);
-  const axis = labels.bottom + 16;
-  let bottom = axis + 8;
+/** The rows under their time axis. A `linked` row leads to its details on the page; only those are stops for Tab. */
+function drawChart(plot: Plot, { linked = false } = {}): Markup {
+  const { prerequisites, services, cluster } = plot;
+  const labels = drawMomentLabels(plot);
+  const axis = plot.y + 16;
+  plot.y += 24;
   const rows: Markup[] = [];
-  let drawn = 0;
-  const title = (words: string) => {
-    rows.push(text({ x: left, y: bottom + 18, look: 'small muted' }, words));
-    bottom += 24;
+  const add = (row: Markup, height = plot.rowHeight) => {
+    rows.push(row);
+    plot.y += height;
   };
-  const row = (draw: (top: number) => Markup) => {
-    rows.push(draw(bottom));
-    bottom += frame.rowHeight;
-  };
-  const lanes = (words: string, all: readonly Lane[]) => {
-    if (all.length === 0) return;
-    title(words);
-    for (const lane of all) {
-      const address = href?.((drawn += 1) - 1);
-      row(top => {
-        const picture = drawLane(lane, plot, top);
-        return address === undefined ? picture : markup`<a href="${address}" tabindex="-1">${picture}</a>`;
-      });
+  const addLanes = (title: string, lanes: readonly Lane[]) => {
+    if (lanes.length > 0) add(text(left, plot.y + 18, 'small muted', title), 24);
+    for (const lane of lanes) {
+      const row = drawLane(plot, lane);
+      add(linked ? markup`<a href="#row${plot.lanes.indexOf(lane)}" tabindex="-1">${row}</a>` : row);
     }
   };
-  row(top => chainRow(timeline.drawnChain, plot, top));
-  const { prerequisites, services, cluster } = timeline;
-  lanes('PREREQUISITES', prerequisites.lanes);
-  if (prerequisites.words !== '') {
-    rows.push(text({ x: left + 20, y: bottom + 14, look: 'small muted' }, prerequisites.words));
-    bottom += 22;
-  }
-  lanes('SERVICES', services);
-  lanes('CLUSTER', cluster);
-  const lines = markup`${breakLines(timeline, plot, axis, bottom)}${momentLines(timeline, plot, axis, bottom)}`;
-  const all = markup`<g>${rows}</g>
-`;
+  add(drawChainRow(plot));
+  addLanes('PREREQUISITES', prerequisites.lanes);
+  if (prerequisites.words !== '') add(text(left + 20, plot.y + 14, 'small muted', prerequisites.words), 22);
+  addLanes('SERVICES', services);
+  addLanes('CLUSTER', cluster);
+  const momentLine = ({ at, look, words }: Mark<string>) =>
+    markup`<path class="${look}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${words}</title></path>`;
+  const lines = [plot.axis.breaks.map(one => drawBreak(plot, one, axis + 6)), plot.moments.map(momentLine)];
   // Names above the bars must not be crossed out.
-  const inOrder = frame.barsDown > 0 ? [lines, all] : [all, lines];
-  return { bottom, drawn: markup`${grid(timeline, plot, axis, bottom)}${inOrder}${labels.drawn}` };
+  const layers = plot.barsDown > 0 ? [...lines, rows] : [rows, ...lines];
+  return markup`${[drawGrid(plot, axis), ...layers, labels].map(group)}`;
 }
 
-function grid({ axis: { ticks } }: Timeline, plot: Plot, axis: number, bottom: number): Markup {
+function drawGrid(plot: Plot, axis: number): Markup[] {
   let until = 0;
-  return markup`<g>${ticks.map(({ at, label }) => {
-    const x = plot.scale(at);
-    const line = markup`<path class="grid" d="M${x} ${axis + 4}V${bottom}"/>`;
-    const width = labelWidth(label, 11);
-    const [look, from] = at === 0 ? ['', x] : x > rightOf(plot) - 30 ? [' end', x - width] : [' middle', x - width / 2];
+  return plot.axis.ticks.flatMap(({ at, label }) => {
+    const [x, width] = [plot.scale(at), labelWidth(label)];
+    const line = markup`<path class="grid" d="M${x} ${axis + 4}V${plot.y}"/>`;
+    const [look, from] = at === 0 ? ['', x] : x > plot.right - 30 ? [' end', x - width] : [' middle', x - width / 2];
     // A narrow picture has no room for every label.
     if (from < until) return line;
     until = from + width;
-    return markup`${line}${text({ x, y: axis, look: `small muted${look}` }, label)}`;
-  })}</g>
-`;
+    return [line, text(x, axis, `small muted${look}`, label)];
+  });
 }
 
 /** A torn strip through all rows where the axis is not to scale. */
-function breakLines({ axis: { breaks } }: Timeline, { scale }: Plot, axis: number, bottom: number): Markup {
+function drawBreak({ scale, y }: Plot, gap: Stretch, top: number): Markup {
   const [tooth, width] = [6, 8];
-  const top = axis + 6;
-  const teeth = Math.floor((bottom - top) / (2 * tooth));
+  const teeth = Math.floor((y - top) / (2 * tooth));
   const edge = (sign: string) => `l${tooth / 2} ${sign}${tooth}l${-tooth / 2} ${sign}${tooth}`.repeat(teeth);
-  return markup`<g>${breaks.map(one => {
-    const x = (scale(one.from) + scale(one.to) - width) / 2;
-    return markup`<path class="torn" d="M${x} ${top}${edge('')}h${width}${edge('-')}"><title>${wordsOfBreaks({ breaks: [one] })}</title></path>`;
-  })}</g>
-`;
+  const x = (scale(gap.from) + scale(gap.to) - width) / 2;
+  return markup`<path class="torn" d="M${x} ${top}${edge('')}h${width}${edge('-')}"><title>${breakWords([gap])}</title></path>`;
+}
+
+function breakWords(breaks: readonly Stretch[]): string {
+  return `${formatDuration(total(breaks))} without any change, drawn short`;
 }
 
 /** Each label stands above its line, in the first of the rows in which there is room for it. */
-function drawMoments({ moments }: Timeline, plot: Plot, y: number): Drawn {
+function drawMomentLabels(plot: Plot): Markup[] {
   const until: number[] = [];
-  const drawn = moments.map(({ at, words, look }) => {
-    const shown = cut(words, 40, { utf8: true });
-    const width = labelWidth(shown, 11);
-    const from = Math.min(Math.max(left, plot.scale(at) - width / 2), rightOf(plot) - width);
+  const labels = plot.moments.map(({ at, words, look }) => {
+    const shown = fit(words, 40);
+    const width = labelWidth(shown);
+    const from = Math.min(Math.max(left, plot.scale(at) - width / 2), plot.right - width);
     const free = until.findIndex(end => end + 8 < from);
     const row = free === -1 ? until.length : free;
     until[row] = from + width;
-    return text({ x: from, y: y + 11 + row * 15, look: `small ${look === 'limit' ? 'bad' : ''}` }, shown);
+    return text(from, plot.y + 11 + row * 15, `small ${look === 'limit' ? 'bad' : ''}`, shown);
   });
-  return {
-    bottom: y + until.length * 15,
-    drawn: markup`<g>${drawn}</g>
-`,
-  };
+  plot.y += until.length * 15;
+  return labels;
 }
-
-function momentLines({ moments }: Timeline, { scale }: Plot, axis: number, bottom: number): Markup {
-  return markup`<g>${moments.map(
-    ({ at, look, words }) =>
-      markup`<path class="${look}" d="M${scale(at)} ${axis + 4}V${bottom}"><title>${words}</title></path>`,
-  )}</g>
-`;
-}
-
-const nameColumns = 26;
-const noteColumns = 33;
 
 /** One row with a name, a result and bars. What the run waited for is underlined. */
-function drawLane(lane: Lane, plot: Plot, y: number): Markup {
-  const { name, note, verdict, facts, bars, marks, critical } = lane;
-  const top = y + plot.barsDown;
-  const underlines = critical.map(
-    ({ from, to }) =>
-      markup`<rect class="critical" x="${startOf(plot, from, to)}" y="${top + 26}" width="${widthBetween(plot, from, to)}" height="3"/>`,
-  );
+function drawLane(plot: Plot, { name, note, verdict, facts, bars, marks, critical }: Lane): Markup {
+  const top = plot.y + plot.barsDown;
+  const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
+  const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
+  const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
   return markup`<g><title>${[name, note, ...facts].join('; ')}</title>
-<path class="grid" d="M${left} ${y}H${rightOf(plot)}"/>${sign(verdict, left + 6, y + 12)}
-${text({ x: left + 20, y: y + 16, look: 'strong' }, cut(name, nameColumns, { utf8: true }))}${text({ x: left + 20, y: y + 30, look: 'small muted' }, fitNote(note))}
-${bars.map(bar => drawBar(bar, plot, top))}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}</g>
-`;
+<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(verdict, left + 6, plot.y + 12)}
+${drawName(plot, name, note)}
+${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}</g>\n`;
 }
 
-/** As many of its parts as there is room for: the row's title has them all. */
-function fitNote(note: string): string {
+/** With as many parts of the note as there is room for: the title of the row has them all. */
+function drawName({ y }: Plot, name: string, note: string): Markup[] {
   const parts = note.split(', ');
   while (parts.length > 1 && widthOf(parts.join(', ')) > noteColumns) parts.pop();
-  return cut(parts.join(', '), noteColumns, { utf8: true });
+  const short = fit(parts.join(', '), noteColumns);
+  return [text(left + 20, y + 16, 'strong', fit(name, nameColumns)), text(left + 20, y + 30, 'small muted', short)];
 }
 
 /** Everything that the run waited for, in order. */
-function chainRow(chain: readonly ChainSegment[], plot: Plot, y: number): Markup {
-  const top = y + plot.barsDown;
-  const segments = chain.map(segment => {
-    const { from, to, words } = segment;
-    const [x, width] = [startOf(plot, from, to), widthBetween(plot, from, to)];
-    const name = stageName(segment);
-    const label = name.replace(/\.service$/, '');
-    const look = chainLook(segment);
-    const fits = width > labelWidth(label, 11) + 10;
-    const solid = look === 'wait' || look === 'start' || look === 'stop' || look === 'failed';
-    const plate = markup`<rect class="paper" x="${x + 5}" y="${top + 9}" width="${labelWidth(label, 11)}" height="14"/>`;
-    return markup`<g><title>${`${name}, ${formatDuration(to - from)}: ${words}`}</title><rect class="${look}" x="${x}" y="${top + 6}" width="${width}" height="20"/>${
-      fits
-        ? markup`${solid ? nothing : plate}${text({ x: x + 6, y: top + 20, look: solid ? 'small on' : 'small' }, label)}`
-        : nothing
-    }</g>`;
+function drawChainRow(plot: Plot): Markup {
+  const top = plot.y + plot.barsDown;
+  const segments = plot.drawnChain.map(segment => {
+    const [x, width] = extentOf(plot, segment);
+    const label = daemonName(stageName(segment));
+    const look = lookOf(segment.kind, segment.failed);
+    const isSolid = ['wait', 'start', 'stop', 'failed'].includes(look);
+    const plate = isSolid ? nothing : rect('paper', [x + 5, labelWidth(label)], [top + 9, 14]);
+    const parts = [rect(look, [x, width], [top + 6, 20])];
+    if (width > labelWidth(label) + 10) parts.push(plate, text(x + 6, top + 20, isSolid ? 'small on' : 'small', label));
+    const title = `${stageName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
+    return markup`<g><title>${title}</title>${parts}</g>`;
   });
-  return markup`<g>${text({ x: left + 20, y: y + 16, look: 'strong' }, 'Critical chain')}${text({ x: left + 20, y: y + 30, look: 'small muted' }, 'what the run waited for')}
-${segments}<rect class="critical" x="${plot.trackLeft}" y="${top + 29}" width="${rightOf(plot) - plot.trackLeft}" height="3"/></g>
-`;
-}
-
-function drawBar({ from, to, look, words }: Bar, plot: Plot, top: number): Markup {
-  const thin = look === 'held';
-  return markup`<rect class="${look}" x="${startOf(plot, from, to)}" y="${top + (thin ? 13 : 7)}" width="${widthBetween(plot, from, to)}" height="${thin ? 4 : 16}"><title>${words}</title></rect>`;
+  return markup`<g>${drawName(plot, 'Critical chain', 'what the run waited for')}
+${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [top + 29, 3])}</g>\n`;
 }
 
 /** In its true place at the edges too: one that was moved would stand before what allowed it. */
 function drawMark({ look, words }: Pick<Mark, 'look' | 'words'>, x: number, y: number): Markup {
-  return markup`<path class="mark ${look === 'ready' ? 'good' : 'bad'}" transform="translate(${x} ${y}) scale(${look === 'ready' ? 1 : 1.4})" d="${look === 'ready' ? diamond : cross}"><title>${words}</title></path>`;
-}
-
-function startOf(plot: Plot, from: number, to: number): number {
-  return Math.min(plot.scale(from), rightOf(plot) - widthBetween(plot, from, to));
-}
-
-/** What took no time can still be seen. */
-function widthBetween({ scale }: Plot, from: number, to: number): number {
-  return Math.max(1.5, scale(to) - scale(from));
+  const [verdict, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
+  return markup`<path class="mark ${verdict}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;
 }
 
 /** What the colours and signs of the rows above it mean. */
-export function drawLegend(timeline: Timeline, frame: Frame, y: number): Drawn {
-  const { bars, marks } = legendOf(timeline);
-  let x = left;
-  let top = y;
-  const put = (words: string, draw: (at: number, row: number) => Markup) => {
-    const width = labelWidth(words, 11) + 44;
-    if (x > left && x + width > rightOf(frame)) {
-      x = left;
-      top += 20;
-    }
-    const drawn = markup`${draw(x, top)}${text({ x: x + 26, y: top + 10, look: 'small' }, words)}`;
+function drawLegend(plot: Plot): Markup {
+  const bars = new Set<string>(plot.lanes.flatMap(lane => lane.bars.map(({ look }) => look)));
+  const marks = new Set(plot.lanes.flatMap(lane => lane.marks.map(({ look }) => look)));
+  const parts: Markup[] = [];
+  let [x, y] = [left, plot.y + 14];
+  const put = (words: string, draw: () => Markup) => {
+    const width = labelWidth(words) + 44;
+    if (x > left && x + width > plot.right) [x, y] = [left, y + 20];
+    parts.push(draw(), text(x + 26, y + 10, 'small', words));
     x += width;
-    return drawn;
   };
-  const swatches = bars.map(look => {
-    const [down, height] = look === 'held' ? [4, 4] : [0, 12];
-    return put(
-      lookWords[look],
-      (at, row) => markup`<rect class="${look}" x="${at}" y="${row + down}" width="20" height="${height}"/>`,
-    );
-  });
-  if (timeline.chain.length > 0)
-    swatches.push(
-      put(
-        'the run waited for this',
-        (at, row) => markup`<rect class="critical" x="${at}" y="${row + 4}" width="20" height="3"/>`,
-      ),
-    );
-  for (const look of marks)
-    swatches.push(put(markWords[look], (at, row) => drawMark({ look, words: '' }, at + 10, row + 6)));
-  const short = wordsOfBreaks(timeline.axis);
-  if (short !== '')
-    swatches.push(put(short, (at, row) => markup`<path class="torn" d="M${at + 6} ${row}l3 6l-3 6h8l3 -6l-3 -6"/>`));
-  return {
-    bottom: top + 14,
-    drawn: markup`<g>${swatches}</g>
-`,
-  };
+  for (const [look, words] of Object.entries(lookWords))
+    if (bars.has(look)) put(words, () => rect(look, [x, 20], look === 'held' ? [y + 4, 4] : [y, 12]));
+  if (plot.chain.length > 0) put('the run waited for this', () => rect('critical', [x, 20], [y + 4, 3]));
+  for (const look of ['ready', 'failed'] as const)
+    if (marks.has(look)) put(look, () => drawMark({ look, words: '' }, x + 10, y + 6));
+  if (plot.axis.breaks.length > 0)
+    put(breakWords(plot.axis.breaks), () => markup`<path class="torn" d="M${x + 6} ${y}l3 6l-3 6h8l3 -6l-3 -6"/>`);
+  plot.y = y + 14;
+  return group(parts);
 }
 
 // Measures and small shapes of the SVG. Its text cannot be measured where it is made: widths are of the widest usual font.
 
-/** How a picture is laid out: with the names beside the bars, or above them where there is less room. */
-export interface Frame {
-  readonly width: number;
-  /** Where the bars begin, from the left. */
-  readonly trackLeft: number;
-  /** How far below the top of their row. */
-  readonly barsDown: number;
-  readonly rowHeight: number;
+/** At most as wide as this, in DejaVu Sans of 11 pixels. */
+function labelWidth(words: string): number {
+  return widthOf(words) * 11 * 0.63;
 }
 
-export const wide: Frame = { width: 1000, trackLeft: 270, barsDown: 0, rowHeight: 36 };
-export const narrow: Frame = { width: 400, trackLeft: 24, barsDown: 28, rowHeight: 64 };
-
-export const left = 20;
-
-function rightOf({ width }: Frame): number {
-  return width - left;
+function fit(words: string, room: number): string {
+  return cut(words, room, { utf8: true });
 }
 
-/** Drawn at some height, and where what comes below it begins. */
-interface Drawn {
-  readonly drawn: Markup;
-  readonly bottom: number;
+function text(x: number, y: number, look: string, words: string): Markup {
+  return markup`<text${look && markup` class="${look}"`} x="${x}" y="${y}">${words}</text>`;
 }
 
-/** A frame with a time axis. */
-interface Plot extends Frame {
-  readonly scale: (at: Milliseconds) => number;
+function rect(look: string, [x, width]: [number, number], [y, height]: [number, number], title?: string): Markup {
+  const end = title === undefined ? markup`/>` : markup`><title>${title}</title></rect>`;
+  return markup`<rect class="${look}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
 }
 
-function plotOf({ place }: Axis, frame: Frame): Plot {
-  const { trackLeft } = frame;
-  return { ...frame, scale: at => trackLeft + (rightOf(frame) - trackLeft) * place(at) };
-}
-
-/** At most as wide as this, in DejaVu Sans. */
-function labelWidth(words: string, size: number): number {
-  return widthOf(words) * size * 0.63;
-}
-
-/** How many characters of a bold text have room there. */
-function boldColumnsIn(width: number, size: number): number {
-  return Math.floor(width / (size * 0.75));
-}
-
-function text({ x, y, look = '' }: { x: number; y: number; look?: string }, words: string): Markup {
-  return look === ''
-    ? markup`<text x="${x}" y="${y}">${words}</text>`
-    : markup`<text class="${look}" x="${x}" y="${y}">${words}</text>`;
+function group(parts: readonly Markup[]): Markup {
+  return markup`<g>${parts}</g>\n`;
 }
 
 const shapes: Readonly<Record<Verdict, string>> = {
@@ -362,9 +284,6 @@ const shapes: Readonly<Record<Verdict, string>> = {
 function sign(verdict: Verdict, x: number, y: number, size = 1): Markup {
   return markup`<path class="${verdict}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[verdict]}"/>`;
 }
-
-const diamond = 'M0 -7L7 0L0 7L-7 0Z';
-const cross = shapes.bad;
 
 /** What fills the bars of some looks: once in a document. */
 export const patterns: Markup = markup`<defs>

@@ -1,15 +1,24 @@
 /** What a picture of a run shows, before it is drawn: rows with bars, an axis, and the critical chain. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { criticalChain, longestOf } from '../report/critical-chain.ts';
-import { gateWaitOf } from '../report/gate-wait.ts';
-import { coarsen, joinShort, type Bar, type Lane, type Look, type Mark, type Verdict } from '../report/lane.ts';
-import type { Report, ReportedPrerequisite, ReportedService } from '../report/report.ts';
-import { spansOf, type ChainSegment, type Span, type Spans, type ToldEvent, type ToldOf } from '../report/spans.ts';
-import { describeCluster, headingOf, stopMeaning, type Heading } from '../report/words/outcome.ts';
-import { factsOf, noteOf, settledAt, verdictOfPrerequisite } from '../report/words/prerequisite.ts';
-import { attemptWords, serviceNote, serviceVerdicts } from '../report/words/service.ts';
-import { lookWords, spanWords } from '../report/words/stage.ts';
-import { axisOf, total, type Axis, type Shortening } from './axis.ts';
+import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
+import { gateWaitOf } from '../report/key-times.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
+import { hasFailed, spansOf, spanWords, type Span, type Spans, type ToldCluster } from '../report/spans.ts';
+import { present, timed, type Verdict } from '../report/text/layout.ts';
+import { describeCluster, endedWell, headingOf, stopMeaning, type Heading } from '../report/words/outcome.ts';
+import {
+  attemptWords,
+  isForCorosync,
+  marksOf,
+  noteOf,
+  serviceNote,
+  serviceVerdicts,
+  settledAt,
+  stages,
+  verdictOfPrerequisite,
+  type Stage,
+} from '../report/words/stage.ts';
+import { axisOf, total, type Axis } from './axis.ts';
 
 export interface Timeline {
   /** Ends with the run, or now. */
@@ -19,385 +28,286 @@ export interface Timeline {
   readonly drawnChain: readonly ChainSegment[];
   /** As above the report, with what took longest and the cluster. */
   readonly heading: Heading;
-  readonly prerequisites: Folded;
+  /** `hidden` have no row of their own, only these `words`: `270 more, all met within 40ms`. */
+  readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; words: string }>;
   readonly services: readonly Lane[];
   readonly cluster: readonly Lane[];
-  readonly moments: readonly MarkedMoment[];
+  /** All rows that are drawn, in their order. */
+  readonly lanes: readonly Lane[];
+  /** What concerns the whole run: a line through all rows. */
+  readonly moments: readonly Mark<'gate' | 'limit' | 'event'>[];
 }
 
-/** Something that concerns the run as a whole: a line through all rows. */
-export interface MarkedMoment {
-  readonly at: Milliseconds;
-  readonly look: 'gate' | 'limit' | 'event';
+/** One row. */
+export interface Lane {
+  readonly name: string;
+  /** One or two words, with times: `met after 3.1s`. */
+  readonly note: string;
+  readonly verdict: Verdict;
+  /** Sentences that tell all that the row shows, and more. */
+  readonly facts: readonly string[];
+  /** Journal lines. */
+  readonly log: readonly string[];
+  readonly bars: readonly Bar[];
+  readonly marks: readonly Mark[];
+  /** When the run as a whole waited for this. */
+  readonly critical: readonly Stretch[];
+}
+
+export interface Bar extends Stretch {
+  readonly look: keyof typeof lookWords;
   readonly words: string;
 }
 
+/** `ready`: it is met, or works. `failed`: it came to nothing. */
+export interface Mark<Look = 'ready' | 'failed'> {
+  readonly at: Milliseconds;
+  readonly look: Look;
+  readonly words: string;
+}
+
+/** The looks of bars, in the order of the legend. Each has its own colour and pattern. */
+export const lookWords = {
+  wait: stages.prerequisite,
+  late: 'late, broken or lost',
+  stable: stages.stable,
+  held: 'met, works',
+  queued: stages.queued,
+  start: stages.start,
+  failed: 'start failed',
+  pause: 'pause',
+  readiness: stages.readiness,
+  stop: stages.stop,
+  state: 'as the cluster reports it',
+  doubt: 'not quorate, standby, maintenance',
+};
+
+export function lookOf(kind: Stage, failed: boolean): Bar['look'] {
+  if (kind === 'prerequisite') return failed ? 'late' : 'wait';
+  if (kind === 'start') return failed ? 'failed' : 'start';
+  if (kind === 'stable' || kind === 'queued' || kind === 'readiness' || kind === 'stop') return kind;
+  return alike[kind] ?? 'pause';
+}
+
+const alike: { [Kind in Stage]?: Bar['look'] } = { queue: 'queued', requires: 'wait', lost: 'late', settle: 'stable' };
+
+const mostMoments = 12;
+const mostLogLines = 20;
+/** So many bars are drawn in a row. */
+export const mostBars = 120;
+/** A picture with more rows is unreadable. */
+const mostLanes = 24;
+/** How many unmet prerequisites that look the same get a row each. */
+const mostAlike = 3;
+
 export function timelineOf(report: Report): Timeline {
   const spans = spansOf(report);
-  const chain = criticalChain(report);
+  const chain = criticalChain(report, spans);
   const until = Math.max(1, report.durationMs);
   const prerequisites = foldLanes(prerequisiteLanes(report, spans, chain), until);
   const [services, cluster] = [serviceLanes(report, spans, chain), clusterLanes(spans)];
-  const moments = momentsOf(report, spans).slice(0, mostMoments);
-  const bars = [...prerequisites.lanes, ...services, ...cluster].flatMap(lane => lane.bars);
-  const changes = [...bars, ...chain].flatMap(({ from, to }) => [from, to]);
+  const lanes = [...prerequisites.lanes, ...services, ...cluster];
+  const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
+  const changes = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
+  // Waits are drawn short to make room for the start after them. In a run that ended badly, that stops at the gate:
+  // the run ended because of a later wait, which must not look shorter than what happened meanwhile.
+  const gate = report.gateMs ?? 0;
+  const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
+  const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
+  const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
+  const heading = headingOf(report, { Longest: longestWords(chain, until), Cluster: describeCluster(report.cluster) });
   return {
-    axis: axisOf(until, [...changes, ...moments.map(({ at }) => at)], shorteningOf(report, chain)),
+    axis,
     chain,
     drawnChain: joinShort(chain, until),
-    heading: pictureHeading(report, describeLongest(chain, until)),
+    heading,
     prerequisites,
     services,
     cluster,
+    lanes,
     moments,
   };
 }
 
-const mostMoments = 12;
-
-function pictureHeading(report: Report, longest: string): Heading {
-  const heading = headingOf(report);
-  const more = [
-    ['Longest', longest],
-    ['Cluster', report.cluster ? describeCluster(report.cluster) : ''],
-  ] as const;
-  return { ...heading, lines: [...heading.lines, ...more.filter(([, text]) => text !== '')] };
-}
-
-/**
- * Waits are drawn short for the sake of the start that came after them. In a run that came to nothing that is the first one after the
- * gate: what is waited for from there on is what the run ended for, and must not look shorter than what happened meanwhile.
- */
-function shorteningOf({ outcome, gateMs, services }: Report, chain: readonly ChainSegment[]): Shortening {
-  const gate = gateMs ?? 0;
-  const endedWell = outcome === 'ready' || outcome === 'degraded';
-  const starts = services.flatMap(({ attempts }) => attempts.map(({ requestedMs }) => requestedMs));
-  return { until: endedWell ? Math.max(gate, ...starts) : gate, waits: chain.filter(({ to }) => to <= gate) };
-}
-
-/** What a legend has to explain, in its order. */
-export function legendOf({ prerequisites, services, cluster }: Timeline): {
-  readonly bars: readonly Look[];
-  readonly marks: readonly Mark['look'][];
-} {
-  const lanes = [...prerequisites.lanes, ...services, ...cluster];
-  const bars = new Set(lanes.flatMap(lane => lane.bars.map(({ look }) => look)));
-  const marks = new Set(lanes.flatMap(lane => lane.marks.map(({ look }) => look)));
-  return {
-    bars: (Object.keys(lookWords) as Look[]).filter(look => bars.has(look)),
-    marks: (['ready', 'failed'] as const).filter(look => marks.has(look)),
-  };
-}
-
-export const markWords: Readonly<Record<Mark['look'], string>> = { ready: 'ready', failed: 'failed' };
-
-/** What is left out there; empty: all is to scale. */
-export function wordsOfBreaks({ breaks }: Pick<Axis, 'breaks'>): string {
-  return breaks.length === 0 ? '' : `${formatDuration(total(breaks))} without any change, drawn short`;
-}
-
-function describeLongest(chain: readonly ChainSegment[], until: Milliseconds): string {
+function longestWords(chain: readonly ChainSegment[], until: Milliseconds): string {
   const [first] = longestOf(chain);
   if (!first) return '';
-  const { name, words, took } = first;
-  const share = Math.round((100 * took) / until);
-  const part = share >= 99 ? 'nearly all of the run' : `${share} % of the run`;
-  return `${name === '' ? '' : `${name}, `}${formatDuration(took)}, ${part}: ${words}`;
+  const share = Math.round((100 * first.took) / until);
+  const part = share >= 99 ? 'nearly all' : `${share} %`;
+  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the run: ${first.words}`;
 }
 
-function momentsOf(report: Report, { events, end }: Spans): MarkedMoment[] {
-  const { deadlineMs, outcome } = report;
+function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
   const wait = gateWaitOf(report);
-  const required: MarkedMoment[] =
-    wait && wait.optional.length > 0
-      ? [{ at: wait.requiredAt, look: 'gate', words: `required met, ${formatDuration(wait.requiredAt)}` }]
-      : [];
-  const late =
-    events.find(event => event.type === 'prerequisite-late' && event.limit === 'deadline') ??
-    // systemd's queue had used it up.
-    (outcome === 'late' && !events.some(({ type }) => type === 'prerequisite-late') ? end : undefined);
-  const words = `deadline ${formatDuration(deadlineMs)}`;
-  const deadline: MarkedMoment[] = late ? [{ at: late.at, look: 'limit', words }] : [];
-  return [...required, ...events.flatMap(momentIn), ...deadline].sort((one, other) => one.at - other.at);
-}
-
-function momentIn(event: ToldEvent): MarkedMoment[] {
-  const { at } = event;
-  switch (event.type) {
-    case 'gate-passed':
-      return [{ at, look: 'gate', words: `start allowed, ${formatDuration(at)}` }];
-    case 'stack-retry':
-      return [{ at, look: 'event', words: `attempt ${event.attempt} of the stack` }];
-    case 'config-reloaded':
-      return [{ at, look: 'event', words: 'file read again' }];
-    case 'stop-requested': {
-      const known = Object.entries(stopMeaning).find(([cause]) => cause === event.cause);
-      return [{ at, look: 'event', words: known?.[1] ?? event.cause }];
-    }
-    default:
-      return [];
+  if (wait?.optional.length)
+    yield { at: wait.requiredAt, look: 'gate', words: timed('required met, ', wait.requiredAt) };
+  const stops = new Map(Object.entries(stopMeaning));
+  for (const event of events) {
+    const { at, type } = event;
+    if (type === 'gate-passed') yield { at, look: 'gate', words: `start allowed, ${formatDuration(at)}` };
+    if (type === 'stack-retry') yield { at, look: 'event', words: `attempt ${event.attempt} of the stack` };
+    if (type === 'config-reloaded') yield { at, look: 'event', words: 'file read again' };
+    if (type === 'stop-requested') yield { at, look: 'event', words: stops.get(event.cause) ?? event.cause };
   }
+  const late = events.filter(event => event.type === 'prerequisite-late');
+  // If no prerequisite was late, systemd's queue has used up the time.
+  const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
+  if (deadline) yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
 }
 
 /** The rows of the prerequisites, in the order in which they were met; those that never were come last. */
 function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+  const { prerequisites, services, gateMs, durationMs } = report;
   const byName = Map.groupBy(spans.prerequisites, ({ name }) => name);
-  const until = waitedUntil(report);
-  return report.prerequisites
-    .toSorted((one, other) => rank(one) - rank(other) || settledAt(one) - settledAt(other))
-    .map(each => {
-      const own = byName.get(each.name) ?? [];
-      const end = each.requiredBy.length > 0 ? report.durationMs : until;
-      return {
-        name: each.name,
-        note: noteOf(each),
-        verdict: verdictOfPrerequisite(each),
-        facts: factsOf(each),
-        log: [],
-        bars: coarsen([...own.map(waitBar), ...heldBars(own, end)]),
-        marks: own.flatMap(unmetMark),
-        critical: criticalOf(each.name, chain),
-      };
-    });
-}
-
-function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
-  const byName = Map.groupBy(spans.services, ({ name }) => name);
-  return report.services.map(service => {
-    const own = byName.get(service.unit) ?? [];
+  const waitedUntil = gateMs ?? Math.min(durationMs, ...services.flatMap(({ requestedMs }) => requestedMs ?? []));
+  const rank = (row: ReportedPrerequisite) => (['met', 'skipped'].includes(row.state) ? 0 : 1 + Number(row.required));
+  const sorted = prerequisites.toSorted((one, other) => rank(one) - rank(other) || settledAt(one) - settledAt(other));
+  return sorted.map(row => {
+    const { name, text, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
+    const own = byName.get(name) ?? [];
+    const met = gapsAfter(own, ({ end }) => end === 'done', isForCorosync(row) ? waitedUntil : durationMs);
+    const held = met.map((gap): Bar => ({ ...gap, look: 'held', words: `met for ${formatDuration(lengthOf(gap))}` }));
+    const times = [(watchedMs ?? 0) >= 100 && timed('first checked after ', watchedMs), timed('timeout ', timeoutMs)];
     return {
-      name: service.unit,
-      note: serviceNote(service, wasTakenBack(own)),
-      verdict: serviceVerdicts[service.state],
-      facts: serviceFacts(service),
-      log: (service.log.length > 0 ? service.log : (service.attempts.at(-1)?.log ?? [])).slice(-mostLogLines),
-      bars: coarsen([...own.map(serviceBar), ...worksBars(service, own, report.durationMs)]),
-      marks: own.flatMap(serviceMark),
-      critical: criticalOf(service.unit, chain),
+      name,
+      note: noteOf(row),
+      verdict: verdictOfPrerequisite(row),
+      facts: present(text, detail, state !== 'met' && hint, ...times, ...marksOf({ requiredBy })),
+      log: [],
+      bars: coarsen([...own.map(barOf), ...held]),
+      marks: own.filter(hasFailed).map(span => ({ at: span.to.at, look: 'failed', words: spanWords(span) })),
+      critical: criticalOf(name, chain),
     };
   });
 }
 
-const mostLogLines = 20;
-
-function waitedUntil({ gateMs, durationMs, services }: Report): Milliseconds {
-  const requested = services.flatMap(({ requestedMs }) => requestedMs ?? []);
-  return gateMs ?? Math.min(durationMs, ...requested);
+function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+  // The service was active, or systemd has restarted it.
+  const endsReady = ({ kind, end }: Span) => (kind === 'readiness' || kind === 'lost') && end === 'done';
+  return report.services.map(service => {
+    const { unit, state, detail, log, attempts, requestedMs: requested, activeMs: active, readyMs: ready } = service;
+    const own = spans.services.filter(({ name }) => name === unit);
+    const [before, last] = own.slice(-2);
+    const wasTakenBack = last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
+    const works = gapsAfter(own, endsReady, state === 'ready' ? report.durationMs : 0);
+    const times = Object.entries({ requested, active, ready }).map(([what, at]) => timed(`${what} after `, at));
+    const failures = attempts.map((one, index) => (one.jobResult ?? 'done') !== 'done' && attemptWords(one, index + 1));
+    return {
+      name: unit,
+      note: serviceNote(service, wasTakenBack),
+      verdict: serviceVerdicts[state],
+      facts: present(detail, present(...times).join(', '), ...failures),
+      log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-mostLogLines),
+      bars: coarsen([...own.map(barOf), ...works.map((gap): Bar => ({ ...gap, look: 'held', words: 'works' }))]),
+      marks: own.flatMap((span): Mark[] => {
+        if (hasFailed(span)) return [{ at: span.to.at, look: 'failed', words: span.words || 'failed' }];
+        return endsReady(span) ? [{ at: span.to.at, look: 'ready', words: timed('ready after ', span.to.at) }] : [];
+      }),
+      critical: criticalOf(unit, chain),
+    };
+  });
 }
 
-function rank({ state, required }: ReportedPrerequisite): number {
-  if (state === 'met' || state === 'skipped') return 0;
-  return required ? 2 : 1;
+/** When it was met or worked: from each span that ended well until it was lost or stopped, or else `until`. */
+function gapsAfter(spans: readonly Span[], endsWell: (span: Span) => boolean, until: Milliseconds): Stretch[] {
+  return spans
+    .flatMap((span, index) => (endsWell(span) ? { from: span.to.at, to: spans[index + 1]?.from.at ?? until } : []))
+    .filter(({ from, to }) => to > from);
 }
 
-function criticalOf(name: string, chain: readonly ChainSegment[]): Lane['critical'] {
-  const until = chain.at(-1)?.to ?? 0;
+function barOf(span: Span): Bar {
+  const words = `${formatDuration(span.to.at - span.from.at)}: ${spanWords(span)}`;
+  return { from: span.from.at, to: span.to.at, look: lookOf(span.kind, hasFailed(span)), words };
+}
+
+function criticalOf(name: string, chain: readonly ChainSegment[]): readonly Stretch[] {
   const own = chain.filter(segment => segment.name === name).map(({ from, to }) => ({ from, to }));
-  return joinShort(own, until);
+  return joinShort(own, chain.at(-1)?.to ?? 0);
 }
 
-function waitBar(span: Span): Bar {
-  const { kind, end } = span;
-  return barOf(span, kind === 'stable' ? 'stable' : end === 'late' || end === 'broken' ? 'late' : 'wait');
-}
-
-function barOf(span: Span, look: Look): Bar {
-  const [from, to] = [span.from.at, span.to.at];
-  return { from, to, look, words: `${formatDuration(to - from)}: ${spanWords(span)}` };
-}
-
-/** From when it was met until it was lost, or until nobody asked any more. */
-function heldBars(own: readonly Span[], until: Milliseconds): Bar[] {
-  return own.flatMap((span, index) => {
-    const next = own[index + 1]?.from.at ?? until;
-    if (span.end !== 'done' || next <= span.to.at) return [];
-    return [{ from: span.to.at, to: next, look: 'held', words: `met for ${formatDuration(next - span.to.at)}` }];
-  });
-}
-
-function unmetMark(span: Span): Mark[] {
-  const isOver = span.end === 'late' || span.end === 'broken';
-  return isOver ? [{ at: span.to.at, look: 'failed', words: spanWords(span) }] : [];
-}
-
-const serviceLooks: Readonly<Record<Span['kind'], Look>> = {
-  unmet: 'wait',
-  stable: 'stable',
-  queued: 'queued',
-  start: 'start',
-  backoff: 'pause',
-  requires: 'wait',
-  readiness: 'readiness',
-  lost: 'late',
-  stop: 'stop',
+/** The rows about the cluster by their names. Empty words: there is nothing to show. */
+const clusterRows: Readonly<Record<string, (cluster: ToldCluster) => [words: string, verdict: Verdict]>> = {
+  quorum: ({ quorate, waitForAll }) => {
+    if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
+    return [quorate ? 'quorate' : '', 'good'];
+  },
+  DC: ({ dc }) => [dc ?? '', 'none'],
+  'this node': node => [present(node.standby && 'standby', node.maintenance && 'maintenance').join(', '), 'doubtful'],
 };
-
-function serviceBar(span: Span): Bar {
-  return barOf(span, span.kind === 'start' && span.end === 'failed' ? 'failed' : serviceLooks[span.kind]);
-}
-
-/** What ends with a service that is ready: it is active, or started again by systemd. */
-const provesToWork: ReadonlySet<Span['kind']> = new Set(['readiness', 'lost']);
-
-function serviceMark({ kind, end, to, words }: Span): Mark[] {
-  if (end === 'failed') return [{ at: to.at, look: 'failed', words: words || 'failed' }];
-  if (!provesToWork.has(kind) || end !== 'done') return [];
-  return [{ at: to.at, look: 'ready', words: `ready after ${formatDuration(to.at)}` }];
-}
-
-/** From when it was ready until it was stopped again, or until the end of a run in which it stayed so. */
-function worksBars({ state }: ReportedService, own: readonly Span[], until: Milliseconds): Bar[] {
-  return own.flatMap(({ kind, end, to }, index) => {
-    if (!provesToWork.has(kind) || end !== 'done') return [];
-    const next = own[index + 1]?.from.at ?? (state === 'ready' ? until : to.at);
-    return next > to.at ? [{ from: to.at, to: next, look: 'held', words: 'works' }] : [];
-  });
-}
-
-/** Nothing was wrong with it: it was stopped since what comes after it did not start. */
-function wasTakenBack(own: readonly Span[]): boolean {
-  const [before, last] = own.slice(-2);
-  return last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
-}
-
-function serviceFacts({ requestedMs, activeMs, readyMs, detail, attempts }: ReportedService): string[] {
-  const times = [
-    requestedMs === null ? '' : `requested after ${formatDuration(requestedMs)}`,
-    activeMs === null ? '' : `active after ${formatDuration(activeMs)}`,
-    readyMs === null ? '' : `ready after ${formatDuration(readyMs)}`,
-  ];
-  const failed = attempts.flatMap((attempt, index) =>
-    attempt.jobResult === null || attempt.jobResult === 'done' ? [] : [attemptWords(attempt, index + 1)],
-  );
-  return [detail, times.filter(Boolean).join(', '), ...failed].filter(fact => fact !== '');
-}
-
-type View = ToldOf<'cluster-observed'>['cluster'];
-
-interface Fact {
-  readonly name: string;
-  /** Empty: nothing to tell. */
-  readonly read: (view: View) => string;
-  readonly verdict: (words: string) => Verdict;
-}
-
-const facts: readonly Fact[] = [
-  {
-    name: 'quorum',
-    read: ({ quorate, waitForAll }) => {
-      if (quorate === true) return 'quorate';
-      if (quorate !== false) return '';
-      return waitForAll === true ? 'waits for all nodes' : 'not quorate';
-    },
-    verdict: words => (words === 'quorate' ? 'good' : 'doubtful'),
-  },
-  { name: 'DC', read: ({ dc }) => dc ?? '', verdict: () => 'none' },
-  {
-    name: 'this node',
-    read: ({ standby, maintenance }) =>
-      [standby === true ? 'standby' : '', maintenance === true ? 'maintenance' : ''].filter(Boolean).join(', '),
-    verdict: () => 'doubtful',
-  },
-];
 
 /** What the cluster said of itself, from when it said so. */
 function clusterLanes({ events, end }: Spans): Lane[] {
   const views = events.filter(event => event.type === 'cluster-observed');
-  return facts.flatMap(fact => {
+  return Object.entries(clusterRows).flatMap(([name, read]) => {
     const bars: Bar[] = [];
+    let verdict: Verdict = 'none';
     for (const [index, { at, cluster }] of views.entries()) {
-      const words = fact.read(cluster);
-      const to = views[index + 1]?.at ?? end.at;
-      const last = bars.at(-1);
-      if (words !== '' && last?.words === words && last.to === at) bars[bars.length - 1] = { ...last, to };
-      else if (words !== '')
-        bars.push({ from: at, to, look: fact.verdict(words) === 'doubtful' ? 'doubt' : 'state', words });
+      const [words, now] = read(cluster);
+      if (words === '') continue;
+      verdict = now;
+      const same = bars.at(-1)?.words === words && bars.at(-1)?.to === at ? bars.pop() : undefined;
+      const look = verdict === 'doubtful' ? 'doubt' : 'state';
+      bars.push({ from: same?.from ?? at, to: (views[index + 1] ?? end).at, look, words });
     }
-    const last = bars.at(-1);
-    return last ? [laneOf(fact, bars, last)] : [];
+    const facts = bars.slice(-10).map(({ words, from }) => `${words}, known after ${formatDuration(from)}`);
+    const note = facts.at(-1);
+    return note ? { name, note, verdict, facts, log: [], bars: coarsen(bars), marks: [], critical: [] } : [];
   });
 }
 
-function laneOf({ name, verdict }: Fact, bars: readonly Bar[], last: Bar): Lane {
-  const known = (at: Milliseconds) => `known after ${formatDuration(at)}`;
-  return {
-    name,
-    note: `${last.words}, ${known(last.from)}`,
-    verdict: verdict(last.words),
-    facts: bars.slice(-10).map(({ words, from }) => `${words}, ${known(from)}`),
-    log: [],
-    bars: coarsen(bars),
-    marks: [],
-    critical: [],
-  };
+/** Joins neighbours that are too short to be told apart, with the words of the longest. */
+function joinShort<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
+  if (parts.length <= mostBars) return parts;
+  const joined: (Stretch & { longest: Part })[] = [];
+  for (const part of parts) {
+    const isNear = part.to - (joined.at(-1)?.from ?? -Infinity) <= until / mostBars;
+    const { from = part.from, longest = part } = (isNear ? joined.pop() : undefined) ?? {};
+    joined.push({ from, to: part.to, longest: lengthOf(part) > lengthOf(longest) ? part : longest });
+  }
+  return joined.map(({ longest, ...stretch }) => ({ ...longest, ...stretch }));
 }
 
-interface Folded {
-  readonly lanes: readonly Lane[];
-  /** Those that have no row of their own; empty: all have. */
-  readonly hidden: readonly Lane[];
-  /** `270 more, all met within 40ms`. */
-  readonly words: string;
+/** In a row with more bars than can be told apart, neighbours of one look become one. */
+function coarsen(bars: readonly Bar[]): readonly Bar[] {
+  if (bars.length <= mostBars) return bars;
+  const width = Math.max(...bars.map(({ to }) => to)) / mostBars;
+  return Array.from(Map.groupBy(bars, ({ look, from }) => `${look} ${Math.floor(from / width)}`).values(), near =>
+    near.reduce((first, { to }) => ({ ...first, to, words: `${near.length} times in short` })),
+  );
 }
 
-/** A picture with more rows is unreadable. */
-const mostLanes = 24;
-
-/** How many unmet prerequisites that look the same get a row each. */
-const mostAlike = 3;
-
-/** Keeps what the run waited for, what went wrong and what took longest; what was met soonest, and what repeats others, goes into one line. */
-function foldLanes(lanes: readonly Lane[], until: Milliseconds): Folded {
+/** Keeps what the run waited for, what went wrong and what took longest. Quick and repeated ones share one line. */
+function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
   if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
-  const repeats = new Set(
-    [...Map.groupBy(lanes, lane => lookOf(lane, until)).values()].flatMap(([first, ...others]) =>
-      first?.verdict === 'good' ? [] : others.slice(mostAlike - 1),
-    ),
-  );
+  // Two rows look the same if they agree to a hundredth of the picture.
+  const place = (at: Milliseconds) => Math.round((100 * at) / until);
+  const shapeOf = (lane: Lane) =>
+    lane.verdict + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
+  const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));
+  const wasLost = ({ bars }: Lane) => bars.filter(({ look }) => look === 'wait' || look === 'late').length > 1;
+  const waitOf = ({ bars }: Lane) => total(bars.filter(({ look }) => look !== 'held'));
   const matters = (lane: Lane) =>
-    lane.critical.some(({ from, to }) => to - from >= until / 200) || lane.verdict === 'bad' || wasLost(lane);
-  const distinct = lanes.filter(lane => !repeats.has(lane));
-  const longest = distinct.toSorted(
-    (one, other) => Number(matters(other)) - Number(matters(one)) || waitOf(other) - waitOf(one),
-  );
+    lane.critical.some(part => lengthOf(part) >= until / 200) || lane.verdict === 'bad' || wasLost(lane);
+  const longest = lanes
+    .filter(lane => lane.verdict === 'good' || !repeats.has(lane))
+    .sort((one, other) => Number(matters(other)) - Number(matters(one)) || waitOf(other) - waitOf(one));
   const kept = new Set(longest.slice(0, mostLanes).filter(lane => matters(lane) || waitOf(lane) >= until / 100));
   const hidden = lanes.filter(lane => !kept.has(lane));
-  return { lanes: lanes.filter(lane => kept.has(lane)), hidden, words: describe(hidden) };
+  return { lanes: lanes.filter(lane => kept.has(lane)), hidden, words: hiddenWords(hidden) };
 }
 
-/** What an eye can tell of it, to a hundredth of the picture. */
-function lookOf({ verdict, bars }: Lane, until: Milliseconds): string {
-  const place = (at: Milliseconds) => Math.round((100 * at) / until);
-  return [verdict, ...bars.map(({ look, from, to }) => `${look} ${place(from)}-${place(to)}`)].join(' ');
-}
-
-function describe(hidden: readonly Lane[]): string {
+function hiddenWords(hidden: readonly Lane[]): string {
   const met = hidden.filter(({ verdict }) => verdict === 'good');
   const unseen = hidden.filter(({ verdict, bars }) => verdict === 'none' && bars.length === 0).length;
   const unmet = hidden.length - met.length - unseen;
-  const more = `${hidden.length} more`;
-  if (unmet === hidden.length) return `${more}, none of them met`;
-  if (unseen === hidden.length) return `${more}, none of them looked at`;
-  const last = Math.max(0, ...met.map(metAt));
+  if (unmet === hidden.length) return `${unmet} more, none of them met`;
+  if (unseen === hidden.length) return `${unseen} more, none of them looked at`;
+  // Since the start of the run, like every time at which a picture says that something was met.
+  const last = met
+    .flatMap(({ bars }) => bars)
+    .reduce((at, bar) => (bar.look === 'held' ? at : Math.max(at, bar.to)), 0);
   const within = last < 1 ? 'at once' : `within ${formatDuration(last)}`;
-  if (met.length === hidden.length) return `${more}, all met ${within}`;
-  const parts = [
-    met.length > 0 ? `${met.length} met ${within}` : '',
-    unmet > 0 ? `${unmet} not met` : '',
-    unseen > 0 ? `${unseen} not looked at` : '',
-  ];
-  return `${more}: ${parts.filter(part => part !== '').join(', ')}`;
-}
-
-/** Since the beginning of the run, as all that a picture says of when something was met. */
-function metAt({ bars }: Lane): Milliseconds {
-  return Math.max(0, ...bars.flatMap(({ look, to }) => (look === 'held' ? [] : to)));
-}
-
-function wasLost({ bars }: Lane): boolean {
-  return bars.filter(({ look }) => look === 'wait' || look === 'late').length > 1;
-}
-
-function waitOf({ bars }: Lane): Milliseconds {
-  return bars.reduce((sum, { look, from, to }) => (look === 'held' ? sum : sum + to - from), 0);
+  if (met.length === hidden.length) return `${met.length} more, all met ${within}`;
+  const others = [unmet > 0 && `${unmet} not met`, unseen > 0 && `${unseen} not looked at`];
+  return `${hidden.length} more: ${present(met.length > 0 && `${met.length} met ${within}`, ...others).join(', ')}`;
 }

@@ -1,15 +1,16 @@
-/** A run held against others: what got slower or faster than is usual, and what is no longer the same. */
+/** Compares a run with others: what got slower or faster than usual, and what else has changed. */
 import type { Outcome, Trigger } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count, times } from '../lib/words.ts';
 import { runsOf, type KeptBoot, type KeptRun } from './history.ts';
-import { readyAfter, startedSomething } from './key-times.ts';
+import { between, readyAfter, startedSomething } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
+import { present } from './text/layout.ts';
 
 export interface Comparison {
   readonly run: KeptRun;
-  /** The newest first; never empty. */
-  readonly against: readonly KeptRun[];
+  /** The newest first. */
+  readonly against: readonly [KeptRun, ...KeptRun[]];
   /** Of other boots, not like the run: of another trigger, or one that found all running. */
   readonly leftOut: readonly KeptRun[];
   readonly measures: readonly Compared[];
@@ -32,35 +33,31 @@ export interface Compared extends Measure {
   readonly change: 'slower' | 'faster' | 'same' | null;
 }
 
-/** Less is noise: a difference is at least so long, and so much of the shorter time. */
-export const leastDifference: Milliseconds = 1000;
-export const leastPart = 0.2;
+/** A difference counts if it is at least this long, and at least this part of the shorter time. */
+const noise = { duration: 1000, part: 0.2 };
 /** With fewer values nothing is known of what is usual. */
 export const fewest = 5;
 
-/** `spreadFrom`: what is usual is taken from these; for one against one the other boots know it as well. */
+/** `spreadFrom`: the runs that define the usual range. Other boots can supply it when only two runs are compared. */
 export function compare(
   run: KeptRun,
   against: readonly [KeptRun, ...KeptRun[]],
   { spreadFrom = against, leftOut = [] }: { spreadFrom?: readonly KeptRun[]; leftOut?: readonly KeptRun[] } = {},
 ): Comparison {
-  const others = new Map(against.map(other => [other, index(measuresOf(other.report))]));
-  const known = spreadFrom.map(other => others.get(other) ?? index(measuresOf(other.report)));
-  const measures = measuresOf(run.report).map(measure => {
-    const values = valuesOf(measure, [...others.values()]);
-    return compared(measure, values, valuesOf(measure, known));
+  const [valuesOf, spreadOf] = [timesIn(against), timesIn(spreadFrom)];
+  const measures = measuresOf(run.report).map((measure): Compared => {
+    const [values, spread] = [valuesOf(measure), spreadOf(measure)];
+    const usual = quartilesOf(values)?.median ?? null;
+    const quartiles = spread.length >= fewest ? (quartilesOf(spread) ?? null) : null;
+    const change = measure.took === null || usual === null ? null : judge(measure.took, usual, quartiles);
+    return { ...measure, usual, quartiles, samples: values.length, change };
   });
-  const ready = measures.find(({ phase }) => phase === 'ready');
-  const isJudged = against.length > 1 && ready?.change && ready.quartiles;
-  return {
-    run,
-    against,
-    leftOut,
-    measures,
-    differences: differencesOf(run.report, against[0].report),
-    outcomes: countOutcomes(against),
-    outlier: isJudged ? ready.change !== 'same' : null,
-  };
+  const [ready] = measures;
+  const outlier = against.length > 1 && ready?.change && ready.quartiles ? ready.change !== 'same' : null;
+  const outcomes: Partial<Record<Outcome, number>> = {};
+  for (const { report } of against) if (report.outcome) outcomes[report.outcome] = (outcomes[report.outcome] ?? 0) + 1;
+  const differences = differencesOf(run.report, against[0].report);
+  return { run, against, leftOut, measures, differences, outcomes, outlier };
 }
 
 /** The run that a boot is known by: the last one of this trigger that started something. */
@@ -77,41 +74,21 @@ export function isLike(one: KeptRun, other: KeptRun): boolean {
   return one.report.trigger === other.report.trigger && startedSomething(one.report) === startedSomething(other.report);
 }
 
-function compared(measure: Measure, values: readonly Milliseconds[], known: readonly Milliseconds[]): Compared {
-  const { took } = measure;
-  const usual = quartilesOf(values)?.median ?? null;
-  const quartiles = known.length >= fewest ? (quartilesOf(known) ?? null) : null;
-  const change = took === null || usual === null ? null : judge(took, usual, quartiles);
-  return { ...measure, usual, quartiles, samples: values.length, change };
-}
-
 /** Both may be within what is usual, however far apart they are: a device that is there at once or with the next poll. */
 function judge(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
-  const isSmall = Math.abs(now - before) < Math.max(leastDifference, leastPart * Math.min(now, before));
+  const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
   if (isSmall || (quartiles && isUsual(now, quartiles) && isUsual(before, quartiles))) return 'same';
   return now > before ? 'slower' : 'faster';
 }
 
-function index(measures: readonly Measure[]): ReadonlyMap<string, Milliseconds | null> {
-  return new Map(measures.map(measure => [keyOf(measure), measure.took]));
+/** Looks up how long the same thing took in those of the runs that have it. */
+function timesIn(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[] {
+  const keyOf = ({ phase, name }: Measure) => `${phase} ${name}`;
+  const tables = runs.map(({ report }) => new Map(measuresOf(report).map(each => [keyOf(each), each.took])));
+  return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
 }
 
-function valuesOf(measure: Measure, others: readonly ReadonlyMap<string, Milliseconds | null>[]): Milliseconds[] {
-  return others.flatMap(other => other.get(keyOf(measure)) ?? []);
-}
-
-function keyOf({ phase, name }: Measure): string {
-  return `${phase} ${name}`;
-}
-
-function countOutcomes(runs: readonly KeptRun[]): Partial<Record<Outcome, number>> {
-  const counts: Partial<Record<Outcome, number>> = {};
-  for (const { report } of runs) if (report.outcome) counts[report.outcome] = (counts[report.outcome] ?? 0) + 1;
-  return counts;
-}
-
-// What is there in one run and not in the other, or is another thing: everything but the times.
-
+/** Anything but a time that differs between two runs. */
 export interface Difference {
   readonly change: 'new' | 'gone' | 'changed';
   readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
@@ -121,108 +98,66 @@ export interface Difference {
 }
 
 function differencesOf(now: Report, before: Report): Difference[] {
-  return [
-    ...runDifferences(now, before),
-    ...setDifferences(now.prerequisites, before.prerequisites, {
-      what: 'prerequisite',
-      nameOf: ({ name }) => name,
-      tell: ({ text, state }) => `${text}: ${state}`,
-      compare: comparePrerequisites,
-    }),
-    ...setDifferences(now.services, before.services, {
-      what: 'service',
-      nameOf: ({ unit }) => unit,
-      tell: ({ state }) => state,
-      compare: compareServices,
-    }),
-    ...setDifferences(now.findings, before.findings, {
-      what: 'finding',
-      nameOf: ({ code, message }) => `${code}: ${message}`,
-      tell: ({ severity }) => severity,
-      compare: () => [],
-    }),
-  ];
-}
-
-function runDifferences(now: Report, before: Report): Difference[] {
-  const of = (name: string, is: string, was: string): Difference[] =>
-    is === was ? [] : [{ change: 'changed', what: 'run', name, detail: isNow(was, is) }];
-  return [
-    ...of('outcome', now.outcome ?? '', before.outcome ?? ''),
-    ...of('trigger', now.trigger, before.trigger),
-    ...of('version', now.version, before.version),
-    ...of('host', now.host, before.host),
-  ];
-}
-
-interface Kind<Item> {
-  readonly what: Difference['what'];
-  readonly nameOf: (item: Item) => string;
-  readonly tell: (item: Item) => string;
-  /** What is different in one that is in both. */
-  readonly compare: (now: Item, before: Item) => readonly string[];
-}
-
-function setDifferences<Item>(now: readonly Item[], before: readonly Item[], kind: Kind<Item>): Difference[] {
-  const { what, nameOf, tell, compare } = kind;
-  const earlier = new Map(before.map(item => [nameOf(item), item]));
-  const present = new Set(now.map(nameOf));
-  return [
-    ...now.flatMap((item): Difference[] => {
-      const name = nameOf(item);
+  /** `changes` compares an item that both runs have. */
+  function among<Item>(
+    what: Difference['what'],
+    itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
+    changes: (now: Item, before: Item) => string[] = () => [],
+  ): Difference[] {
+    const earlier = new Map(itemsOf(before).map(([name, , item]) => [name, item]));
+    const names = new Set(itemsOf(now).map(([name]) => name));
+    const gone = itemsOf(before).filter(([name]) => !names.has(name));
+    const others = itemsOf(now).flatMap(([name, detail, item]): Difference[] => {
       const old = earlier.get(name);
-      if (old === undefined) return [{ change: 'new', what, name, detail: tell(item) }];
-      return compare(item, old).map(detail => ({ change: 'changed', what, name, detail }));
-    }),
-    ...before
-      .filter(item => !present.has(nameOf(item)))
-      .map((item): Difference => ({ change: 'gone', what, name: nameOf(item), detail: tell(item) })),
-  ];
-}
-
-function comparePrerequisites(now: ReportedPrerequisite, before: ReportedPrerequisite): string[] {
+      if (old === undefined) return [{ change: 'new', what, name, detail }];
+      return changes(item, old).map(detail => ({ change: 'changed', what, name, detail }));
+    });
+    return [...others, ...gone.map(([name, detail]): Difference => ({ change: 'gone', what, name, detail }))];
+  }
+  const keys = ['outcome', 'trigger', 'version', 'host'] as const;
   return [
-    ...(now.text === before.text ? [] : [isNow(before.text, now.text)]),
-    ...(now.required === before.required ? [] : [now.required ? 'now required' : 'no longer required']),
-    ...(now.state === before.state ? [] : [isNow(before.state, now.state)]),
-    ...(now.lost === before.lost ? [] : [`lost ${times(now.lost)}, before ${before.lost}`]),
+    ...among('run', run => keys.map(key => [key, '', run[key] ?? '']), changed),
+    ...among(
+      'prerequisite',
+      run => run.prerequisites.map(one => [one.name, `${one.text}: ${one.state}`, one]),
+      prerequisiteChanges,
+    ),
+    ...among('service', run => run.services.map(one => [one.unit, one.state, one]), serviceChanges),
+    ...among('finding', run => run.findings.map(one => [`${one.code}: ${one.message}`, one.severity, one])),
   ];
 }
 
-function compareServices(now: ReportedService, before: ReportedService): string[] {
-  const starts = now.attempts.length;
-  const startsBefore = before.attempts.length;
+function prerequisiteChanges(now: ReportedPrerequisite, before: ReportedPrerequisite): string[] {
+  const need = now.required !== before.required && (now.required ? 'now required' : 'no longer required');
+  const losses = now.lost !== before.lost && `lost ${times(now.lost)}, before ${before.lost}`;
+  return present(...changed(now.text, before.text), need, ...changed(now.state, before.state), losses);
+}
+
+function serviceChanges(now: ReportedService, before: ReportedService): string[] {
+  const [starts, earlier] = [now.attempts.length, before.attempts.length];
+  const attempts = starts !== earlier && starts + earlier >= 2 && `${count(starts, 'attempt')}, before ${earlier}`;
   const how = ({ foundActive }: ReportedService) => (foundActive ? 'found running' : 'not found running');
-  return [
-    ...(now.state === before.state ? [] : [isNow(before.state, now.state)]),
-    ...(now.foundActive === before.foundActive ? [] : [isNow(how(before), how(now))]),
-    ...(starts === startsBefore || starts + startsBefore < 2
-      ? []
-      : [`${count(starts, 'attempt')}, before ${startsBefore}`]),
-  ];
+  return present(...changed(now.state, before.state), ...changed(how(now), how(before)), attempts);
 }
 
-function isNow(was: string, is: string): string {
-  return `${is}, before ${was}`;
+function changed(now: string, before: string): string[] {
+  return now === before ? [] : [`${now}, before ${before}`];
 }
 
-// The times of a run that can be held against those of another.
-
-/**
- * `ready`: the last service was proved to work; `gate`: all prerequisites held at once; `wait` for a prerequisite; of a service
- * `start`: requested to active, and `verify`: active to proved to work.
- */
-export type Phase = 'ready' | 'gate' | 'wait' | 'start' | 'verify';
-
+/** A time of a run that can be compared with that of another run. */
 interface Measure {
-  readonly phase: Phase;
+  /**
+   * `ready`: the last service was proved to work. `gate`: all prerequisites held at once. `wait`: for a prerequisite.
+   * `start`: from requested to active. `verify`: from active to proved to work.
+   */
+  readonly phase: 'ready' | 'gate' | 'wait' | 'start' | 'verify';
   /** The prerequisite or the unit; empty for the whole run. */
   readonly name: string;
   /** Null: there is no such time in this run. */
   readonly took: Milliseconds | null;
 }
 
-/** In the order of a run. What was found running has no times of its own. */
+/** `ready` first, then in the order of a run. What was found running has no times of its own. */
 function measuresOf(report: Report): Measure[] {
   return [
     { phase: 'ready', name: '', took: readyAfter(report) },
@@ -237,10 +172,6 @@ function measuresOf(report: Report): Measure[] {
   ];
 }
 
-function between(from: Milliseconds | null, to: Milliseconds | null): Milliseconds | null {
-  return from === null || to === null ? null : to - from;
-}
-
 /** Half of the values lie between `lower` and `upper`, half of them below `median`. */
 export interface Quartiles {
   readonly lower: number;
@@ -248,7 +179,7 @@ export interface Quartiles {
   readonly upper: number;
 }
 
-/** Between two values in proportion; undefined of no values. */
+/** Interpolates between values. Undefined if there are none. */
 export function quartilesOf(values: readonly number[]): Quartiles | undefined {
   const sorted = values.toSorted((one, other) => one - other);
   const at = (part: number) => {
@@ -260,7 +191,7 @@ export function quartilesOf(values: readonly number[]): Quartiles | undefined {
   return sorted.length === 0 ? undefined : { lower: at(0.25), median: at(0.5), upper: at(0.75) };
 }
 
-/** Not so far out that it would be an odd one: within one and a half of the distance between the quartiles from them (Tukey). */
+/** No outlier by Tukey's rule: within 1.5 interquartile ranges of the quartiles. */
 export function isUsual(value: number, { lower, upper }: Quartiles): boolean {
   const margin = 1.5 * (upper - lower);
   return value >= lower - margin && value <= upper + margin;

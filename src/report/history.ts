@@ -3,12 +3,12 @@ import * as z from 'zod/mini';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
 import type { Files } from '../ports.ts';
-import { parseJson, reportSchema } from './json.ts';
-import type { Report } from './report.ts';
+import { parseJson } from './json.ts';
+import { reportSchema, type Report } from './report.ts';
 
 /** The newest runs of a boot, and the newest boots, that are kept. */
 export const mostRuns = 20;
-export const mostBoots = 50;
+const mostBoots = 50;
 
 export interface BootRecord {
   readonly schema: 'muster.boot/1';
@@ -45,7 +45,8 @@ export async function addRun(history: History, report: Report): Promise<boolean>
     return false;
   }
   const name = `${bootId}.json`;
-  // Whether each of them is a report is for who reads it: to check twenty large ones took 100 MB.
+  // Earlier runs stay: a late first run is started again, and a run by hand must not replace that of the boot.
+  // Only readers validate them, because validating twenty large ones took 100 MB.
   const earlier = (await readFile(history, name))?.runs ?? [];
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
   try {
@@ -60,36 +61,17 @@ export async function addRun(history: History, report: Report): Promise<boolean>
 
 /** The last run of all that are kept. */
 export async function readLastRun(history: History): Promise<Report | undefined> {
-  for (const { name } of newestFirst(await list(history))) {
+  for (const name of (await list(history)).filter(isRecordName)) {
     const record = await readRecord(history, name);
     if (record) return record.runs.at(-1);
   }
   return undefined;
 }
 
-/**
- * The runs of a boot, counted as journalctl counts: 0 is the current one, -1 the one before. Undefined when muster did
- * not run in it, or when nothing is kept of it.
- */
-export async function readBoot(
-  history: History,
-  offset: number,
-  currentBootId: string,
-): Promise<BootRecord | undefined> {
-  const current = `${currentBootId}.json`;
-  if (offset === 0) return readRecord(history, current);
-  let left = -offset;
-  for (const { name } of newestFirst(await list(history))) {
-    const record = name === current ? undefined : await readRecord(history, name);
-    if (record && --left === 0) return record;
-  }
-  return undefined;
-}
-
 /** All boots of which something is kept, the newest first. */
 export async function readBoots(history: History): Promise<BootRecord[]> {
-  const files = newestFirst(await list(history));
-  const records = await Promise.all(files.map(({ name }) => readRecord(history, name)));
+  const names = (await list(history)).filter(isRecordName);
+  const records = await Promise.all(names.map(name => readRecord(history, name)));
   return records.filter(record => record !== undefined);
 }
 
@@ -97,40 +79,30 @@ async function readRecord(history: History, name: string): Promise<BootRecord | 
   const file = await readFile(history, name);
   if (!file) return undefined;
   const runs = file.runs.flatMap(run => reportSchema.safeParse(run).data ?? []);
-  if (runs.length === 0) {
-    history.notice('record-skipped', { file: name, reason: notOurs });
-    return undefined;
-  }
   const lost = file.runs.length - runs.length;
-  if (lost > 0) history.notice('runs-skipped', { file: name, lost: String(lost), all: String(file.runs.length) });
-  return { schema: 'muster.boot/1', bootId: file.bootId, runs };
+  if (runs.length === 0) history.notice('record-skipped', { file: name, reason: notOurs });
+  else if (lost > 0) history.notice('runs-skipped', { file: name, lost: String(lost), all: String(file.runs.length) });
+  return runs.length === 0 ? undefined : { schema: 'muster.boot/1', bootId: file.bootId, runs };
 }
 
 /** Its runs as they are written there: any may be damaged. */
-async function readFile(
-  { files, folder, notice }: History,
-  name: string,
-): Promise<z.output<typeof schema> | undefined> {
-  let text: string | undefined;
-  try {
-    text = await files.read(`${folder}/${name}`, Infinity);
-  } catch (error) {
-    notice('record-skipped', { file: name, reason: messageOf(error) });
-    return undefined;
-  }
+async function readFile(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
+  const skip = (reason: string) => history.notice('record-skipped', { file: name, reason });
+  const reading = history.files.read(`${history.folder}/${name}`, Infinity);
+  const text = await reading.catch((error: unknown) => skip(messageOf(error)));
   if (text === undefined) return undefined;
   const file = schema.safeParse(parseJson(text));
-  if (!file.success) notice('record-skipped', { file: name, reason: notOurs });
+  if (!file.success) skip(notOurs);
   return file.data;
 }
 
 const notOurs = "it is not a record of muster's (schema muster.boot/1), or damaged";
 
 async function forgetOldBoots(history: History, justWritten: string): Promise<void> {
-  const files = await list(history);
-  const others = newestFirst(files).filter(({ name }) => name !== justWritten);
-  const halfWritten = files.filter(({ name }) => temporaryPattern.test(name));
-  for (const { name } of [...others.slice(mostBoots - 1), ...halfWritten]) {
+  const names = await list(history);
+  const others = names.filter(name => isRecordName(name) && name !== justWritten);
+  const halfWritten = names.filter(name => temporaryPattern.test(name));
+  for (const name of [...others.slice(mostBoots - 1), ...halfWritten]) {
     try {
       await history.files.remove(`${history.folder}/${name}`);
     } catch (error) {
@@ -139,40 +111,30 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
   }
 }
 
-interface StoredFile {
-  readonly name: string;
-  readonly modifiedMs: number;
-}
-
-async function list({ files, folder, notice }: History): Promise<readonly StoredFile[]> {
+/** The names of the files, the newest first. */
+async function list({ files, folder, notice }: History): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {
       const entry = await files.entry(`${folder}/${name}`);
       return entry?.type === 'file' || entry?.type === 'symlink' ? [{ name, modifiedMs: entry.modifiedAt }] : [];
     });
-    return (await Promise.all(found)).flat();
+    const all = (await Promise.all(found)).flat();
+    return all.sort((one, other) => other.modifiedMs - one.modifiedMs).map(({ name }) => name);
   } catch (error) {
     notice('records-unlisted', { reason: messageOf(error) });
     return [];
   }
 }
 
-function newestFirst(files: readonly StoredFile[]): StoredFile[] {
-  return files.filter(isRecordName).sort((one, other) => other.modifiedMs - one.modifiedMs);
-}
-
-function isRecordName({ name }: StoredFile): boolean {
+function isRecordName(name: string): boolean {
   return name.endsWith('.json') && bootIdPattern.test(name.slice(0, -'.json'.length));
 }
 
 // The runs that are kept, by boot, and how a user names one of them.
 
-export interface KeptBoot {
+export interface KeptBoot extends Omit<BootRecord, 'schema'> {
   /** As journalctl counts, over the boots of which a run is kept: 0 is the current one, -1 the one before. */
   readonly offset: number;
-  readonly bootId: string;
-  /** In the order they ran; never empty. */
-  readonly runs: readonly Report[];
 }
 
 export interface KeptRun {

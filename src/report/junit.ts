@@ -2,168 +2,114 @@
  * The report as a JUnit file, which CI systems show: one suite each for the run with its services, the prerequisites and the findings. It is
  * valid by Jenkins' schema, and by Ant's but for the type of what was skipped. So a case has no `system-out`, and `testsuites` no attributes.
  */
-import type { Finding } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { between } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
-import { safeLine } from './text/layout.ts';
-import { meaningOf } from './words/outcome.ts';
-import { isUnseen } from './words/prerequisite.ts';
+import { escapeXml, prefixed, present, safeLine } from './text/layout.ts';
+import { endedWell, meaningOf } from './words/outcome.ts';
+import { isUnseen, verdictOfPrerequisite } from './words/stage.ts';
 
 interface Case {
   readonly name: string;
   readonly tookMs: Milliseconds;
-  readonly result: Result | undefined;
-  /** One line for a case that passed. */
-  readonly note: string;
-}
-
-interface Result {
-  readonly as: 'failure' | 'skipped';
+  /** Undefined if it passed. Otherwise the element with the type, the message and the body. */
+  readonly as: 'failure' | 'skipped' | undefined;
   readonly type: string;
   readonly message: string;
   readonly body: readonly string[];
+  /** For the output of its suite, which is all that shows of a case that passed. */
+  readonly note: string;
 }
 
-interface Suite {
-  readonly name: string;
-  readonly tookMs: Milliseconds;
-  readonly cases: readonly Case[];
-}
+type Suite = readonly [name: string, tookMs: Milliseconds, cases: readonly Case[]];
 
 export function renderJunit(report: Report): string {
+  const { durationMs, gateMs, prerequisites, services, findings } = report;
   const suites: Suite[] = [
-    { name: 'run', tookMs: report.durationMs, cases: [runCase(report)] },
-    {
-      name: 'prerequisites',
-      tookMs: report.gateMs ?? report.durationMs,
-      cases: report.prerequisites.map(prerequisiteCase),
-    },
-    {
-      name: 'services',
-      tookMs: report.durationMs - (report.gateMs ?? 0),
-      cases: report.services.map(one => serviceCase(one, report)),
-    },
-    { name: 'findings', tookMs: 0, cases: numbered(report.findings.map(findingCase)) },
+    ['muster.run', durationMs, [runCase(report)]],
+    ['muster.prerequisites', gateMs ?? durationMs, prerequisites.map(prerequisiteCase)],
+    ['muster.services', durationMs - (gateMs ?? 0), services.map(one => serviceCase(one, report))],
+    ['muster.findings', 0, findingCases(findings)],
   ];
-  const body = suites
-    .filter(({ cases }) => cases.length > 0)
-    .map((suite, id) => suiteElement(suite, id, report))
-    .join('');
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${body}</testsuites>\n`;
+  const body = suites.filter(([, , cases]) => cases.length > 0).map((suite, id) => suiteElement(suite, id, report));
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${body.join('')}</testsuites>\n`;
 }
 
 function runCase(report: Report): Case {
   const { outcome, reason, advice, durationMs, diagnosis } = report;
   const cause = diagnosis?.cause;
-  const body = [reason, cause ? `${cause.message}; ${cause.why}` : '', advice ? `to do: ${advice}` : ''];
-  const failure: Result = { as: 'failure', type: outcome ?? 'unknown', message: reason, body };
+  const body = present(reason, cause && `${cause.message}; ${cause.why}`, prefixed('to do: ', advice));
+  const as = endedWell(report) ? undefined : 'failure';
   const note = outcome ? `${outcome}: ${meaningOf(outcome, report)}` : '';
-  return { name: 'muster up', tookMs: durationMs, result: endedWell(report) ? undefined : failure, note };
+  return { name: 'muster up', tookMs: durationMs, as, type: outcome ?? 'unknown', message: reason, body, note };
 }
 
-/** Of what is optional and missing a build does not fail: it is skipped, with the reason; and so is what nobody looked at. */
+/** One that is optional and missing, or was never checked, does not fail a build: it is skipped, with the reason. */
 function prerequisiteCase(one: ReportedPrerequisite): Case {
-  const { name, text, state, required, waitedMs, detail, hint } = one;
-  const unseen = isUnseen(one);
-  const as = state === 'skipped' || !required || unseen ? 'skipped' : 'failure';
-  const message = unseen ? `not checked: ${text}` : detail || text;
-  const result: Result = { as, type: state, message, body: [text, detail, hint] };
-  return { name, tookMs: waitedMs, result: state === 'met' ? undefined : result, note: `${state}: ${message}` };
+  const { name, text, state, waitedMs, detail, hint } = one;
+  const as = ({ good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const)[
+    verdictOfPrerequisite(one)
+  ];
+  const message = isUnseen(one) ? `not checked: ${text}` : detail || text;
+  return { name, tookMs: waitedMs, as, type: state, message, body: [text, detail, hint], note: `${state}: ${message}` };
 }
 
-/** One that is not there when the run has ended well is not required. */
 function serviceCase(service: ReportedService, report: Report): Case {
   const { unit, state, detail, attempts, requestedMs, readyMs, log } = service;
-  const tries = attempts.map((attempt, index) => [`attempt ${index + 1}: ${attempt.detail}`, ...attempt.log]);
-  const failed = tries.filter((_, index) => attempts[index]?.detail !== '').flat();
-  const result: Result = {
-    as: state === 'skipped' || endedWell(report) ? 'skipped' : 'failure',
-    type: state,
-    message: detail || state,
-    body: [detail, ...failed, ...log],
-  };
-  return {
-    name: unit,
-    tookMs: readyMs === null ? 0 : readyMs - (requestedMs ?? readyMs),
-    result: state === 'ready' ? undefined : result,
-    note: [`${state}: ${detail}`, ...failed].join('\n'),
-  };
+  const failed = attempts.flatMap((one, i) => (one.detail ? [`attempt ${i + 1}: ${one.detail}`, ...one.log] : []));
+  // A service that is missing after a run that ended well is not required.
+  const missing = state === 'skipped' || endedWell(report) ? 'skipped' : 'failure';
+  const as = state === 'ready' ? undefined : missing;
+  const tookMs = between(requestedMs, readyMs) ?? 0;
+  const note = [`${state}: ${detail}`, ...failed].join('\n');
+  return { name: unit, tookMs, as, type: state, message: detail || state, body: [detail, ...failed, ...log], note };
 }
 
-function findingCase({ code, severity, message, remedy }: Finding<string>): Case {
-  const as = severity === 'error' ? 'failure' : 'skipped';
-  return { name: code, tookMs: 0, result: { as, type: severity, message, body: [message, remedy] }, note: '' };
-}
-
-/** GitLab takes cases of one name for one. */
-function numbered(cases: readonly Case[]): Case[] {
-  return cases.map((one, index) => {
-    const before = cases.slice(0, index).filter(({ name }) => name === one.name).length;
-    return before === 0 ? one : { ...one, name: `${one.name} (${before + 1})` };
+function findingCases(findings: Report['findings']): Case[] {
+  return findings.map(({ code, severity, message, remedy }, index) => {
+    // GitLab merges cases with the same name.
+    const before = findings.slice(0, index).filter(other => other.code === code).length;
+    const name = before === 0 ? code : `${code} (${before + 1})`;
+    const as = severity === 'error' ? 'failure' : 'skipped';
+    return { name, tookMs: 0, as, type: severity, message, body: [message, remedy], note: '' };
   });
 }
 
-function endedWell({ outcome }: Report): boolean {
-  return outcome === 'ready' || outcome === 'degraded';
-}
-
-function suiteElement({ name, tookMs, cases }: Suite, id: number, report: Report): string {
-  const counted = (as: Result['as']) => cases.filter(({ result }) => result?.as === as).length;
-  const attributes = {
-    name: `muster.${name}`,
-    package: 'muster',
-    id,
-    timestamp: timestampOf(report.startedAt),
-    hostname: token(report.host) || 'localhost',
-    tests: cases.length,
-    failures: counted('failure'),
-    errors: 0,
-    skipped: counted('skipped'),
-    time: seconds(tookMs),
-  };
-  const notes = cases.flatMap(one => (one.note === '' ? [] : `${one.name}: ${one.note}`));
+function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report): string {
+  const { version, trigger, outcome, exitCode, bootId, startedAt } = report;
+  // Ant's schema wants the wall clock of the node without a zone. The property `startedAt` has the whole time.
+  const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(startedAt)?.[0] ?? '1970-01-01T00:00:00';
+  const hostname = token(report.host) || 'localhost';
+  const counted = (as: Case['as']) => cases.filter(one => one.as === as).length;
+  const counts = { tests: cases.length, failures: counted('failure'), errors: 0, skipped: counted('skipped') };
+  const properties = Object.entries({ version, trigger, outcome, exitCode, bootId, startedAt });
   return [
-    `  <testsuite${written(attributes)}>\n`,
-    `    <properties>\n${properties(report)}    </properties>\n`,
-    ...cases.map(one => caseElement(one, `muster.${name}`)),
-    `    <system-out>${content(notes)}</system-out>\n    <system-err></system-err>\n  </testsuite>\n`,
-  ].join('');
+    `  <testsuite${written({ name, package: 'muster', id, timestamp, hostname, ...counts, time: seconds(tookMs) })}>`,
+    '    <properties>',
+    ...properties.map(([name, value]) => `      <property${written({ name, value: value ?? '' })}/>`),
+    '    </properties>',
+    ...cases.map(one => caseElement(one, name)),
+    `    <system-out>${content(cases.map(one => prefixed(`${one.name}: `, one.note)))}</system-out>`,
+    '    <system-err></system-err>\n  </testsuite>\n',
+  ].join('\n');
 }
 
-function properties({ version, trigger, outcome, exitCode, bootId, startedAt }: Report): string {
-  return Object.entries({ version, trigger, outcome, exitCode, bootId, startedAt })
-    .map(([name, value]) => `      <property${written({ name, value: value ?? '' })}/>\n`)
-    .join('');
-}
-
-function caseElement({ name, tookMs, result }: Case, classname: string): string {
+function caseElement({ name, tookMs, as, type, message, body }: Case, classname: string): string {
   const start = `    <testcase${written({ name: token(name) || '-', classname, time: seconds(tookMs) })}`;
-  if (!result) return `${start}/>\n`;
-  const { as, type, message, body } = result;
-  return `${start}>\n      <${as}${written({ type, message })}>${content(body)}</${as}>\n    </testcase>\n`;
+  if (!as) return `${start}/>`;
+  return `${start}>\n      <${as}${written({ type, message })}>${content(body)}</${as}>\n    </testcase>`;
 }
 
 function written(attributes: Readonly<Record<string, string | number>>): string {
   return Object.entries(attributes)
-    .map(([name, value]) => ` ${name}="${escape(safeLine(String(value)))}"`)
+    .map(([name, value]) => ` ${name}="${escapeXml(String(value))}"`)
     .join('');
 }
 
 /** Lines, each once: a detail is often the reason as well. */
 function content(lines: readonly string[]): string {
   const all = lines.flatMap(line => line.split('\n')).filter(line => line !== '');
-  return escape([...new Set(all)].map(safeLine).join('\n'));
-}
-
-/** What is no character of XML 1.0 cannot even be written as a reference; safeLine has dealt with the control characters. */
-function escape(text: string): string {
-  return text
-    .toWellFormed()
-    .replace(/[\ufffe\uffff]/g, '\ufffd')
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;');
+  return Array.from(new Set(all), escapeXml).join('\n');
 }
 
 /** As the schemas want a name: no blanks around it, and none twice. */
@@ -173,9 +119,4 @@ function token(text: string): string {
 
 function seconds(duration: Milliseconds): string {
   return (Math.max(0, duration) / 1000).toFixed(3);
-}
-
-/** The wall clock of the node, without a zone, as Ant's schema has it; the property `startedAt` has the whole. */
-function timestampOf(startedAt: string): string {
-  return /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(startedAt)?.[0] ?? '1970-01-01T00:00:00';
 }

@@ -5,174 +5,98 @@
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
-import { gateWaitOf } from './gate-wait.ts';
-import { readyAfter } from './key-times.ts';
-import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
+import { between, gateWaitOf, readyAfter } from './key-times.ts';
+import type { Report } from './report.ts';
 import { healthOf, levels } from './status-document.ts';
 import type { StatusView } from './status-view.ts';
-import { safeLine } from './text/layout.ts';
-import { outcomeMeaning } from './words/outcome.ts';
-import { isUnseen } from './words/prerequisite.ts';
+import { prefixed, safeLine } from './text/layout.ts';
+import { bySeverity, outcomeMeaning } from './words/outcome.ts';
+import { isUnseen } from './words/stage.ts';
 
-interface Sample {
-  readonly labels?: Readonly<Record<string, string>>;
-  /** Undefined: not known, and left out. */
-  readonly value: number | undefined;
-}
+/** The help text of each metric, in the order of the output. */
+const helps = {
+  run_info: 'The last run of muster: its version, and whether it ran at boot or was started by hand.',
+  run_outcome: 'How the run ended: 1 for its outcome, 0 for all others.',
+  run_exit_code: 'Exit status of the run.',
+  run_start_time_seconds: 'When the run began, in seconds since the epoch.',
+  run_end_time_seconds: 'When the run ended, in seconds since the epoch.',
+  run_duration_seconds: 'From the start of the run to its end.',
+  run_required_seconds: 'From the start of the run until all required prerequisites held.',
+  run_gate_seconds: 'From the start of the run until corosync might be started: all held or were given up.',
+  run_ready_seconds: 'From the start of the run until the last service was proved to work.',
+  prerequisite_met: 'Whether the prerequisite was met when the run ended.',
+  prerequisite_wait_seconds:
+    'From the first look at the prerequisite until it was met for good, or until the run stopped waiting.',
+  prerequisite_losses: 'How often the prerequisite was lost again after it had been met.',
+  service_ready: 'Whether the service was proved to work.',
+  service_start_attempts: 'How often the start of the service was requested.',
+  service_start_seconds: 'From the first request of the service until systemd called it active.',
+  service_verify_seconds: 'From when systemd called the service active until it was proved to work.',
+  findings: 'What speaks against the set-up of the node, by severity.',
+  cluster_quorate: 'Whether the cluster was quorate when the run ended.',
+  node_health: 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.',
+  node_state: 'The first word of muster status.',
+  node_obstacle: 'What keeps the running cluster from its work.',
+};
+
+/** A value of null or NaN is not known, and left out. */
+type Sample = readonly [name: keyof typeof helps, value: number | boolean | null, labels?: Record<string, string>];
 
 export function renderPrometheus(report: Report): string {
-  return [
-    ...runMetrics(report),
-    ...prerequisiteMetrics(report),
-    ...serviceMetrics(report),
-    ...otherMetrics(report),
-  ].join('');
+  return exposition(samplesOf(report));
 }
 
 /** No name is one of the report, because the collector refuses a metric that two files have. */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
-  return [
-    gauge('node_health', 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.', [
-      { value: levels.indexOf(level) },
-    ]),
-    gauge('node_state', 'The first word of muster status.', [
-      { labels: { state: state.toLowerCase().replaceAll(' ', '-') }, value: 1 },
-    ]),
-    gauge(
-      'node_obstacle',
-      'What keeps the running cluster from its work.',
-      view.obstacles.map(({ code }) => ({ labels: { code }, value: 1 })),
-    ),
-  ].join('');
+  return exposition([
+    ['node_health', levels.indexOf(level)],
+    ['node_state', 1, { state: state.toLowerCase().replaceAll(' ', '-') }],
+    ...view.obstacles.map(({ code }): Sample => ['node_obstacle', 1, { code }]),
+  ]);
 }
 
-function runMetrics(report: Report): string[] {
-  const { version, trigger, outcome, exitCode, durationMs, gateMs, startedAt } = report;
-  const started = millisecondsOf(startedAt);
-  const known = !Number.isNaN(started);
-  const outcomes = Object.keys(outcomeMeaning).map(name => ({
-    labels: { outcome: name },
-    value: yes(name === outcome),
-  }));
-  return [
-    gauge('run_info', 'The last run of muster: its version, and whether it ran at boot or was started by hand.', [
-      { labels: { version, trigger }, value: 1 },
-    ]),
-    gauge('run_outcome', 'How the run ended: 1 for its outcome, 0 for all others.', outcomes),
-    gauge('run_exit_code', 'Exit status of the run.', [{ value: exitCode ?? undefined }]),
-    gauge('run_start_time_seconds', 'When the run began, in seconds since the epoch.', [
-      { value: known ? started / 1000 : undefined },
-    ]),
-    gauge('run_end_time_seconds', 'When the run ended, in seconds since the epoch.', [
-      { value: known ? seconds(started + durationMs) : undefined },
-    ]),
-    gauge('run_duration_seconds', 'From the start of the run to its end.', [{ value: seconds(durationMs) }]),
-    gauge('run_required_seconds', 'From the start of the run until all required prerequisites held.', [
-      { value: seconds(gateWaitOf(report)?.requiredAt ?? null) },
-    ]),
-    gauge('run_gate_seconds', 'From the start of the run until corosync might be started: all held or were given up.', [
-      { value: seconds(gateMs) },
-    ]),
-    gauge('run_ready_seconds', 'From the start of the run until the last service was proved to work.', [
-      { value: seconds(readyAfter(report)) },
-    ]),
-  ];
+function* samplesOf(report: Report): Iterable<Sample> {
+  const seconds = (duration: Milliseconds | null) => (duration === null ? null : Number((duration / 1000).toFixed(6)));
+  const started = millisecondsOf(report.startedAt);
+  yield ['run_info', 1, { version: report.version, trigger: report.trigger }];
+  for (const outcome of Object.keys(outcomeMeaning)) yield ['run_outcome', outcome === report.outcome, { outcome }];
+  yield ['run_exit_code', report.exitCode];
+  yield ['run_start_time_seconds', started / 1000];
+  yield ['run_end_time_seconds', seconds(started + report.durationMs)];
+  yield ['run_duration_seconds', seconds(report.durationMs)];
+  yield ['run_required_seconds', seconds(gateWaitOf(report)?.requiredAt ?? null)];
+  yield ['run_gate_seconds', seconds(report.gateMs)];
+  yield ['run_ready_seconds', seconds(readyAfter(report))];
+  for (const one of report.prerequisites) {
+    const labels = { name: one.name, kind: one.kind, required: String(one.required) };
+    if (!isUnseen(one)) yield ['prerequisite_met', one.state === 'met', labels];
+    if (one.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(one.waitedMs), labels];
+    yield ['prerequisite_losses', one.lost, labels];
+  }
+  for (const { unit, state, attempts, requestedMs, activeMs, readyMs } of report.services) {
+    yield ['service_ready', state === 'ready', { unit }];
+    yield ['service_start_attempts', attempts.length, { unit }];
+    yield ['service_start_seconds', seconds(between(requestedMs, activeMs)), { unit }];
+    yield ['service_verify_seconds', seconds(between(activeMs, readyMs)), { unit }];
+  }
+  for (const [severity, found] of bySeverity(report.findings)) yield ['findings', found.length, { severity }];
+  yield ['cluster_quorate', report.cluster?.quorate ?? null];
 }
 
-function prerequisiteMetrics({ prerequisites }: Report): string[] {
-  const each = (value: (one: ReportedPrerequisite) => number | undefined) =>
-    prerequisites.map(one => ({
-      labels: { name: one.name, kind: one.kind, required: String(one.required) },
-      value: value(one),
-    }));
-  return [
-    gauge(
-      'prerequisite_met',
-      'Whether the prerequisite was met when the run ended.',
-      each(one => (isUnseen(one) ? undefined : yes(one.state === 'met'))),
-    ),
-    gauge(
-      'prerequisite_wait_seconds',
-      'From the first look at the prerequisite until it was met for good, or until the run stopped waiting.',
-      each(({ watchedMs, waitedMs }) => (watchedMs === null ? undefined : seconds(waitedMs))),
-    ),
-    gauge(
-      'prerequisite_losses',
-      'How often the prerequisite was lost again after it had been met.',
-      each(({ lost }) => lost),
-    ),
-  ];
+function exposition(samples: Iterable<Sample>): string {
+  const known = [...samples].filter(([, value]) => value !== null && !Number.isNaN(value));
+  const gauges = Object.entries(helps).map(([name, help]) => {
+    // A duplicate sample would invalidate the whole file.
+    const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [labelSet(labels), value]));
+    const lines = Array.from(own, ([labels, value]) => `muster_${name}${labels} ${Number(value)}\n`);
+    // A HELP without a sample would stand for a metric that is not there.
+    return prefixed(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
+  });
+  return gauges.join('');
 }
 
-function serviceMetrics({ services }: Report): string[] {
-  const each = (value: (one: ReportedService) => number | undefined) =>
-    services.map(one => ({ labels: { unit: one.unit }, value: value(one) }));
-  return [
-    gauge(
-      'service_ready',
-      'Whether the service was proved to work.',
-      each(({ state }) => yes(state === 'ready')),
-    ),
-    gauge(
-      'service_start_attempts',
-      'How often the start of the service was requested.',
-      each(({ attempts }) => attempts.length),
-    ),
-    gauge(
-      'service_start_seconds',
-      'From the first request of the service until systemd called it active.',
-      each(({ requestedMs, activeMs }) => between(requestedMs, activeMs)),
-    ),
-    gauge(
-      'service_verify_seconds',
-      'From when systemd called the service active until it was proved to work.',
-      each(({ activeMs, readyMs }) => between(activeMs, readyMs)),
-    ),
-  ];
-}
-
-function otherMetrics({ findings, cluster }: Report): string[] {
-  const severities = ['error', 'warning', 'note'].map(severity => ({
-    labels: { severity },
-    value: findings.filter(finding => finding.severity === severity).length,
-  }));
-  const quorate = cluster?.quorate ?? undefined;
-  return [
-    gauge('findings', 'What speaks against the set-up of the node, by severity.', severities),
-    gauge('cluster_quorate', 'Whether the cluster was quorate when the run ended.', [
-      { value: quorate === undefined ? undefined : yes(quorate) },
-    ]),
-  ];
-}
-
-/** Nothing at all when no value is known: a HELP without a sample would stand for a metric that is not there. */
-function gauge(name: string, help: string, samples: readonly Sample[]): string {
-  const known = samples.filter(({ value }) => value !== undefined);
-  if (known.length === 0) return '';
-  // One sample twice would cost the whole file.
-  const lines = new Map(known.map(({ labels, value }) => [`muster_${name}${labelSet(labels)}`, value]));
-  const text = Array.from(lines, ([sample, value]) => `${sample} ${value}\n`).join('');
-  return `# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n${text}`;
-}
-
-function labelSet(labels: Sample['labels']): string {
-  const pairs = Object.entries(labels ?? {}).map(([name, value]) => `${name}="${escape(value)}"`);
+function labelSet(labels: Record<string, string> = {}): string {
+  const pairs = Object.entries(labels).map(([name, text]) => `${name}="${safeLine(text).replace(/[\\"]/g, '\\$&')}"`);
   return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
-}
-
-function escape(value: string): string {
-  return safeLine(value).replaceAll('\\', '\\\\').replaceAll('"', '\\"');
-}
-
-function yes(is: boolean): number {
-  return is ? 1 : 0;
-}
-
-function between(from: Milliseconds | null, to: Milliseconds | null): number | undefined {
-  return from === null || to === null ? undefined : seconds(to - from);
-}
-
-function seconds(duration: Milliseconds | null): number | undefined {
-  return duration === null ? undefined : Number((duration / 1000).toFixed(6));
 }

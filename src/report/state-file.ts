@@ -6,34 +6,28 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
 import type { Clock, Files } from '../ports.ts';
-import { parseJson, reportSchema } from './json.ts';
-import type { Report } from './report.ts';
+import { parseJson } from './json.ts';
+import { reportSchema, type Known } from './report.ts';
 import { toReport } from './to-report.ts';
 
 export const stateFileName = 'state.json';
 
-/** Between two writes while events rain. */
+/** The least time between two writes. */
 const pause: Milliseconds = 250;
 
 const schema = z.looseObject({
   schema: z.literal('muster.state/1'),
   pid: z.number(),
+  /** When the report was true, on the monotonic clock of the machine, which all processes share. */
   writtenAtMs: z.number(),
   report: reportSchema,
 });
 
-export interface StateDocument {
-  readonly schema: 'muster.state/1';
-  readonly pid: number;
-  /** On the monotonic clock of the machine, which all processes share: when the report in it was true. */
-  readonly writtenAtMs: Milliseconds;
-  readonly report: Report;
-}
+export type StateDocument = Known<z.infer<typeof schema>>;
 
 /** Undefined when the text is not a state file of this version. */
 export function parseState(json: string): StateDocument | undefined {
-  const result = schema.safeParse(parseJson(json));
-  return result.success ? result.data : undefined;
+  return schema.safeParse(parseJson(json)).data;
 }
 
 export interface StateFileOptions {
@@ -66,19 +60,12 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
   const write = async () => {
     const report = toReport(state, clock.now() - offset);
     if (!report) return;
-    const document: StateDocument = {
-      schema: 'muster.state/1',
-      pid,
-      writtenAtMs: clock.now(),
-      report,
-    };
+    const document: StateDocument = { schema: 'muster.state/1', pid, writtenAtMs: clock.now(), report };
     try {
       await files.write(`${folder}/${stateFileName}`, `${JSON.stringify(document)}\n`);
     } catch (error) {
-      if (told) return;
+      if (!told) notice('state-unwritable', { file: stateFileName, reason: messageOf(error) });
       told = true;
-      const reason = messageOf(error);
-      notice('state-unwritable', { file: stateFileName, reason });
     }
   };
 
@@ -109,6 +96,7 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
 }
 
 // How `muster skip` reaches the run in progress: a request in the runtime folder that names the run it is for.
+// A file needs no socket to be served, and only root can write there.
 
 export const skipFileName = 'skip.json';
 
@@ -118,10 +106,7 @@ export interface RunKey {
   readonly startedAt: string;
 }
 
-export interface SkipRequest {
-  readonly name: string;
-  readonly by: string;
-}
+export type SkipRequest = Known<z.infer<typeof skipSchema>>['requests'][number];
 
 const skipSchema = z.looseObject({
   schema: z.literal('muster.skip/1'),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { timelineOf } from '../../src/pictures/timeline.ts';
-import { gateWait, gateWaitOf, type Settled } from '../../src/report/gate-wait.ts';
+import { gateWait, gateWaitOf, type Settled } from '../../src/report/key-times.ts';
 import { createNarrator } from '../../src/report/live/narrate.ts';
 import { renderPrometheus } from '../../src/report/prometheus.ts';
 import { renderText } from '../../src/report/text/report.ts';

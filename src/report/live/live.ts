@@ -1,16 +1,16 @@
 /** The live view on a terminal. Finished steps scroll by, and what is still in progress is redrawn below them. */
 import { Writable } from 'node:stream';
+import { stripVTControlCharacters } from 'node:util';
 import type { EventSink, RunEvent } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/words.ts';
 import type { Clock } from '../../ports.ts';
-import { clean, cut, padEnd, paint, widthOf, wrap, type Style } from '../text/layout.ts';
-import { lastSeen, waitWords } from '../words/prerequisite.ts';
+import { clean, cut, padEnd, Page, present, widthOf, wrap, type Style } from '../text/layout.ts';
+import { severityVerdicts } from '../words/outcome.ts';
 import { holdUpWords, isAtTheGate, isBusy, isStarting, startHead, unmetPrerequisites, waitHead } from '../words/run.ts';
-import { describeService } from '../words/service.ts';
-import { isLeftToTheReport, narrate } from './narrate.ts';
-import type { Line } from './narration.ts';
+import { describeService, lastSeen, marksOf, timeWords } from '../words/stage.ts';
+import { isLeftToTheReport, narrate, type Line } from './narrate.ts';
 
 export interface LiveOptions {
   /** What it throws ends the view, not the run. */
@@ -24,7 +24,7 @@ export interface LiveOptions {
 
 export interface Live {
   readonly sink: EventSink;
-  /** Prints whole lines that are none of an event's, above the frame. */
+  /** Prints whole lines that do not come from events, above the frame. */
   readonly err: (text: string) => void;
   /** Draws what is left, removes the frame and lets the terminal be; resolves when no timer is left. */
   close(): Promise<void>;
@@ -43,8 +43,8 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   opening.catch(() => undefined);
   let state = initialState;
   let offset = 0;
-  let settled: Settled[] = [];
-  let printed: string[] = [];
+  const settled: Settled[] = [];
+  const printed: string[] = [];
   let wake: AbortController | undefined;
   let drawnAt = clock.now();
 
@@ -53,11 +53,8 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     const now = clock.now();
     if (now - drawnAt > stopped) screen.leave();
     drawnAt = now;
-    const lines = permanentLines(settled).map(line => paintLine(line, look));
-    const others = printed;
-    settled = [];
-    printed = [];
-    screen.draw([...lines, ...others], frame ? liveFrame(state, now - offset, look) : [], look.columns);
+    const lines = [...permanentLines(settled.splice(0), new Page(look)), ...printed.splice(0)];
+    screen.draw(lines, frame ? liveFrame(state, now - offset, look) : [], look.columns);
   };
 
   const run = async () => {
@@ -83,7 +80,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
       const before = state;
       state = apply(state, event);
       if (event.type === 'run-started') offset = clock.now() - event.at;
-      settled.push({ event, lines: narrate({ before, after: state, event }) });
+      settled.push({ event, lines: narrate(event, before, state) });
       drawSoon();
     },
     err(text) {
@@ -97,11 +94,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     async close() {
       closing.abort(new Error('the live view is closed'));
       await drawing;
-      try {
-        draw(await opening, false);
-      } catch {
-        // As above.
-      }
+      await opening.then(screen => draw(screen, false)).catch(() => undefined);
     },
   };
 }
@@ -127,21 +120,17 @@ const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
 /** When more were met at once, one line says so for all. */
 const mostMetLines = 8;
 
-function permanentLines(settled: readonly Settled[]): Line[] {
-  const kept = settled.filter(({ event }) => !shownByFrame.has(event.type) && !isLeftToTheReport(event));
-  const met = kept.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
+function permanentLines(settled: readonly Settled[], page: Page): string[] {
+  const met = settled.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
   const many = met.length > mostMetLines;
-  const rest = many ? kept.filter(({ event }) => event.type !== 'prerequisite-met') : kept;
-  const summary: Line[] = many
-    ? [{ level: 'info', text: `${met.length} prerequisites met: ${joinNames(met, 5)}` }]
-    : [];
-  return [...summary, ...rest.flatMap(({ lines }) => lines)];
-}
-
-function paintLine({ level, text }: Line, style: FrameStyle): string {
-  const safe = clean(text, style);
-  if (level === 'info') return safe;
-  return paint(safe, level === 'error' ? 'red' : 'yellow', style);
+  if (many) page.add(page.clean(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
+  for (const { event, lines } of settled) {
+    if (shownByFrame.has(event.type) || isLeftToTheReport(event) || (many && event.type === 'prerequisite-met'))
+      continue;
+    for (const { level, text } of lines)
+      page.add(level === 'info' ? page.clean(text) : page.paint(page.clean(text), severityVerdicts[level]));
+  }
+  return page.lines;
 }
 
 export interface FrameStyle extends Style {
@@ -162,77 +151,67 @@ export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle)
   if (!state.run || state.end) return [];
   // The last column stays free: some terminals wrap as soon as it is written.
   const columns = Math.max(1, style.columns - 1);
-  return progressLines(state, now, Math.max(1, Math.floor(style.rows / 2) - 1), { ...style, columns });
+  return progressLines(state, now, { ...style, columns, most: Math.max(1, Math.floor(style.rows / 2) - 1) });
 }
 
-/** The same with a heading and at most so many lines below it. */
-export function progressLines(state: RunState, now: Milliseconds, most: number, style: ProgressStyle): string[] {
-  return isStarting(state) ? serviceLines(state, now, most, style) : waitingLines(state, now, most, style);
+/** `most`: the lines below the heading. With `isWhole`, what was seen of a prerequisite takes as many as it needs. */
+type ProgressStyle = Style & { readonly most: number; readonly isWhole?: boolean };
+
+export function progressLines(state: RunState, now: Milliseconds, style: ProgressStyle): string[] {
+  const page = new Page(style);
+  if (isStarting(state)) addStarting(page, state, now, style);
+  else addWaiting(page, state, now, style);
+  return page.lines;
 }
 
-interface ProgressStyle extends Style {
-  /** What was seen of a prerequisite takes as many lines as it needs. */
-  readonly isWhole?: boolean;
-}
-
-function waitingLines(state: RunState, now: Milliseconds, most: number, style: ProgressStyle): string[] {
-  const all = unmetPrerequisites(state);
-  // What only services behind pacemaker need holds up nothing yet.
-  const unmet = all.some(isAtTheGate) ? all : [];
+function addWaiting(page: Page, state: RunState, now: Milliseconds, style: ProgressStyle): void {
   const isNarrow = style.columns < narrow;
-  const holdUp = unmet.length === 0 ? holdUpWords(state, now) : '';
+  page.section(fit(waitHead(state, now, isNarrow), style));
+  const unmet = unmetPrerequisites(state);
+  // What only services behind pacemaker need holds up nothing yet.
+  if (!unmet.some(isAtTheGate)) {
+    const lines = present(holdUpWords(state, now)).flatMap(text => wrap('  ', page.clean(text), style.columns));
+    page.add(...lines.slice(0, style.most).map(line => fit(line, style)));
+    return;
+  }
   const isTall = isNarrow || unmet.some(({ planned }) => widthOf(planned.name) > longestName);
-  const fitting = Math.max(1, Math.floor(most / (isTall ? 2 : 1)));
-  const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting);
-  const names = Math.min(longestName, Math.max(0, ...shown.map(({ planned }) => widthOf(clean(planned.name, style)))));
-  const limits = shown.map(row => waitWords(row, state, now));
-  const width = Math.min(24, Math.max(0, ...limits.map(widthOf)));
+  const fitting = Math.max(1, Math.floor(style.most / (isTall ? 2 : 1)));
+  const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting).map(row => {
+    const limit = [timeWords(row, state, now), ...marksOf(row.planned)].join(', ');
+    return { name: page.clean(row.planned.name), limit, seen: lastSeen(row) };
+  });
+  const names = page.widest(shown, longestName);
+  const limits = Math.min(24, Math.max(...shown.map(({ limit }) => widthOf(limit))));
+  const indent = isNarrow ? '' : '  ';
+  for (const { name, limit, seen } of shown) {
+    const head = `  ${padEnd(name, names)}  ${padEnd(limit, limits)}  `;
+    if (isTall) page.add(fit(`${indent}${name} ${limit}`, style), fit(`${indent}  ${seen}`, style));
+    else if (style.isWhole) page.say(head, seen);
+    else page.add(fit(head + seen, style));
+  }
   const more = unmet.slice(shown.length).map(({ planned }) => planned.name);
-  return [
-    paint(fit(waitHead(state, now, isNarrow), style), 'bold', style),
-    ...shown.flatMap((row, index) => {
-      const name = clean(row.planned.name, style);
-      const limit = limits[index] ?? '';
-      const indent = isNarrow ? '' : '  ';
-      if (isTall) return [fit(`${indent}${name} ${limit}`, style), fit(`${indent}  ${lastSeen(row)}`, style)];
-      const head = `  ${padEnd(name, names)}  ${padEnd(limit, width)}  `;
-      return style.isWhole === true
-        ? wrap(head, clean(lastSeen(row), style), style.columns)
-        : [fit(`${head}${lastSeen(row)}`, style)];
-    }),
-    ...(more.length > 0 ? [fit(`  and ${more.length} more: ${joinNames(more, 6)}`, style)] : []),
-    ...(holdUp === ''
-      ? []
-      : wrap('  ', clean(holdUp, style), style.columns)
-          .slice(0, most)
-          .map(line => fit(line, style))),
-  ];
+  if (more.length > 0) page.add(fit(`  and ${more.length} more: ${joinNames(more, 6)}`, style));
 }
 
-function serviceLines(state: RunState, now: Milliseconds, most: number, style: Style): string[] {
+function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...style }: ProgressStyle): void {
   const busy = state.services.rows().filter(isBusy);
   const blocks = busy.slice(0, most).map(row => linesOfService(describeService(row, state, now), style));
   const share = blocks.flat().length > most ? Math.floor(most / blocks.length) : most;
-  return [
-    paint(fit(startHead(state, now), style), 'bold', style),
-    ...blocks.flatMap(lines => inHeight(lines, share).map(line => fit(line, style))),
-  ];
+  page.section(fit(startHead(state, now), style));
+  for (const lines of blocks) {
+    // The lines that do not fit are joined to the last one.
+    const rest = lines.splice(share).map(line => line.trimStart());
+    page.add(...lines.with(-1, [lines.at(-1), ...rest].join(' ')).map(line => fit(line, style)));
+  }
 }
 
-/** What was seen of a service is told nowhere else while it lasts: where it does not fit beside the time it stands below. */
+/** Nothing else shows the current observation of a service, so it moves below the time if it does not fit beside it. */
 function linesOfService({ doing, seen }: ReturnType<typeof describeService>, style: Style): string[] {
   const [what, why] = [clean(doing, style), clean(seen, style)];
   const whole = why === '' ? `  ${what}` : `  ${what}: ${why}`;
   if (widthOf(whole) <= style.columns) return [whole];
   const below = [why === '' ? what : `${what}:`, why].flatMap(text => wrap('    ', text, style.columns));
   return below.filter(line => line !== '').map((line, index) => (index === 0 ? line.slice(2) : line));
-}
-
-/** Joins the lines that do not fit to the last one. */
-function inHeight(lines: readonly string[], height: number): string[] {
-  if (lines.length <= height) return [...lines];
-  const [last = '', ...more] = lines.slice(height - 1);
-  return [...lines.slice(0, height - 1), [last, ...more.map(line => line.trimStart())].join(' ')];
 }
 
 function fit(line: string, style: Style): string {
@@ -247,24 +226,19 @@ export interface Screen {
 }
 
 /**
- * Lines that are redrawn in place at the end of a terminal's output, by log-update, which is loaded only now. The cursor stays
+ * Lines that are redrawn in place at the end of a terminal's output, by log-update, which takes 30 ms to load. The cursor stays
  * visible below them and nothing else of the terminal is changed, so that nothing is left to put right however muster
  * ends. Each drawing is one `write`, and none where nothing changed; what `write` throws is thrown on.
  */
 export async function openScreen(write: (text: string) => void): Promise<Screen> {
   const { createLogUpdate } = await import('log-update');
   let drawing = '';
-  const terminal = Object.assign(
-    new Writable({
-      decodeStrings: false,
-      write(text: string, _encoding, done) {
-        drawing += text;
-        done();
-      },
-    }),
-    { columns: 0 },
-  );
-  // Who makes a frame knows how many lines it may have.
+  const collect = (text: string, _encoding: string, done: () => void) => {
+    drawing += text;
+    done();
+  };
+  const terminal = Object.assign(new Writable({ decodeStrings: false, write: collect }), { columns: 0 });
+  // The caller limits the height of a frame.
   const update = createLogUpdate(terminal, { showCursor: true, defaultHeight: Number.POSITIVE_INFINITY });
   /** Of the rows that were written, as wide as they are. */
   let rows: number[] = [];
@@ -273,10 +247,11 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
       terminal.columns = columns;
       drawing = '';
       if (permanent.length > 0 || frame.length === 0) update.clear();
+      // log-update would break long lines for good, so these bypass it.
       drawing += permanent.map(line => `${line}\n`).join('');
       if (frame.length > 0) update(frame.join('\n'));
       if (drawing !== '') write(`${clearBroken(rows, columns)}${drawing}`);
-      rows = frame.flatMap(line => broken(widthOf(withoutColour(line)), columns));
+      rows = frame.flatMap(line => broken(widthOf(stripVTControlCharacters(line)), columns));
     },
     leave() {
       update.done();
@@ -300,8 +275,4 @@ function broken(width: number, columns: number): number[] {
   const whole = Math.max(1, columns);
   if (width <= whole) return [width];
   return [whole, ...broken(width - whole, columns)];
-}
-
-function withoutColour(line: string): string {
-  return line.replace(/\u001b\[\d+m/gu, '');
 }

@@ -4,7 +4,7 @@ import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
-import { cut, safeLine, widthOf } from '../text/layout.ts';
+import { cut, prefixed, present, safeLine, widthOf } from '../text/layout.ts';
 import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../words/outcome.ts';
 import { describeNow } from '../words/run.ts';
 
@@ -22,17 +22,17 @@ export interface ServiceStatus {
   close(): Promise<void>;
 }
 
-/** After an event, for those that follow it, and for what muster itself has to do at once then. */
+/** The wait after an event. It gathers the events that follow, and lets muster do its urgent work first. */
 const gathering: Milliseconds = 250;
-/** Between two messages while events rain: each is a program that is run. */
+/** The least time between two messages, because each one runs a program. */
 const pause: Milliseconds = 1000;
 /** For the elapsed time: often while people look, and seldom in a long wait, of which each message costs 9 ms of CPU. */
 const soonest: Milliseconds = 10_000;
 const latest: Milliseconds = 120_000;
 /** Of the time that has gone by: after ten minutes it is the latest. */
 const share = 1 / 5;
-/** So long systemd lets the start go on after each message, however short TimeoutStartSec= is. */
-export const extension: Milliseconds = 600_000;
+/** Each message gives the start this much more time, however short TimeoutStartSec= is. */
+const extension: Milliseconds = 600_000;
 /** A run that misses its own limits must not block a boot. */
 const leastBound: Milliseconds = 3 * 3_600_000;
 
@@ -53,14 +53,11 @@ export function createServiceStatus({ notify, clock, longest }: ServiceStatusOpt
     const now = clock.now() - offset;
     if (!run) return;
     const mayLast = Math.max(leastBound, 2 * longest(run.deadline));
-    // Told to stop, it has the time that TimeoutStopSec= gives it, which a message would make longer too: as it has to be while a stack is
-    // taken back in order, of which pacemaker alone may take half an hour.
+    // After an order to stop, a message would extend TimeoutStopSec= too. That is only right while muster stops the
+    // stack in order, where pacemaker alone may take half an hour.
     const takesBack = state.services.rows().some(({ status }) => status === 'stopping');
     const extend = (!stop || takesBack) && !end && now - run.at < mayLast;
-    await notify([
-      `STATUS=${statusLine(state, now)}`,
-      ...(extend ? [`EXTEND_TIMEOUT_USEC=${Math.round(extension * 1000)}`] : []),
-    ]);
+    await notify(present(`STATUS=${statusLine(state, now)}`, extend && `EXTEND_TIMEOUT_USEC=${extension * 1000}`));
   };
 
   const sleep = (duration: Milliseconds, signals: readonly AbortSignal[]) =>
@@ -97,7 +94,7 @@ export function createServiceStatus({ notify, clock, longest }: ServiceStatusOpt
   };
 }
 
-/** `systemctl status` puts some more in front of it, and breaks nothing. */
+/** `systemctl status` adds a label in front of the line and does not wrap it. */
 const columns = 120;
 
 /**
@@ -112,26 +109,20 @@ export function statusLine(state: RunState, now: Milliseconds): string {
 function describe(state: RunState, now: Milliseconds): string {
   const { run, end, held, stop } = state;
   if (!run) return '';
+  if (!end) {
+    const text = held ? describeHeld(held) : describeNow(state, now);
+    return present(stop && stopMeaning[stop.cause], describeAttempt(run.attempt, now - run.at), text).join('; ');
+  }
   // This line stays for the whole boot, and an obstacle may be gone in seconds.
-  const { effect } = obstacleWords(state.findings);
-  if (end) return describeEnd(effect ? { ...end, reason: `see muster status; at that time: ${effect}` } : end, run);
-  const text = held ? describeHeld(held) : describeNow(state, now);
-  const parts = [stop && stopMeaning[stop.cause], run.attempt && describeAttempt(run.attempt, now - run.at), text];
-  return parts.filter(part => part !== undefined).join('; ');
+  const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
+  const reason = obstacle || end.reason || outcomeMeaning[end.outcome];
+  if (end.outcome === 'held') return describeHeld({ ...end, reason });
+  const again = end.exitCode === goesOnStatus && run.trigger === 'boot' ? ', trying again' : '';
+  return `${end.outcome} after ${formatDuration(end.at - run.at)}${again}: ${reason}`;
 }
 
-type Run = NonNullable<RunState['run']>;
-type End = NonNullable<RunState['end']>;
-
-function describeEnd({ at, outcome, exitCode, reason, advice, step }: End, run: Run): string {
-  const why = reason || outcomeMeaning[outcome];
-  if (outcome === 'held') return describeHeld({ reason: why, advice, step });
-  const again = exitCode === goesOnStatus && run.trigger === 'boot' ? ', trying again' : '';
-  return `${outcome} after ${formatDuration(at - run.at)}${again}: ${safeLine(why)}`;
-}
-
-/** Nothing more comes of itself: what to do must be there, however long the reason is. */
-function describeHeld({ reason, advice, step = advice }: Pick<End, 'reason' | 'advice' | 'step'>): string {
+/** A held node does not recover by itself, so the advice must show, however long the reason is. */
+function describeHeld({ reason, advice, step = advice }: Omit<NonNullable<RunState['held']>, 'type'>): string {
   const tail = step === '' ? '' : `; ${safeLine(step)}`;
   const room = Math.max(20, columns - 'HELD: '.length - widthOf(tail));
   return `HELD: ${cut(safeLine(reason), room, { utf8: false })}${tail}`;

@@ -1,7 +1,8 @@
 import type { Observation } from '../../kinds/condition.ts';
+import { count } from '../../lib/words.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { clean, padEnd, paint, widthOf, wrap, wrapRemedy, type Paint, type Style } from './layout.ts';
-import { findingLines } from './report.ts';
+import { padEnd, Page, widthOf, type Style } from './layout.ts';
+import { addFindings } from './report.ts';
 
 /** The result of one check of one prerequisite. */
 export interface Checked extends Omit<Observation, 'why'> {
@@ -11,37 +12,20 @@ export interface Checked extends Omit<Observation, 'why'> {
   readonly required: boolean;
 }
 
-/** What `muster check` found: the required ones that are not met at the end, where the eye is; below, what no look at them can see. */
+/** What `muster check` found. Unmet required ones come last, where the eye is; findings add what no check can see. */
 export function renderCheck(checked: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
-  const names = Math.min(20, Math.max(0, ...checked.map(({ name }) => widthOf(clean(name, style)))));
-  const sorted = [...checked].sort((one, other) => rank(one) - rank(other));
-  const unmet = checked.filter(({ status, required }) => required && status !== 'met').length;
-  const met = checked.filter(({ status }) => status === 'met').length;
-  const sum =
-    unmet === 0
-      ? 'all required prerequisites are met'
-      : `${unmet} required ${unmet === 1 ? 'prerequisite is' : 'prerequisites are'} not met`;
-  const found = findingLines(findings, style);
-  return [
-    ...sorted.flatMap(one => lines(one, names, style)),
-    `${met} of ${checked.length} met; ${sum}`,
-    ...(found.length === 0 ? [] : ['', ...found]),
-  ]
-    .map(line => `${line}\n`)
-    .join('');
-}
-
-function rank({ status, required }: Checked): number {
-  if (status === 'met') return 0;
-  return required ? 2 : 1;
-}
-
-function lines({ name, text, required, status, reason, hint }: Checked, names: number, style: Style): string[] {
-  const first = `${padEnd(status, 7)}  ${padEnd(clean(name, style), names)}  `;
-  const fact = `${clean(reason || text, style)}${required ? '' : ' (optional)'}`;
-  const [head = '', ...rest] = wrap(first, fact, style.columns);
-  const more =
-    hint && status !== 'met' ? wrapRemedy(' '.repeat(widthOf(first)), clean(hint, style), style.columns) : [];
-  const how: Paint = status === 'met' ? 'green' : required ? 'red' : 'yellow';
-  return [head.replace(status, paint(status, how, style)), ...rest, ...more];
+  const page = new Page(style);
+  const names = page.widest(checked, 20);
+  const groups = Object.groupBy(checked, one => (one.status === 'met' ? 'good' : one.required ? 'bad' : 'doubtful'));
+  for (const verdict of ['good', 'doubtful', 'bad'] as const)
+    for (const { name, text, required, status, reason, hint } of groups[verdict] ?? []) {
+      const first = `${status.padEnd(7)}  ${padEnd(page.clean(name), names)}  `;
+      page.say(first, `${page.clean(reason || text)}${required ? '' : ' (optional)'}`, status, verdict);
+      if (status !== 'met') page.remedy(' '.repeat(widthOf(first)), hint);
+    }
+  const { good = [], bad } = groups;
+  const unmet = bad && `${count(bad.length, 'required prerequisite')} ${bad.length === 1 ? 'is' : 'are'} not met`;
+  page.add(`${good.length} of ${checked.length} met; ${unmet ?? 'all required prerequisites are met'}`);
+  addFindings(page, findings);
+  return String(page);
 }

@@ -1,26 +1,48 @@
-/** Fitting text into columns of a terminal. */
-import type { Outcome } from '../../engine/event.ts';
+/** Builds texts, makes them safe and fits them into the columns of a terminal. */
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { columnsOf } from '../../lib/terminal-text.ts';
-import type { Verdict } from '../lane.ts';
-import { verdictOf } from '../words/outcome.ts';
+
+/** Drops the parts of a sentence that are empty or do not apply. */
+export function present(...parts: readonly (string | false | null | undefined)[]): string[] {
+  return parts.flatMap(part => part || []);
+}
+
+/** Empty without a text. */
+export function prefixed(prefix: string, text: string | undefined): string {
+  return text ? prefix + text : '';
+}
+
+/** Empty without a duration. */
+export function timed(prefix: string, duration: Milliseconds | null | undefined): string {
+  return duration === null || duration === undefined ? '' : prefix + formatDuration(duration);
+}
+
+export function timeCell(duration: Milliseconds | null | undefined): string {
+  return timed('', duration) || '-';
+}
 
 // Control characters and marks that change the direction of text: a log line must not be able to steer the terminal.
 const unprintable = /[\p{Cc}\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 /** Text of foreign origin made safe for one line: white space becomes a blank, other control characters `\x1b`. */
 export function safeLine(text: string): string {
-  return text
-    .trimEnd()
-    .replace(/\r?\n|\t/g, ' ')
-    .replace(unprintable, character => {
-      const code = character.codePointAt(0) ?? 0;
-      return code < 256 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u${code.toString(16)}`;
-    });
+  const line = text.trimEnd().replace(/\r?\n|\t/g, ' ');
+  return line.replace(unprintable, character => {
+    const code = character.codePointAt(0) ?? 0;
+    return code < 256 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u${code.toString(16)}`;
+  });
 }
 
 /** The same for a place that may not know UTF-8. */
 export function clean(text: string, { utf8 }: { readonly utf8: boolean }): string {
   return utf8 ? safeLine(text) : safeLine(text).replace(/[^ -~]/gu, '?');
+}
+
+/** One line for XML. Half a surrogate pair, U+FFFE and U+FFFF are not XML 1.0, not even as references. */
+export function escapeXml(text: string): string {
+  const entities: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
+  const line = safeLine(text).toWellFormed();
+  return line.replace(/[&<>"\ufffe\uffff]/g, character => entities[character] ?? '\ufffd');
 }
 
 export function widthOf(text: string): number {
@@ -33,14 +55,17 @@ export function widthOf(text: string): number {
 export function cut(text: string, columns: number, { utf8 }: { readonly utf8: boolean }): string {
   if (widthOf(text) <= columns) return text;
   const ellipsis = utf8 ? '…' : '...';
-  let width = ellipsis.length;
-  let kept = '';
+  return columns >= ellipsis.length ? beginning(text, columns - ellipsis.length) + ellipsis : '';
+}
+
+function beginning(text: string, columns: number): string {
+  let [kept, width] = ['', 0];
   for (const character of text) {
     width += columnsOf(character);
     if (width > columns) break;
     kept += character;
   }
-  return columns >= ellipsis.length ? kept + ellipsis : '';
+  return kept;
 }
 
 export function padEnd(text: string, columns: number): string {
@@ -70,18 +95,13 @@ export function wrap(first: string, text: string, columns: number): string[] {
 }
 
 function fill(first: string, text: string, columns: number): string[] {
-  const indent = ' '.repeat(widthOf(first));
+  const [head = '', ...words] = text.split(blanks);
   const lines: string[] = [];
-  let line = first;
-  let empty = true;
-  for (const word of text.split(blanks)) {
-    if (!empty && widthOf(line) + 1 + widthOf(word) > columns) {
-      lines.push(line);
-      line = indent;
-      empty = true;
-    }
-    line += empty ? word : ` ${word}`;
-    empty = false;
+  let line = first + head;
+  for (const word of words) {
+    const fits = widthOf(line) + 1 + widthOf(word) <= columns;
+    if (!fits) lines.push(line);
+    line = fits ? `${line} ${word}` : ' '.repeat(widthOf(first)) + word;
   }
   return [...lines, line.trimEnd()];
 }
@@ -93,23 +113,59 @@ export interface Style {
   readonly utf8: boolean;
 }
 
-export type Paint = 'bold' | 'dim' | 'red' | 'green' | 'yellow';
+/** What became of something. It decides the sign and the colour: green, yellow, red or dim. */
+export type Verdict = 'good' | 'doubtful' | 'bad' | 'none';
+export type Paint = Verdict | 'bold';
 
-const codes: Readonly<Record<Paint, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
+const codes: Readonly<Record<Paint, number>> = { good: 32, doubtful: 33, bad: 31, none: 2, bold: 1 };
 
-export function paint(text: string, how: Paint, { colour }: Pick<Style, 'colour'>): string {
-  return colour && text !== '' ? `\u001b[${codes[how]}m${text}\u001b[0m` : text;
-}
+/** The lines of a text for a terminal. */
+export class Page {
+  readonly lines: string[] = [];
+  readonly style: Style;
 
-export const verdictPaint: Readonly<Record<Verdict, Paint>> = {
-  good: 'green',
-  doubtful: 'yellow',
-  bad: 'red',
-  none: 'dim',
-};
+  constructor(style: Style) {
+    this.style = style;
+  }
 
-export function paintOutcome(outcome: Outcome | null): Paint {
-  return outcome === null ? 'yellow' : verdictPaint[verdictOf(outcome)];
+  clean(text: string): string {
+    return clean(text, this.style);
+  }
+
+  paint(text: string, how: Paint): string {
+    return this.style.colour && text !== '' ? `\u001b[${codes[how]}m${text}\u001b[0m` : text;
+  }
+
+  /** The width of a column for these names. */
+  widest(rows: readonly { readonly name: string }[], most: number): number {
+    return Math.min(most, Math.max(0, ...rows.map(({ name }) => widthOf(this.clean(name)))));
+  }
+
+  /** Adds lines that are safe already. */
+  add(...lines: readonly string[]): void {
+    this.lines.push(...lines);
+  }
+
+  /** Adds a text of any origin beside `first`, wrapped, and paints `word` in its first line. */
+  say(first: string, text: string, word = '', how: Paint = 'bold'): void {
+    const [head = '', ...rest] = wrap(first, this.clean(text), this.style.columns);
+    this.add(head.replace(word, this.paint(word, how)), ...rest);
+  }
+
+  /** The same for a text with commands in it, if there is one. */
+  remedy(first: string, text: string | undefined): void {
+    if (text) this.add(...wrapRemedy(first, this.clean(text), this.style.columns));
+  }
+
+  /** Begins a section, after an empty line unless it is the first. */
+  section(title = '', rest = ''): void {
+    if (this.lines.length > 0) this.add('');
+    if (title) this.add(this.paint(title, 'bold') + rest);
+  }
+
+  toString(): string {
+    return this.lines.map(line => `${line}\n`).join('');
+  }
 }
 
 // Remedies on several lines, so that the commands in them can be copied and pasted.
@@ -127,15 +183,11 @@ const command = new RegExp(`(?<=: )(?:${programs}) (?:"[^"]*"|'[^']*'|[^;"'])+`,
 /** As `wrap`. A command stays on one line; where it is longer than that, its lines end with a backslash, as in a shell. */
 export function wrapRemedy(first: string, remedy: string, columns: number): string[] {
   const room = columns - widthOf(first);
-  const text = remedy.replaceAll(command, words =>
-    words.replaceAll(' ', widthOf(words) <= room ? tied : `${inCommand} `),
-  );
+  const tie = (words: string) => words.replaceAll(' ', widthOf(words) <= room ? tied : `${inCommand} `);
+  const text = remedy.replaceAll(command, tie);
   // The backslash needs two columns.
-  return wrap(first, text, text.includes(inCommand) ? columns - 1 : columns).map(line =>
-    line
-      .replace(new RegExp(`${inCommand}$`), ' \\')
-      .replaceAll(inCommand, '')
-      .replaceAll(tied, ' '),
+  return wrap(first, text, text.includes(inCommand) ? columns - 1 : columns).map(
+    line => line.replaceAll(inCommand, '').replaceAll(tied, ' ') + (line.endsWith(inCommand) ? ' \\' : ''),
   );
 }
 
@@ -151,7 +203,7 @@ export function wrapWhole(text: string, columns: number, style: { readonly utf8:
   return [...lines.slice(0, mostLines - 1), cut(lines.slice(mostLines - 1).join(' '), columns, style)];
 }
 
-/** After a mark that parts it, where one is near. */
+/** Breaks after a separator if one is near the end of the line. */
 function breakWord(word: string, columns: number): string[] {
   const lines: string[] = [];
   let left = word;
@@ -163,13 +215,4 @@ function breakWord(word: string, columns: number): string[] {
     left = left.slice(line.length);
   }
   return [...lines, left];
-}
-
-function beginning(word: string, columns: number): string {
-  let text = '';
-  for (const character of word) {
-    if (widthOf(text + character) > columns) break;
-    text += character;
-  }
-  return text;
 }

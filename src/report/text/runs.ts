@@ -1,113 +1,71 @@
 /** Several runs: their list, and a comparison. */
-import type { Trigger } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count } from '../../lib/words.ts';
-import { fewest, type Compared, type Comparison, type Difference, type Phase, type Quartiles } from '../comparison.ts';
+import { fewest, type Compared, type Comparison } from '../comparison.ts';
 import { describeBoot, shortId, type KeptRun } from '../history.ts';
 import { longestWait, queueWait, readyAfter } from '../key-times.ts';
-import { describeStart, describeTrigger } from '../words/outcome.ts';
-import { clean, cut, padEnd, padStart, paint, paintOutcome, widthOf, wrap, type Style } from './layout.ts';
+import type { Report } from '../report.ts';
+import { describeStart, describeTrigger, paintOutcome } from '../words/outcome.ts';
+import { cut, padEnd, padStart, Page, prefixed, timeCell, timed, widthOf, type Style } from './layout.ts';
 import type { TextOptions } from './report.ts';
 
 // `muster report --list`: one line a run.
 
 /** `muster report --list --format json`. Keys may be added, never renamed or removed; times are milliseconds since the run began. */
-export function runsDocument(runs: readonly KeptRun[]) {
-  return {
-    schema: 'muster.runs/1',
-    runs: runs.map(({ boot, number, report }) => {
-      const longest = longestWait(report);
-      return {
-        boot: boot.offset,
-        bootId: boot.bootId,
-        run: number,
-        startedAt: report.startedAt,
-        trigger: report.trigger,
-        outcome: report.outcome,
-        exitCode: report.exitCode,
-        reason: report.reason,
-        durationMs: report.durationMs,
-        gateMs: report.gateMs,
-        readyMs: readyAfter(report),
-        longestWait: longest ? { name: longest.name, state: longest.state, waitedMs: longest.waitedMs } : null,
-      };
-    }),
-  };
-}
-
-export function renderRuns(runs: readonly KeptRun[], style: Style): string {
-  const zone = commonZone(runs);
-  const head = ['Boot', 'Id', 'Run', zone ? `Started (${zone})` : 'Started', 'How', 'Outcome', 'Ready'];
-  const rows = runs.map(run => cells(run, style));
-  const widths = head.map((title, column) => Math.max(...[head, ...rows].map(row => widthOf(row[column] ?? title))));
-  const line = (row: readonly string[]) =>
-    row.map((cell, column) => (isNumber[column] === true ? padStart : padEnd)(cell, widths[column] ?? 0)).join('  ');
-  const left = style.columns - widthOf(line(head)) - 2;
-  if (left < leastWait) return runs.flatMap((run, index) => inTwoLines(run, rows[index] ?? [], style)).join('');
-  const lines = runs.map((run, index) => {
-    const row = line(rows[index] ?? []);
-    const { outcome } = run.report;
-    const word = outcome ?? '-';
-    return `${row.replace(` ${word} `, ` ${paint(word, paintOutcome(outcome), style)} `)}  ${describeWait(run, left, style)}`;
+export function runsDocument(kept: readonly KeptRun[]) {
+  const runs = kept.map(run => {
+    const { exitCode, reason, durationMs, gateMs } = run.report;
+    const longest = longestWait(run.report);
+    const wait = longest ? { name: longest.name, state: longest.state, waitedMs: longest.waitedMs } : null;
+    const readyMs = readyAfter(run.report);
+    return { ...reference(run), exitCode, reason, durationMs, gateMs, readyMs, longestWait: wait };
   });
-  const title = left < longestTitle.length ? 'Waited for' : longestTitle;
-  return [paint(`${line(head)}  ${title}`, 'bold', style), ...lines].map(text => `${text}\n`).join('');
+  return { schema: 'muster.runs/1', runs };
 }
-
-const longestTitle = 'Longest wait';
 
 /** What 80 columns leave to the longest wait at least, whatever the other cells hold: there a run has one line. */
 const leastWait = 11;
+/** These columns are aligned to the right. */
+const numberColumns = [0, 2, 6];
 
-/** Where the table is too wide for the terminal. */
-function inTwoLines(run: KeptRun, cells: readonly string[], style: Style): string[] {
-  const [boot = '', id = '', number = '', started = '', , outcome = '', ready = ''] = cells;
-  const when = `${started}, ${describeTrigger(run.report)}`;
-  const end = `${outcome}${ready === '-' ? '' : `, ready after ${ready}`}`;
-  const wait = shownWait(run) ? `; longest wait ${describeWait(run, style.columns, style)}` : '';
-  const [first = '', ...rest] = wrap('    ', `${end}${wait}`, style.columns);
-  const painted = first.replace(outcome, paint(outcome, paintOutcome(run.report.outcome), style));
-  return [...wrap(`${boot} ${id} ${number}  `, when, style.columns), painted, ...rest].map(text => `${text}\n`);
+export function renderRuns(runs: readonly KeptRun[], style: Style): string {
+  const page = new Page(style);
+  const zone = commonZone(runs);
+  const head = ['Boot', 'Id', 'Run', zone ? `Started (${zone})` : 'Started', 'How', 'Outcome', 'Ready'];
+  const rows = runs.map(({ boot, number, report }) => {
+    const names = [String(boot.offset), page.clean(shortId(boot.bootId)), String(number)];
+    const started = page.clean(report.startedAt.replace('T', ' ')).slice(0, 16);
+    const how = { boot: 'boot', manual: 'hand', rehearsal: 'test' }[report.trigger];
+    const word = report.outcome ?? '-';
+    return { report, names, started, word, cells: [...names, started, how, word, timeCell(readyAfter(report))] };
+  });
+  const widths = head.map((title, i) => Math.max(title.length, ...rows.map(({ cells }) => widthOf(cells[i] ?? ''))));
+  const line = (cells: readonly string[]) =>
+    cells.map((cell, i) => (numberColumns.includes(i) ? padStart : padEnd)(cell, widths[i] ?? 0)).join('  ');
+  const room = style.columns - widthOf(line(head)) - 2;
+  const isTable = room >= leastWait;
+  if (isTable) page.section(`${line(head)}  ${room < 'Longest wait'.length ? 'Waited for' : 'Longest wait'}`);
+  for (const { report, names, started, word, cells } of rows) {
+    const colour = paintOutcome(report.outcome);
+    const wait = describeWait(page, report, isTable ? room : style.columns);
+    if (isTable) page.add(`${line(cells).replace(` ${word} `, ` ${page.paint(word, colour)} `)}  ${wait || '-'}`);
+    else {
+      const end = word + timed(', ready after ', readyAfter(report)) + prefixed('; longest wait ', wait);
+      page.say(`${names.join(' ')}  `, `${started}, ${describeTrigger(report)}`);
+      page.say('    ', end, word, colour);
+    }
+  }
+  return String(page);
 }
 
-/** By column: set to the right. */
-const isNumber: readonly boolean[] = [true, false, true, false, false, false, true];
-
-const triggers: Readonly<Record<Trigger, string>> = { boot: 'boot', manual: 'hand', rehearsal: 'test' };
-
-function cells({ boot, number, report }: KeptRun, style: Style): string[] {
-  const ready = readyAfter(report);
-  return [
-    String(boot.offset),
-    clean(shortId(boot.bootId), style),
-    String(number),
-    clean(report.startedAt.replace('T', ' '), style).slice(0, 16),
-    triggers[report.trigger],
-    report.outcome ?? '-',
-    ready === null ? '-' : formatDuration(ready),
-  ];
-}
-
-function shownWait({ report }: KeptRun): { readonly name: string; readonly waitedMs: Milliseconds } | undefined {
-  const waitedMs = queueWait(report);
-  return longestWait(report) ?? (waitedMs === undefined ? undefined : { name: 'systemd', waitedMs });
-}
-
-function describeWait(run: KeptRun, columns: number, style: Style): string {
-  const longest = shownWait(run);
-  if (!longest) return '-';
-  const name = clean(longest.name, style);
-  const whole = `${name} ${formatDuration(longest.waitedMs)}`;
+function describeWait(page: Page, report: Report, columns: number): string {
+  const { name, waitedMs } = longestWait(report) ?? { name: 'systemd', waitedMs: queueWait(report) };
+  if (waitedMs === undefined) return '';
+  const whole = `${page.clean(name)} ${formatDuration(waitedMs)}`;
   if (widthOf(whole) <= columns) return whole;
   // The name says more than the seconds do.
-  const time = formatDuration(toMinutes(longest.waitedMs));
-  return `${cut(name, columns - time.length - 1, style)} ${time}`;
-}
-
-const minute: Milliseconds = 60_000;
-
-function toMinutes(duration: Milliseconds): Milliseconds {
-  return duration < minute ? duration : Math.round(duration / minute) * minute;
+  const time = formatDuration(waitedMs < 60_000 ? waitedMs : Math.round(waitedMs / 60_000) * 60_000);
+  return `${cut(page.clean(name), columns - time.length - 1, page.style)} ${time}`;
 }
 
 /** Of the times when all have the same: `+01:00`, `UTC`. */
@@ -128,36 +86,38 @@ export function comparisonDocument({ run, against, leftOut, measures, difference
     leftOut: leftOut.map(reference),
     outlier,
     outcomes,
-    measures: measures.map(({ phase, name, took, usual, quartiles, samples, change }) => ({
-      phase,
-      name,
-      tookMs: took,
-      usualMs: usual,
-      quartilesMs: quartiles && [quartiles.lower, quartiles.upper],
-      samples,
-      change,
-    })),
+    measures: measures.map(({ phase, name, took, usual, quartiles, samples, change }) => {
+      const quartilesMs = quartiles && [quartiles.lower, quartiles.upper];
+      return { phase, name, tookMs: took, usualMs: usual, quartilesMs, samples, change };
+    }),
     differences,
   };
 }
 
 export function renderComparison(comparison: Comparison, options: TextOptions): string {
-  const { measures, differences } = comparison;
-  const rows = measures.filter(({ phase }) => phase !== 'ready');
+  const page = new Page(options);
+  const many = comparison.against.length > 1;
+  const rows = comparison.measures.filter(({ phase }) => phase !== 'ready');
   const of = (...changes: Compared['change'][]) => rows.filter(({ change }) => changes.includes(change));
-  const sections = [
-    headLines(comparison, options),
-    tableLines('Slower', biggestFirst(of('slower')), comparison, options),
-    tableLines('Faster', biggestFirst(of('faster')), comparison, options),
-    options.all ? tableLines('As usual', of('same', null), comparison, options) : quietLines(of('same')),
-    differenceLines('New', differences, 'new', options),
-    differenceLines('Gone', differences, 'gone', options),
-    differenceLines('Changed', differences, 'changed', options),
-  ];
-  return sections
-    .filter(lines => lines.length > 0)
-    .map(lines => lines.map(line => `${line.trimEnd()}\n`).join(''))
-    .join('\n');
+  const size = ({ took, usual }: Compared) => Math.abs((took ?? 0) - (usual ?? 0));
+  const biggestFirst = (one: Compared, other: Compared) => size(other) - size(one);
+  addHead(page, comparison);
+  addTable(page, 'Slower', of('slower').sort(biggestFirst), many);
+  addTable(page, 'Faster', of('faster').sort(biggestFirst), many);
+  const same = of('same').length;
+  if (options.all) addTable(page, 'As usual', of('same', null), many);
+  else if (same > 0) page.add('', `No notable difference: ${count(same, 'time')} (-v lists them)`);
+  for (const title of ['New', 'Gone', 'Changed']) {
+    const differences = comparison.differences.filter(({ change }) => change === title.toLowerCase());
+    if (differences.length > 0) page.section(title);
+    for (const { what, name, detail } of differences) {
+      const first = what === 'run' ? `  ${name}: ` : `  ${what} ${page.clean(name)}: `;
+      // A finding has its whole message as its name.
+      if (first.length > 40) page.say('  ', first.trimStart() + detail);
+      else page.say(first, detail);
+    }
+  }
+  return page.lines.map(line => `${line.trimEnd()}\n`).join('');
 }
 
 function reference({ boot, number, report }: KeptRun) {
@@ -165,123 +125,61 @@ function reference({ boot, number, report }: KeptRun) {
   return { boot: boot.offset, bootId: boot.bootId, run: number, startedAt, trigger, outcome };
 }
 
-function headLines(comparison: Comparison, style: Style): string[] {
+function addHead(page: Page, comparison: Comparison): void {
   const { run, against, leftOut } = comparison;
-  const { outcome, host } = run.report;
-  const word = (outcome ?? '-').toUpperCase();
-  const [first = '', ...rest] = wrap(`${word} `, `on ${clean(host, style)}: ${describeRun(run, style)}`, style.columns);
-  return [
-    first.replace(word, paint(word, paintOutcome(outcome), style)),
-    ...rest,
-    ...wrap('  against: ', againstWords(comparison, style), style.columns),
-    ...(leftOut.length > 0
-      ? wrap('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`, style.columns)
-      : []),
-    ...wrap('  ready:   ', readyWords(comparison), style.columns),
-    ...(against.length > 1 && against.length < fewest
-      ? wrap('  note:    ', `fewer than ${fewest} boots, so the usual times are unknown`, style.columns)
-      : []),
-  ];
+  const word = (run.report.outcome ?? '-').toUpperCase();
+  page.say(
+    `${word} `,
+    `on ${page.clean(run.report.host)}: ${describeRun(run)}`,
+    word,
+    paintOutcome(run.report.outcome),
+  );
+  page.say('  against: ', againstWords(comparison));
+  if (leftOut.length > 0)
+    page.say('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`);
+  page.say('  ready:   ', readyWords(comparison));
+  if (against.length > 1 && against.length < fewest)
+    page.say('  note:    ', `fewer than ${fewest} boots, so the usual times are unknown`);
 }
 
-function describeRun({ boot, number, report }: KeptRun, style: Style): string {
-  return `run ${number} of ${describeBoot(boot)} (${clean(shortId(boot.bootId), style)}), ${clean(describeStart(report), style)}`;
+function describeRun({ boot, number, report }: KeptRun): string {
+  return `run ${number} of ${describeBoot(boot)} (${shortId(boot.bootId)}), ${describeStart(report)}`;
 }
 
-function againstWords({ against, outcomes }: Comparison, style: Style): string {
-  const [newest] = against;
-  if (!newest) return '-';
-  if (against.length === 1) return `${describeRun(newest, style)}: ${newest.report.outcome ?? '-'}`;
+function againstWords({ against: [newest, ...older], outcomes }: Comparison): string {
+  const oldest = older.at(-1);
+  if (!oldest) return `${describeRun(newest)}: ${newest.report.outcome ?? '-'}`;
   const ended = Object.entries(outcomes).map(([outcome, times]) => `${times} ${outcome}`);
-  const oldest = against.at(-1) ?? newest;
-  return `${count(against.length, 'boot')}, ${oldest.boot.offset} to ${newest.boot.offset}: ${ended.join(', ')}`;
+  return `${older.length + 1} boots, ${oldest.boot.offset} to ${newest.boot.offset}: ${ended.join(', ')}`;
 }
 
 function readyWords({ measures, against, outlier }: Comparison): string {
-  const ready = measures.find(({ phase }) => phase === 'ready');
-  const now = ready?.took ?? null;
-  const before = ready?.usual ?? null;
+  const { took = null, usual = null, quartiles, change } = measures.find(({ phase }) => phase === 'ready') ?? {};
   const many = against.length > 1;
-  const is = now === null ? 'never' : `after ${formatDuration(now)}`;
-  const half = many && ready?.quartiles ? ` (half of them ${describeQuartiles(ready.quartiles)})` : '';
-  const was = `${many ? 'usually' : 'before'} ${before === null ? 'never' : `after ${formatDuration(before)}`}${half}`;
-  if (now === null || before === null || !ready?.change) return `${is}, ${was}`;
-  const differs = `${formatDuration(Math.abs(now - before))} ${ready.change}${outlier === true ? ' than usual' : ''}`;
-  return `${is}, ${was}: ${ready.change === 'same' ? 'no notable difference' : differs}`;
+  const when = (time: Milliseconds | null) => timed('after ', time) || 'never';
+  const half = many && quartiles ? ` (half of them ${timeCell(quartiles.lower)} to ${timeCell(quartiles.upper)})` : '';
+  const both = `${when(took)}, ${many ? 'usually' : 'before'} ${when(usual)}${half}`;
+  if (took === null || usual === null || !change) return both;
+  if (change === 'same') return `${both}: no notable difference`;
+  return `${both}: ${formatDuration(Math.abs(took - usual))} ${change}${outlier ? ' than usual' : ''}`;
 }
 
-function describeQuartiles({ lower, upper }: Quartiles): string {
-  return `${formatDuration(lower)} to ${formatDuration(upper)}`;
-}
+const phaseWords = { ready: 'ready', gate: 'wait', wait: 'wait', start: 'start', verify: 'to ready' };
 
-const phaseWords: Readonly<Record<Phase, string>> = {
-  ready: 'ready',
-  gate: 'wait',
-  wait: 'wait',
-  start: 'start',
-  verify: 'to ready',
-};
-
-const column = 10;
-
-function tableLines(title: string, rows: readonly Compared[], { against }: Comparison, style: Style): string[] {
-  if (rows.length === 0) return [];
-  const many = against.length > 1;
-  const nameOf = ({ name }: Compared) => cut(name === '' ? 'all prerequisites' : clean(name, style), 24, style);
-  const names = Math.max(...rows.map(row => widthOf(nameOf(row))));
-  const line = (start: string, cells: readonly string[]) => start + cells.map(cell => padStart(cell, column)).join('');
+function addTable(page: Page, title: string, rows: readonly Compared[], many: boolean): void {
+  if (rows.length === 0) return;
+  const label = (name: string) => cut(page.clean(name || 'all prerequisites'), 24, page.style);
+  const names = Math.max(...rows.map(({ name }) => widthOf(label(name))));
+  const columns = (cells: readonly string[]) => cells.map(cell => cell.padStart(10)).join('');
   const head = many ? ['usual', 'half from', 'to', 'now'] : ['before', 'now', 'change'];
-  const width = Math.max(title.length, names + 12);
-  return [
-    paint(title, 'bold', style) + line(' '.repeat(width - title.length), head),
-    ...rows.map(row => {
-      const start = padEnd(`  ${padEnd(nameOf(row), names)}  ${phaseWords[row.phase]}`, width);
-      return line(start, many ? timesOfMany(row) : timesOfTwo(row));
-    }),
-  ];
-}
-
-function timesOfMany({ took, usual, quartiles }: Compared): string[] {
-  return [usual, quartiles?.lower ?? null, quartiles?.upper ?? null, took].map(time);
-}
-
-function timesOfTwo({ took, usual }: Compared): string[] {
-  return [time(usual), time(took), took === null || usual === null ? '-' : signed(took - usual)];
-}
-
-function quietLines(same: readonly Compared[]): string[] {
-  return same.length > 0 ? [`No notable difference: ${count(same.length, 'time')} (-v lists them)`] : [];
-}
-
-function differenceLines(
-  title: string,
-  differences: readonly Difference[],
-  change: Difference['change'],
-  style: Style,
-): string[] {
-  const lines = differences
-    .filter(each => each.change === change)
-    .flatMap(({ what, name, detail }) => {
-      const first = what === 'run' ? `  ${name}: ` : `  ${what} ${clean(name, style)}: `;
-      // A finding has its whole message as its name.
-      return first.length > 40
-        ? wrap('  ', `${first.trim()} ${clean(detail, style)}`, style.columns)
-        : wrap(first, clean(detail, style), style.columns);
-    });
-  return lines.length > 0 ? [paint(title, 'bold', style), ...lines] : [];
-}
-
-function biggestFirst(rows: readonly Compared[]): Compared[] {
-  const size = ({ took, usual }: Compared) => Math.abs((took ?? 0) - (usual ?? 0));
-  return rows.toSorted((one, other) => size(other) - size(one));
-}
-
-function time(duration: Milliseconds | null): string {
-  return duration === null ? '-' : formatDuration(duration);
+  page.section(title, ' '.repeat(names + 12 - title.length) + columns(head));
+  for (const { name, phase, took, usual, quartiles } of rows) {
+    const cells = (many ? [usual, quartiles?.lower, quartiles?.upper, took] : [usual, took]).map(timeCell);
+    if (!many) cells.push(took === null || usual === null ? '-' : signed(took - usual));
+    page.add(`  ${padEnd(label(name), names)}  ${phaseWords[phase].padEnd(8)}${columns(cells)}`);
+  }
 }
 
 function signed(duration: Milliseconds): string {
-  const text = formatDuration(Math.abs(duration));
-  if (text === '0') return '0';
-  return duration < 0 ? `-${text}` : `+${text}`;
+  return Math.abs(duration) < 1 ? '0' : timed(duration < 0 ? '-' : '+', Math.abs(duration));
 }

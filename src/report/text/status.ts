@@ -7,60 +7,50 @@ import { formatMoment } from '../../lib/iso-time.ts';
 import { progressLines } from '../live/live.ts';
 import type { Report } from '../report.ts';
 import type { LiveDaemon, StatusView } from '../status-view.ts';
-import { headlineOf, isOfThisBoot, type Headline } from '../words/node.ts';
+import { headlineOf } from '../words/node.ts';
 import { describeAttempt, describeCluster, describeStart, describeTrigger, stopMeaning } from '../words/outcome.ts';
-import { clean, padEnd, paint, verdictPaint, widthOf, wrap, wrapRemedy, type Paint, type Style } from './layout.ts';
+import { daemonName } from '../words/stage.ts';
+import { padEnd, Page, present, widthOf, type Paint, type Style } from './layout.ts';
 
 /** At most so many lines are about what the run does now; the report has all. */
 const mostLines = 4;
 
 export function renderStatus(view: StatusView, style: Style): string {
-  const { report, running } = view;
-  const head = headlineOf(view);
-  const lines =
-    report && running
-      ? [...(head.isOfRun ? [] : headLines(head, style)), ...runningLines(report, running, style)]
-      : [...headLines(head, style), ...clusterLines(view, style), ...lastRunLines(view, head, style)];
-  return [...lines, ...fileLines(view, head, style), ...daemonLines(view.daemons, style)]
-    .map(line => `${line}\n`)
-    .join('');
+  const { report, running, cluster, file } = view;
+  const { word, verdict, where, message, why, remedy, isImpeded, isOfRun, isOfFile } = headlineOf(view);
+  const page = new Page(style);
+  if (!running || !isOfRun) {
+    const text = present(page.clean(where), page.clean(message)).join(isImpeded ? ', but ' : ': ');
+    page.say(where ? `${word} ` : `${word}: `, text, word, verdict);
+    if (why) page.say('  why:     ', why);
+    page.remedy('  to do:   ', remedy);
+  }
+  if (report && running) addRunning(page, report, running);
+  // Only what the daemons say now.
+  else if (describeCluster(cluster)) page.say('  cluster: ', describeCluster(cluster));
+  if (report && !running) {
+    const outcome = !isOfRun && (report.outcome ?? 'ended without a report');
+    const facts = present(outcome, report.bootId !== view.bootId && 'in an earlier boot', describeStart(report));
+    page.say('  last run: ', `${facts.join(', ')}, took ${formatDuration(report.durationMs)}`);
+  }
+  // The next boot would find it too.
+  if (file.is === 'invalid' && !isOfFile) page.say('  file:    ', `${file.problem}; to do: muster check`);
+  addDaemons(page, view.daemons);
+  return String(page);
 }
 
-/** `READY on n1: ...`, `STRANDED: ...`. */
-function headLines({ word, verdict, where, message, why, remedy, isImpeded }: Headline, style: Style): string[] {
-  const place = clean(where, style);
-  const text = [place, clean(message, style)].filter(part => part !== '').join(isImpeded ? ', but ' : ': ');
-  const lines = wrap(place ? `${word} ` : `${word}: `, text, style.columns);
-  return [
-    ...lines.map((line, index) => (index === 0 ? line.replace(word, paint(word, verdictPaint[verdict], style)) : line)),
-    ...(why ? wrap('  why:     ', clean(why, style), style.columns) : []),
-    ...(remedy ? wrapRemedy('  to do:   ', clean(remedy, style), style.columns) : []),
-  ];
-}
-
-type Running = NonNullable<StatusView['running']>;
-
-function runningLines(report: Report, { pid, sinceWritten }: Running, style: Style): string[] {
+function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullable<StatusView['running']>): void {
   const state = stateOf(report);
   const elapsed = report.durationMs + sinceWritten;
-  const waiting = report.prerequisites.filter(
-    each => each.seen !== null && each.seen !== 'met' && each.state !== 'met',
-  );
-  const hint =
-    waiting.map(({ name }) => wayOut(report.findings, name)).find(Boolean) ??
-    waiting.find(each => each.hint !== '')?.hint;
-  const head = `for ${formatDuration(elapsed)} on ${clean(report.host, style)} (${describeTrigger(report)}, pid ${pid})`;
-  const notes = [
-    report.attempt ? describeAttempt(report.attempt, elapsed) : '',
-    state.stop ? stopMeaning[state.stop.cause] : '',
-    state.held ? `held: ${state.held.reason}` : '',
-  ].filter(note => note !== '');
-  return [
-    `${paint('in progress', 'yellow', style)} ${head}`,
-    ...notes.flatMap(note => wrap('  ', clean(note, style), style.columns)),
-    ...progressLines(state, elapsed, mostLines, { ...style, isWhole: true }),
-    ...(hint === undefined ? [] : wrapRemedy('  to do:   ', clean(hint, style), style.columns)),
-  ];
+  const where = `${page.clean(report.host)} (${describeTrigger(report)}, pid ${pid})`;
+  page.add(`${page.paint('in progress', 'doubtful')} for ${formatDuration(elapsed)} on ${where}`);
+  if (report.attempt) page.say('  ', describeAttempt(report.attempt, elapsed));
+  if (state.stop) page.say('  ', stopMeaning[state.stop.cause]);
+  if (state.held) page.say('  ', `held: ${state.held.reason}`);
+  page.add(...progressLines(state, elapsed, { ...page.style, most: mostLines, isWhole: true }));
+  const waiting = report.prerequisites.filter(row => row.seen !== null && row.seen !== 'met' && row.state !== 'met');
+  const ways = waiting.map(({ name }) => wayOut(report.findings, name));
+  page.remedy('  to do:   ', ways.find(Boolean) ?? waiting.find(({ hint }) => hint !== '')?.hint);
 }
 
 /** As the run has it. Not every event of a prerequisite that comes and goes is kept: the report has the last observation. */
@@ -74,79 +64,43 @@ function stateOf({ events, prerequisites }: Report): RunState {
   }, state);
 }
 
-/** Only what the daemons say now. */
-function clusterLines({ cluster }: StatusView, style: Style): string[] {
-  const text = cluster ? describeCluster(cluster) : '';
-  return text ? wrap('  cluster: ', clean(text, style), style.columns) : [];
-}
-
-/** The next boot would find it too. */
-function fileLines({ file }: StatusView, { isOfFile = false }: Headline, style: Style): string[] {
-  if (file.is !== 'invalid' || isOfFile) return [];
-  return wrap('  file:    ', clean(`${file.problem}; to do: muster check`, style), style.columns);
-}
-
-/** One line, unless the run is what the headline is about. */
-function lastRunLines(view: StatusView, { isOfRun }: Headline, style: Style): string[] {
-  const { report } = view;
-  if (!report) return [];
-  const { outcome, durationMs } = report;
-  const when = `${clean(describeStart(report), style)}, took ${formatDuration(durationMs)}`;
-  const what = isOfRun ? [] : [outcome ?? 'ended without a report'];
-  const boot = isOfThisBoot(view) ? [] : ['in an earlier boot'];
-  return wrap('  last run: ', [...what, ...boot, when].join(', '), style.columns);
-}
-
 /** In the words of `pcs status`: `corosync: active/disabled`. */
-function daemonLines(daemons: readonly LiveDaemon[], style: Style): string[] {
-  if (daemons.length === 0) return [];
-  const rows = daemons.map(({ unit, active, enabled }) => `${unit.replace(/\.service$/, '')}: ${active}/${enabled}`);
-  const width = Math.max(...rows.map(widthOf));
-  return [
-    'Daemon Status:',
-    ...daemons.flatMap(({ ready, detail }, index) => {
-      const row = rows[index] ?? '';
-      if (ready === true) return [`  ${padEnd(row, width)}  ${paint('ready', 'green', style)}`];
-      const why = [ready === false ? 'not ready' : '', clean(detail, style)].filter(part => part !== '').join(': ');
-      return why ? wrap(`  ${padEnd(row, width)}  `, why, style.columns) : [`  ${row}`];
-    }),
-  ];
+function addDaemons(page: Page, daemons: readonly LiveDaemon[]): void {
+  const label = ({ unit, active, enabled }: LiveDaemon) => `  ${daemonName(unit)}: ${active}/${enabled}`;
+  const width = Math.max(...daemons.map(label).map(widthOf)) + 2;
+  if (daemons.length > 0) page.add('Daemon Status:');
+  for (const daemon of daemons) {
+    const why = present(daemon.ready === false && 'not ready', page.clean(daemon.detail)).join(': ');
+    if (daemon.ready) page.add(padEnd(label(daemon), width) + page.paint('ready', 'good'));
+    else if (why) page.say(padEnd(label(daemon), width), why);
+    else page.add(label(daemon));
+  }
 }
 
-// All nodes of the cluster as one table.
-
-const head = ['NODE', 'PACEMAKER', 'MUSTER', 'WHEN', 'UNMET'] as const;
-
+/** All nodes of the cluster as one table. */
 export function renderCluster({ nodes, dc, unseen }: ClusterOverview, style: Style): string {
-  const rows = nodes.map(node => cellsOf(node, dc, style));
-  const widths = head.map((title, column) => Math.max(widthOf(title), ...rows.map(row => widthOf(row[column] ?? ''))));
-  const line = (cells: readonly string[], how: (column: number) => Paint | undefined) =>
-    cells
-      .map((cell, column) => {
-        const text = column === head.length - 1 ? cell : padEnd(cell, widths[column] ?? 0);
-        const colour = how(column);
-        return colour === undefined ? text : paint(text, colour, style);
-      })
-      .join('  ')
-      .trimEnd();
+  const page = new Page(style);
+  const head = ['NODE', 'PACEMAKER', 'MUSTER', 'WHEN', 'UNMET'].map((title): Cell => [title, 'bold']);
+  const rows = [head, ...nodes.map(node => cellsOf(node, dc))];
+  const widths = head.slice(0, -1).map((_, i) => Math.max(...rows.map(row => widthOf(page.clean(row[i]?.[0] ?? '')))));
+  const write = ([text, colour]: Cell, column: number) => {
+    const padded = padEnd(page.clean(text), widths[column] ?? 0);
+    return colour ? page.paint(padded, colour) : padded;
+  };
+  for (const row of rows) page.add(row.map(write).join('  ').trimEnd());
+  for (const text of unseen) page.say('not seen: ', text);
+  return String(page);
+}
+
+type Cell = readonly [text: string, colour?: Paint];
+
+function cellsOf({ node, state, outcome, degraded, unmet, publishedAt }: NodeOverview, dc: string | null): Cell[] {
+  const lacking = outcome === 'ready' || outcome === 'starting' || outcome === 'degraded' ? 'doubtful' : 'bad';
   return [
-    line(head, () => 'bold'),
-    ...rows.map((row, index) => line(row, column => colourOf(nodes[index], column))),
-    ...unseen.flatMap(text => wrap('not seen: ', clean(text, style), style.columns)),
-  ]
-    .map(text => `${text}\n`)
-    .join('');
-}
-
-function cellsOf({ node, state, outcome, unmet, publishedAt }: NodeOverview, dc: string | null, style: Style) {
-  const when = publishedAt === null ? '-' : formatMoment(publishedAt);
-  const cells = [node, node === dc ? `${state}, DC` : state, outcome ?? '-', when, unmet.join(', ')];
-  return cells.map(cell => clean(cell, style));
-}
-
-function colourOf(node: NodeOverview | undefined, column: number): Paint | undefined {
-  if (column === 1) return node?.state === 'online' ? 'green' : node?.state === 'UNCLEAN' ? 'red' : 'yellow';
-  if (column !== 2 || !node || node.outcome === null) return undefined;
-  if (node.outcome === 'ready') return node.degraded === true ? 'yellow' : 'green';
-  return node.outcome === 'starting' || node.outcome === 'degraded' ? 'yellow' : 'red';
+    [node],
+    [node === dc ? `${state}, DC` : state, state === 'online' ? 'good' : state === 'UNCLEAN' ? 'bad' : 'doubtful'],
+    outcome === null ? ['-'] : [outcome, outcome === 'ready' && !degraded ? 'good' : lacking],
+    [publishedAt === null ? '-' : formatMoment(publishedAt)],
+    [unmet.join(', ')],
+  ];
 }

@@ -1,11 +1,15 @@
-/** How a node is at this moment, in one line, and what to do: by its daemons, its boot unit and, where that still holds, its last run. */
-import type { Outcome } from '../../engine/event.ts';
+/**
+ * The state of a node in one line, and what to do. The daemons and the boot unit come first, because the last run may
+ * be out of date: after a boot that failed on an invalid file, it is the READY of the boot before.
+ */
+import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { joinNames, shortList } from '../../lib/words.ts';
 import { typed } from '../../systemd/unit-name.ts';
-import type { Verdict } from '../lane.ts';
 import type { Report } from '../report.ts';
-import type { BootFailure, BootUnit, FileView, LiveDaemon, SecondLook, StatusView } from '../status-view.ts';
-import { attentionOf, meaningOf, obstacleWords, outcomeMeaning, verdictOf } from './outcome.ts';
+import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../status-view.ts';
+import { prefixed, present, type Verdict } from '../text/layout.ts';
+import { attentionOf, endedWell, meaningOf, obstacleWords, outcomeMeaning, verdictOf, withCode } from './outcome.ts';
+import { daemonName } from './stage.ts';
 
 export interface Headline {
   /** In capitals what is so now: `READY`, `NO RUN`, `NOT WORKING`. */
@@ -26,255 +30,165 @@ export interface Headline {
   readonly isImpeded?: boolean;
 }
 
-/** Of a node on which no run is in progress. */
-export function headlineOf(view: StatusView): Headline {
-  const attention = needsAttention(view);
-  if (attention) return attention;
-  const head = withoutRun(view) ?? changedSince(view) ?? lookedAgain(view, ofRun(view));
-  return view.obstacles.length === 0 || view.running ? head : withObstacles(head, view);
+function headline({ host }: StatusView, word: string, verdict: Verdict, message: string): Headline {
+  return { word, verdict, where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
 }
 
-function withObstacles(head: Headline, { obstacles, daemons, optional }: StatusView): Headline {
+const attentionWords = { stranded: 'STRANDED', gap: 'IN BETWEEN', 'no-corosync': 'NO COROSYNC' };
+const outOfDate = '; that was at the end of the last run, and the current state is unknown';
+const keepsTrying = 'muster.service keeps trying by itself until it works';
+const asRoot = 'as root: muster status';
+const invalidFile = 78;
+
+/** Of a node on which no run is in progress. */
+export function headlineOf(view: StatusView): Headline {
+  const { daemons, running, obstacles, optional } = view;
+  const attention = attentionOf(daemons, running !== undefined);
+  if (attention) {
+    const { is, message, remedy } = attention;
+    return { ...headline(view, attentionWords[is], is === 'gap' ? 'doubtful' : 'bad', message), where: '', remedy };
+  }
+  const head = byLastRun(view);
+  if (obstacles.length === 0 || running) return head;
   const { effect, why, remedy } = obstacleWords(obstacles);
   const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
-  const joined = (...parts: string[]) => parts.filter(part => part !== '').join('; ');
   return {
     ...head,
     isImpeded: isImpeded && head.word !== 'NO RUN',
     verdict: head.verdict === 'good' ? 'doubtful' : head.verdict,
-    message: isImpeded ? effect : joined(head.message, effect),
-    why: joined(why, head.verdict === 'good' ? '' : head.why),
-    remedy: joined(remedy, head.remedy),
+    message: present(!isImpeded && head.message, effect).join('; '),
+    why: present(why, head.verdict !== 'good' && head.why).join('; '),
+    remedy: present(remedy, head.remedy).join('; '),
   };
 }
 
-/** Corrects the words of the last run by what muster has just checked. */
-function lookedAgain(view: StatusView, head: Headline): Headline {
-  const { report, daemons, again, bootUnit } = view;
-  if (!report?.outcome || report.outcome === 'interrupted') return head;
-  if (wasGood(report.outcome)) return daemons.length === 0 ? head : afterGoodRun(view, report, head);
-  const then = bootUnit?.isStarting === true ? 'muster.service keeps trying by itself until it works' : 'muster up';
-  const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
-  const facts = again.map(({ fact }) => fact).filter(fact => fact !== '');
-  const bad = daemons.filter(daemon => !works(daemon) && !view.finished.includes(daemon.unit));
+/** The words of the last run, corrected by what muster has just checked. */
+function byLastRun(view: StatusView): Headline {
+  const { report, bootId, bootUnit, writtenAtMs = Infinity } = view;
+  const failure = bootUnit?.failure;
+  if (report?.bootId !== bootId) return withoutRun(view, 'in this boot');
+  // muster.service may have failed later without a run, as with an invalid file. Exit status and monotonic clock
+  // decide that, because a boot may correct the wall clock.
+  const isItsOwn = report.trigger === 'boot' && (report.exitCode === null || report.exitCode === failure?.exitStatus);
+  if (failure && !isItsOwn && failure.at >= writtenAtMs) return withoutRun(view, 'at the last start');
+  const { outcome, reason, advice, diagnosis } = report;
+  if (!outcome) {
+    const message = `muster was killed or the machine went down${prefixed('; last state: ', reason)}`;
+    // systemd restarts a crashed run of the boot unit, and no other run.
+    const remedy = bootUnit?.isStarting
+      ? `nothing, because ${keepsTrying}`
+      : 'muster up, which continues from the current state';
+    return { ...headline(view, 'ENDED WITHOUT A REPORT', 'doubtful', message), remedy, isOfRun: true };
+  }
+  const why = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
+  const head = headline(view, outcome.toUpperCase(), verdictOf(outcome), meaningOf(outcome, report));
+  const correct = endedWell(report) ? afterGoodRun : afterBadRun;
+  return correct(view, report, { ...head, why, remedy: advice, isOfRun: true });
+}
+
+/** A daemon may have failed since, the obstacles of that time may be gone, and something optional may have come. */
+function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
+  const { daemons, finished, again } = view;
+  if (daemons.length === 0) return { ...head, word: head.word.toLowerCase(), message: head.message + outOfDate };
+  // A degraded run has already reported what is missing, and a oneshot may have finished.
+  const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
+  const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
+  if (bad.length > 0) return byDaemons(view, bad);
+  const { effect, why } = obstacleWords(report.findings);
+  if (daemons.some(isUnchecked))
+    return effect ? { ...head, isImpeded: true, message: effect + outOfDate, why, remedy: asRoot } : head;
+  const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
+  const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
+  const left = again.filter(({ isOver }) => !isOver);
+  if (effect === '' && lacking.length === lacked.length && left.length === again.length) return head;
+  const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
+  if (missing.length === 0)
+    return { ...headline(view, 'READY', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
+  const message = `every required service works; missing: ${joinNames(missing, 5)}`;
+  const facts = [...factsOf(left, report), ...lacking.map(unit => `${unit} does not work`)];
+  return { ...head, message, why: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
+}
+
+function afterBadRun(view: StatusView, report: Report, head: Headline): Headline {
+  const { daemons, finished, again, bootUnit } = view;
+  const working = headline(view, 'WORKING', 'good', 'every service works now');
+  const isProved = daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
+  if (isProved && daemons.length > finished.length) return working;
+  if (report.outcome === 'interrupted') return head;
+  const bad = notWorking(view);
   if (again.length === 0) {
+    const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
     if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
     if (culprit?.ready === false) return { ...head, why: `${culprit.unit} is still not ready: ${culprit.detail}` };
     return { ...head, why: `in the last run, ${head.why}` };
   }
+  const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
+  const facts = present(...again.map(({ fact }) => fact));
   const left = again.filter(({ isOver }) => !isOver);
   if (left.length === 0) {
     const why = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
-    return bad.length > 0 ? { ...byDaemons(view, bad), why, remedy: then } : working(view);
+    return bad.length > 0 ? { ...byDaemons(view, bad), why, remedy: then } : working;
   }
-  if (facts.length === 0) return head;
-  const hint = left[0]?.hint ?? toCheck(left);
-  return {
-    ...head,
-    why: shortList(
-      left.map(look => factOf(look, report)),
-      5,
-      '; ',
-    ),
-    remedy: `${hint}; then: ${then}`,
-  };
+  const remedy = `${left[0]?.hint ?? toCheck(left)}; then: ${then}`;
+  return facts.length === 0 ? head : { ...head, why: shortList(factsOf(left, report), 5, '; '), remedy };
 }
 
-/** The obstacles of that time may be gone, and something optional may have come. */
-function afterGoodRun({ daemons, again }: StatusView, report: Report, head: Headline): Headline {
-  const past = obstacleWords(report.findings);
-  if (daemons.some(isUnchecked)) {
-    const message = `${past.effect}; that was at the end of the last run, and the current state is unknown`;
-    return past.effect === ''
-      ? head
-      : { ...head, isImpeded: true, message, why: past.why, remedy: 'as root: muster status' };
-  }
-  const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
-  const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
-  if (past.effect === '' && lacking.length === lacked.length && !again.some(({ isOver }) => isOver)) return head;
-  const left = again.filter(({ isOver }) => !isOver);
-  const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
-  if (missing.length === 0) {
-    const isOfRun = report.outcome === 'ready';
-    return { ...head, word: 'READY', verdict: 'good', message: outcomeMeaning.ready, why: '', remedy: '', isOfRun };
-  }
-  return {
-    ...head,
-    message: `every required service works; missing: ${joinNames(missing, 5)}`,
-    why: shortList(
-      [...left.map(look => factOf(look, report)), ...lacking.map(unit => `${unit} does not work`)],
-      5,
-      '; ',
-    ),
-    remedy: left.length > 0 ? toCheck(left) : 'muster up',
-  };
-}
-
-function factOf({ name, fact }: SecondLook, { prerequisites }: Report): string {
-  return fact || `${name ?? ''} is not met: ${prerequisites.find(one => one.name === name)?.detail ?? ''}`;
+function factsOf(looks: readonly SecondLook[], { prerequisites }: Report): string[] {
+  const details = new Map(prerequisites.map(({ name, detail }) => [name, detail]));
+  return looks.map(({ name = '', fact }) => fact || `${name} is not met: ${details.get(name) ?? ''}`);
 }
 
 function toCheck(looks: readonly SecondLook[]): string {
-  return `see what is missing: muster check ${looks
-    .slice(0, 5)
-    .map(({ name }) => name)
-    .join(' ')}`;
+  const names = looks.slice(0, 5).map(({ name }) => name);
+  return `see what is missing: muster check ${names.join(' ')}`;
 }
 
-/** True if it runs, but muster could not ask it, for example without root. */
-export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
-  return ready === undefined && detail !== '';
-}
-
-/** The last run is one of this boot. */
-export function isOfThisBoot({ report, bootId }: Pick<StatusView, 'report' | 'bootId'>): boolean {
-  return report !== undefined && report.bootId === bootId;
-}
-
-const attentionWords = { stranded: 'STRANDED', gap: 'IN BETWEEN', 'no-corosync': 'NO COROSYNC' } as const;
-
-function needsAttention({ daemons, running }: StatusView): Headline | undefined {
-  const attention = attentionOf({ daemons, inProgress: running !== undefined });
-  if (!attention) return undefined;
-  const { is, message, remedy } = attention;
-  const verdict = is === 'gap' ? 'doubtful' : 'bad';
-  return { word: attentionWords[is], verdict, where: '', message, why: '', remedy, isOfRun: false };
-}
-
-/** No run of this boot is known, or muster.service failed later without one, as with a file that is invalid. */
-function withoutRun(view: StatusView): Headline | undefined {
+function withoutRun(view: StatusView, when: string): Headline {
   const { host, bootUnit, file, daemons } = view;
-  const failure = failureWithoutRun(view);
-  const isFirst = !isOfThisBoot(view);
-  if (!isFirst && !failure) return undefined;
-  if (view.isUnseen && !failure) return unseenRun(view);
-  const works = allWork(daemons);
-  const isNew =
-    works && !failure && bootUnit?.isEnabled === true && !bootUnit.isStarting && bootUnit.active !== 'active';
-  const facts = isNew
-    ? ['muster starts the cluster from the next boot on', 'every service works now']
-    : [...unitWords(bootUnit, failure), ...(works ? ['every service works anyway'] : [])];
-  return {
-    word: 'NO RUN',
-    verdict: failure || file.is === 'invalid' ? 'bad' : 'doubtful',
-    where: isFirst ? `in this boot on ${host}` : `at the last start on ${host}`,
-    message: facts.join('; '),
-    ...whyWithoutRun(view, failure),
-    isOfRun: false,
-  };
+  const unseen = 'only root can see whether there was a run in this boot';
+  if (view.isUnseen && !bootUnit?.failure) return { ...headline(view, 'UNKNOWN', 'doubtful', unseen), remedy: asRoot };
+  const isIdle = bootUnit?.isEnabled && !bootUnit.failure && !bootUnit.isStarting && bootUnit.active !== 'active';
+  const message =
+    isIdle && allWork(daemons)
+      ? 'muster starts the cluster from the next boot on; every service works now'
+      : present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
+  const verdict = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
+  return { ...headline(view, 'NO RUN', verdict, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
 }
 
-function unseenRun({ host }: StatusView): Headline {
-  const message = 'only root can see whether there was a run in this boot';
-  const where = `on ${host}`;
-  return {
-    word: 'UNKNOWN',
-    verdict: 'doubtful',
-    where,
-    message,
-    why: '',
-    remedy: 'as root: muster status',
-    isOfRun: false,
-  };
+function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
+  if (failure) return `muster.service ${failure.how}`;
+  if (!isInstalled) return 'muster.service is not installed';
+  if (isStarting) return 'muster.service is starting';
+  if (active === 'active') return 'muster.service has run, but its report is lost';
+  return isEnabled ? 'muster.service was not started' : 'muster.service is not enabled';
 }
 
-/** A failure of the boot unit that the last run of this boot does not account for: there is none, or it ended before. */
-function failureWithoutRun(view: StatusView): BootFailure | undefined {
-  const { bootUnit, report, writtenAtMs } = view;
+function whyWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
   const failure = bootUnit?.failure;
-  if (!failure || !report || !isOfThisBoot(view)) return failure;
-  const isItsOwn = report.trigger === 'boot' && (report.exitCode === null || report.exitCode === failure.exitStatus);
-  return isItsOwn || writtenAtMs === undefined || failure.at < writtenAtMs ? undefined : failure;
-}
-
-function unitWords(unit: BootUnit | undefined, failure: BootFailure | undefined): string[] {
-  if (failure) return [`muster.service ${failure.how}`];
-  if (!unit) return [];
-  if (!unit.isInstalled) return ['muster.service is not installed'];
-  if (unit.isStarting) return ['muster.service is starting'];
-  if (unit.active === 'active') return ['muster.service has run, but its report is lost'];
-  return [unit.isEnabled ? 'muster.service was not started' : 'muster.service is not enabled'];
-}
-
-const invalidFile = 78;
-
-type WhyAndRemedy = Pick<Headline, 'why' | 'remedy' | 'isOfFile'>;
-
-function whyWithoutRun(view: StatusView, failure: BootFailure | undefined): WhyAndRemedy {
-  const { bootUnit, file, daemons, sawSystemd } = view;
-  const fileWhy = fileWords(file);
-  if (failure && (failure.exitStatus !== invalidFile || !fileWhy)) {
-    if (failure.exitStatus === invalidFile)
-      return { why: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
-    return { why: '', remedy: 'see its messages: journalctl -b -u muster' };
-  }
-  if (fileWhy) return fileWhy;
-  if (bootUnit?.isStarting === true || !sawSystemd) return { why: '', remedy: '' };
-  const up = allWork(daemons) ? '' : 'muster up';
-  if (view.isDisabled === true)
-    return {
-      why: 'the cluster is disabled on this node',
-      remedy: `to start at each boot: systemctl enable pacemaker corosync${up ? `; now: ${up}` : ''}`,
-    };
-  if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { why: '', remedy: up };
-  return {
-    why: '',
-    remedy: `to start at each boot: muster install${up ? `; only now: ${up}` : ''}`,
-  };
-}
-
-function fileWords(file: FileView): WhyAndRemedy | undefined {
+  if (failure && failure.exitStatus !== invalidFile) return { remedy: 'see its messages: journalctl -b -u muster' };
   if (file.is === 'missing') return { why: `there is no file yet (${file.path})`, remedy: 'muster init' };
-  return file.is === 'invalid'
-    ? { why: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true }
-    : undefined;
-}
-
-/** What is so now is not what the run found: the daemons tell. */
-function changedSince(view: StatusView): Headline | undefined {
-  const { report, daemons, finished } = view;
-  if (!report?.outcome) return undefined;
-  if (!wasGood(report.outcome)) {
-    const isProved =
-      daemons.length > finished.length &&
-      daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
-    return isProved ? working(view) : undefined;
-  }
-  // A degraded run has already reported what is missing, and a oneshot may have finished.
-  const isKnown = ({ unit }: LiveDaemon) =>
-    report.services.some(service => service.unit === unit && (service.state !== 'ready' || finished.includes(unit)));
-  const bad = daemons.filter(daemon => !works(daemon) && !isKnown(daemon));
-  return bad.length === 0 ? undefined : byDaemons(view, bad);
-}
-
-function working({ host }: StatusView): Headline {
-  const message = 'every service works now';
-  return { word: 'WORKING', verdict: 'good', where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
-}
-
-function byDaemons({ host, daemons, fall }: StatusView, bad: readonly LiveDaemon[]): Headline {
-  const isDown = stackOf(daemons).length > 0 && stackOf(daemons).every(({ active }) => active === 'inactive');
-  return {
-    word: isDown ? 'DOWN' : 'NOT WORKING',
-    verdict: isDown ? 'doubtful' : 'bad',
-    where: `on ${host}`,
-    message: describeDaemons(bad),
-    why: fall?.why ?? '',
-    remedy: fall ? `${fall.remedy}; then: ${remedyFor(bad)}` : remedyFor(bad),
-    isOfRun: false,
-  };
+  if (file.is === 'invalid') return { why: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
+  if (failure) return { why: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
+  if (bootUnit?.isStarting || !sawSystemd) return {};
+  const up = allWork(daemons) ? '' : 'muster up';
+  const enable = `to start at each boot: systemctl enable pacemaker corosync${prefixed('; now: ', up)}`;
+  if (isDisabled) return { why: 'the cluster is disabled on this node', remedy: enable };
+  if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { remedy: up };
+  return { remedy: `to start at each boot: muster install${prefixed('; only now: ', up)}` };
 }
 
 /** `corosync and pacemaker are inactive; pcsd: it does not answer`. */
-function describeDaemons(bad: readonly LiveDaemon[]): string {
-  const nameOf = ({ unit }: LiveDaemon) => unit.replace(/\.service$/, '');
-  const groups = Map.groupBy(bad, ({ active }) => active);
-  return [...groups]
-    .flatMap(([active, daemons]) => {
-      if (active === 'active') return daemons.map(daemon => `${nameOf(daemon)}: ${daemon.detail}`);
-      return `${joinNames(daemons.map(nameOf))} ${daemons.length === 1 ? 'is' : 'are'} ${active}`;
-    })
-    .join('; ');
+function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
+  const { daemons, fall } = view;
+  const stack = daemons.filter(({ unit }) => [corosync, pacemaker, pacemakerRemote].includes(unit));
+  const isDown = stack.length > 0 && stack.every(({ active }) => active === 'inactive');
+  const facts = [...Map.groupBy(bad, ({ active }) => active)].flatMap(([active, group]) => {
+    if (active === 'active') return group.map(({ unit, detail }) => `${daemonName(unit)}: ${detail}`);
+    return `${joinNames(group.map(({ unit }) => daemonName(unit)))} ${group.length === 1 ? 'is' : 'are'} ${active}`;
+  });
+  const head = headline(view, isDown ? 'DOWN' : 'NOT WORKING', isDown ? 'doubtful' : 'bad', facts.join('; '));
+  return { ...head, why: fall?.why ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
 }
 
 function remedyFor(bad: readonly LiveDaemon[]): string {
@@ -285,44 +199,15 @@ function remedyFor(bad: readonly LiveDaemon[]): string {
     : 'muster up';
 }
 
-function ofRun({ host, report, daemons, bootUnit }: StatusView): Headline {
-  const where = `on ${host}`;
-  if (!report?.outcome) {
-    const last = report?.reason ?? '';
-    const message = `muster was killed or the machine went down${last === '' ? '' : `; last state: ${last}`}`;
-    // systemd begins a run of the boot unit again that crashed, and no other one.
-    const remedy =
-      bootUnit?.isStarting === true
-        ? 'nothing, because muster.service keeps trying by itself until it works'
-        : 'muster up, which continues from the current state';
-    return { word: 'ENDED WITHOUT A REPORT', verdict: 'doubtful', where, message, why: '', remedy, isOfRun: true };
-  }
-  const { outcome, reason, advice } = report;
-  const cause = report.diagnosis?.cause;
-  const then =
-    wasGood(outcome) && daemons.length === 0
-      ? '; that was at the end of the last run, and the current state is unknown'
-      : '';
-  return {
-    word: then ? outcome : outcome.toUpperCase(),
-    verdict: verdictOf(outcome),
-    where,
-    message: `${meaningOf(outcome, report)}${then}`,
-    why: cause ? `${cause.message} [${cause.code}]; ${reason}` : reason,
-    remedy: advice,
-    isOfRun: true,
-  };
-}
-
-function wasGood(outcome: Outcome): boolean {
-  return outcome === 'ready' || outcome === 'degraded';
-}
-
 function allWork(daemons: readonly LiveDaemon[]): boolean {
   return daemons.length > 0 && daemons.every(works);
 }
 
-/** Of a service that is not asked anything now, systemd's word is all there is; that of the run counts more where it did ask. */
+export function notWorking({ daemons, finished }: StatusView): LiveDaemon[] {
+  return daemons.filter(daemon => !works(daemon) && !finished.includes(daemon.unit));
+}
+
+/** systemd's state counts for a service that has no check now, unless the last run checked it and it did not work. */
 function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
   const then = services.find(service => service.unit === unit)?.state;
   const isBelieved = ready === undefined && detail === '' && then !== 'active' && then !== 'failed';
@@ -330,12 +215,11 @@ function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: 
 }
 
 /** If muster could not check it, for example without root, systemd's state counts. */
-export function works({ active, ready }: LiveDaemon): boolean {
+function works({ active, ready }: LiveDaemon): boolean {
   return active === 'active' && ready !== false;
 }
 
-const stack: readonly string[] = ['corosync.service', 'pacemaker.service', 'pacemaker_remote.service'];
-
-function stackOf(daemons: readonly LiveDaemon[]): LiveDaemon[] {
-  return daemons.filter(({ unit }) => stack.includes(unit));
+/** True if it runs, but muster could not ask it, for example without root. */
+export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
+  return ready === undefined && detail !== '';
 }

@@ -1,12 +1,11 @@
 /** How a run ended, when and how it began, and what to do now. */
 import { corosync, pacemaker } from '../../cluster/units.ts';
-import type { Attempt, Outcome, StopCause, Trigger } from '../../engine/event.ts';
+import type { Attempt, ClusterView, Outcome, StopCause } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatMoment } from '../../lib/iso-time.ts';
 import { joinNames } from '../../lib/words.ts';
-import type { Verdict } from '../lane.ts';
 import type { Report, ReportedCluster } from '../report.ts';
-import type { LiveDaemon } from '../status-view.ts';
+import { present, type Paint, type Verdict } from '../text/layout.ts';
 
 /** What an outcome means, after its own name. */
 export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
@@ -26,16 +25,18 @@ const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
 };
 
 /** What the outcome of this run means; for a degraded one also what is missing. */
-export function meaningOf(outcome: Outcome, report: Missing & Pick<Report, 'dryRun' | 'findings'>): string {
+export function meaningOf(outcome: Outcome, report: Report): string {
   const { dryRun, services } = report;
   const { effect } = obstacleWords(report.findings);
   if (effect !== '') return effect;
-  const missing = outcome === 'degraded' ? joinNames(missingIn(report), 5) : '';
+  const missing = missingIn(report);
   if (missing === '') return (dryRun ? dryRunMeaning[outcome] : undefined) ?? outcomeMeaning[outcome];
-  const works = services.every(({ state }) => state === 'ready')
-    ? 'every service works'
-    : 'every required service works';
-  return `${dryRun ? 'nothing was started' : works}; missing: ${missing}`;
+  const which = services.every(({ state }) => state === 'ready') ? 'every' : 'every required';
+  return `${dryRun ? 'nothing was started' : `${which} service works`}; missing: ${missing}`;
+}
+
+export function withCode({ message, code }: { readonly message: string; readonly code: string }): string {
+  return `${message} [${code}]`;
 }
 
 /** Of the findings that are obstacles; empty if none is. */
@@ -43,22 +44,19 @@ export function obstacleWords(findings: Report['findings']): Readonly<Record<'ef
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
   return {
     effect: obstacles.map(({ effect }) => effect).join('; '),
-    why: obstacles.map(({ message, code }) => `${message} [${code}]`).join('; '),
+    why: obstacles.map(withCode).join('; '),
     remedy: obstacles.map(({ remedy }) => remedy).join('; '),
   };
 }
 
-type Missing = Pick<Report, 'prerequisites' | 'services' | 'events'>;
-
-function missingIn({ prerequisites, services, events }: Missing): string[] {
+function missingIn({ outcome, prerequisites, services, events }: Report): string {
+  if (outcome !== 'degraded') return '';
   const onRequest = skippedOnRequest(events);
-  return [
-    ...prerequisites.flatMap(({ name, state, required }) => {
-      if (onRequest.has(name)) return [`${name} (skipped)`];
-      return state === 'met' || state === 'skipped' || required ? [] : [`${name} (optional)`];
-    }),
-    ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : [unit])),
-  ];
+  const names = prerequisites.flatMap(({ name, state, required }) => {
+    if (onRequest.has(name)) return `${name} (skipped)`;
+    return state === 'met' || state === 'skipped' || required ? [] : `${name} (optional)`;
+  });
+  return joinNames([...names, ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : unit))], 5);
 }
 
 /** The prerequisites because of which a run did not end as ready. */
@@ -76,10 +74,24 @@ function skippedOnRequest(events: Report['events']): ReadonlySet<string> {
   return new Set(skips.flatMap(({ name, by }) => (by === undefined ? [] : [name])));
 }
 
+export function endedWell({ outcome }: Report): boolean {
+  return outcome === 'ready' || outcome === 'degraded';
+}
+
+export function paintOutcome(outcome: Outcome | null): Paint {
+  return outcome === null ? 'doubtful' : verdictOf(outcome);
+}
+
 export function verdictOf(outcome: Outcome | null): Verdict {
   if (outcome === null) return 'none';
   if (outcome === 'ready') return 'good';
   return outcome === 'degraded' || outcome === 'held' || outcome === 'interrupted' ? 'doubtful' : 'bad';
+}
+
+export const severityVerdicts = { error: 'bad', warning: 'doubtful', note: 'none' } as const;
+
+export function bySeverity(findings: Report['findings']): [severity: string, findings: Report['findings']][] {
+  return Object.keys(severityVerdicts).map(severity => [severity, findings.filter(one => one.severity === severity)]);
 }
 
 export const stopMeaning: Readonly<Record<StopCause, string>> = {
@@ -88,11 +100,7 @@ export const stopMeaning: Readonly<Record<StopCause, string>> = {
   shutdown: 'the system is shutting down',
 };
 
-const triggers: Readonly<Record<Trigger, string>> = {
-  boot: 'at boot',
-  manual: 'by hand',
-  rehearsal: 'rehearsal in virtual time, nothing was touched',
-};
+const triggers = { boot: 'at boot', manual: 'by hand', rehearsal: 'rehearsal in virtual time, nothing was touched' };
 
 export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'dryRun'>): string {
   return dryRun ? `${triggers[trigger]}, dry run: nothing was started` : triggers[trigger];
@@ -104,8 +112,9 @@ export function describeStart(report: Pick<Report, 'startedAt' | 'trigger' | 'dr
 }
 
 /** `attempt 2, trying for 3min; last time late: san`. */
-export function describeAttempt({ number, triedMs, last }: Attempt, elapsed: Milliseconds = 0): string {
-  return `attempt ${number}, trying for ${formatDuration(triedMs + elapsed)}; last time ${last}`;
+export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Milliseconds = 0): string {
+  if (!attempt) return '';
+  return `attempt ${attempt.number}, trying for ${formatDuration(attempt.triedMs + elapsed)}; last time ${attempt.last}`;
 }
 
 /** The head of a report and of a picture. */
@@ -121,113 +130,82 @@ export interface Heading {
   readonly lines: readonly (readonly [string, string])[];
 }
 
-export function headingOf(report: Report): Heading {
+/** `more`: further lines, by their labels. */
+export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
   const { outcome, host, exitCode, diagnosis, reason, advice, durationMs } = report;
   const obstacles = obstacleWords(report.findings).why;
-  const lines: readonly (readonly [string, string])[] = [
-    ['Why', obstacles || reason],
-    ['Without', obstacles && outcome === 'degraded' ? joinNames(missingIn(report), 5) : ''],
-    ['Cause', diagnosis?.cause ? `${diagnosis.cause.message} [${diagnosis.cause.code}]` : ''],
-    ['Beware', describeStranded(report)],
-    ['To do', advice],
-  ];
+  const lines = {
+    Why: obstacles || reason,
+    Without: obstacles && missingIn(report),
+    Cause: diagnosis?.cause ? withCode(diagnosis.cause) : '',
+    Beware: isLeftStranded(report) ? `${stranded.message}; ${stranded.remedy}` : '',
+    'To do': advice,
+  };
+  const time = `${formatDuration(durationMs)} on ${host}`;
   return {
-    word: outcome === null ? 'IN PROGRESS' : outcome.toUpperCase(),
+    word: outcome?.toUpperCase() ?? 'IN PROGRESS',
     verdict: verdictOf(outcome),
-    sentence: `${outcome === null ? 'for' : 'after'} ${formatDuration(durationMs)} on ${host}${outcome === null ? '' : `${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}`}`,
+    sentence: outcome ? `after ${time}${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}` : `for ${time}`,
     begun: `${describeStart(report)}${exitCode === null ? '' : `, exit code ${exitCode}`}`,
-    lines: lines.filter(([, text]) => text !== ''),
+    lines: Object.entries({ ...lines, ...more }).filter(([, text]) => text !== ''),
   };
 }
 
 // What the cluster reports of itself, and what is wrong with its daemons on this node at this moment.
 
 /** One line on the cluster; empty when nothing is known. */
-export function describeCluster({ quorate, waitForAll, dc, standby, maintenance }: ReportedCluster): string {
-  const notQuorate = waitForAll === true ? 'not quorate, waiting for all nodes (wait_for_all)' : 'not quorate';
-  const facts = [
-    quorate === null ? '' : quorate ? 'quorate' : notQuorate,
-    dc === null ? '' : `DC ${dc}`,
-    standby === true ? 'this node is in standby' : '',
-    maintenance === true ? 'maintenance mode: pacemaker does not manage resources' : '',
-  ];
-  return facts.filter(fact => fact !== '').join('; ');
+export function describeCluster(cluster: ReportedCluster | ClusterView | null | undefined): string {
+  const { quorate, waitForAll, dc = null, standby, maintenance } = cluster ?? {};
+  return present(
+    quorate && 'quorate',
+    quorate === false && `not quorate${waitForAll ? ', waiting for all nodes (wait_for_all)' : ''}`,
+    dc !== null && `DC ${dc}`,
+    standby && 'this node is in standby',
+    maintenance && 'maintenance mode: pacemaker does not manage resources',
+  ).join('; ');
 }
 
-export interface Attention {
-  /**
-   * `stranded`: corosync without pacemaker; `gap`: the same while a run is about to start pacemaker; `no-corosync`: pacemaker without
-   * corosync.
-   */
-  readonly is: 'stranded' | 'gap' | 'no-corosync';
-  readonly message: string;
-  /** Empty: nothing has to be done. */
-  readonly remedy: string;
-}
+const stranded = {
+  is: 'stranded',
+  message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
+  remedy: 'muster up, which starts pacemaker; or, to stop corosync: muster down',
+} as const;
+/** The same while a run is about to start pacemaker. Nothing has to be done. */
+const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
+const noCorosync = {
+  is: 'no-corosync',
+  message: 'pacemaker runs without corosync, so it is in no cluster',
+  remedy: 'muster up --recover, which asks before it restarts anything',
+} as const;
 
-export interface Daemons {
-  readonly daemons: readonly Pick<LiveDaemon, 'unit' | 'active'>[];
-  readonly inProgress: boolean;
-}
+export type Attention = typeof stranded | typeof gap | typeof noCorosync;
 
-/** Undefined when corosync and pacemaker are both up, or both down, or not known. */
-export function attentionOf({ daemons, inProgress }: Daemons): Attention | undefined {
-  const activeOf = (name: string) => daemons.find(({ unit }) => unit === name)?.active;
-  const [ring, manager] = [activeOf(corosync), activeOf(pacemaker)];
-  if (isUp(ring) && isDown(manager))
-    return inProgress
-      ? { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' }
-      : {
-          is: 'stranded',
-          message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
-          remedy: 'muster up, which starts pacemaker; or, to stop corosync: muster down',
-        };
-  if (isUp(manager) && isDown(ring) && !inProgress)
-    return {
-      is: 'no-corosync',
-      message: 'pacemaker runs without corosync, so it is in no cluster',
-      remedy: 'muster up --recover, which asks before it restarts anything',
-    };
-  return undefined;
-}
-
-function isUp(active: string | undefined): boolean {
-  return active === 'active' || active === 'reloading';
-}
-
-/** One that is being started or stopped is neither up nor down. */
-function isDown(active: string | undefined): boolean {
-  return active === 'inactive' || active === 'failed';
+/** Null when corosync and pacemaker are both up, or both down, or not known. */
+export function attentionOf(units: readonly { unit: string; active: string }[], inProgress: boolean): Attention | null {
+  const stateOf = (name: string) => units.find(({ unit }) => unit === name)?.active ?? '';
+  // One that is being started or stopped is neither up nor down.
+  const runsWithout = (up: string, down: string) =>
+    ['active', 'reloading'].includes(stateOf(up)) && ['inactive', 'failed'].includes(stateOf(down));
+  if (runsWithout(corosync, pacemaker)) return inProgress ? gap : stranded;
+  return runsWithout(pacemaker, corosync) && !inProgress ? noCorosync : null;
 }
 
 /** Units that this run stopped and did not start again with another attempt of the stack. */
-export function stoppedAgain({ events }: Pick<Report, 'events'>): ReadonlySet<string> {
-  const last = events.slice(events.findLastIndex(({ type }) => type === 'stack-retry') + 1);
-  return new Set(
-    last.flatMap(event => {
-      if (event.type === 'service-stopped') return event.unit;
-      return event.type === 'lone-corosync' && event.state === 'stopped' ? corosync : [];
-    }),
-  );
+export function stoppedAgain({ events }: Report): string[] {
+  return events.slice(events.findLastIndex(({ type }) => type === 'stack-retry') + 1).flatMap(event => {
+    if (event.type === 'service-stopped') return event.unit;
+    return event.type === 'lone-corosync' && event.state === 'stopped' ? corosync : [];
+  });
 }
 
-/** Whether a run left corosync voting without pacemaker, and what to do; empty otherwise. */
-function describeStranded(report: Report): string {
-  const units = report.diagnosis?.units ?? leftAlone(report);
+/** Whether a run left corosync voting without pacemaker. */
+function isLeftStranded(report: Report): boolean {
+  const { outcome, diagnosis, events } = report;
+  if (outcome === null || stoppedAgain(report).includes(corosync)) return false;
+  // An interrupted run makes no diagnosis, but it may still have left corosync running.
+  if (!diagnosis) return events.findLast(event => event.type === 'lone-corosync')?.state === 'left';
   // A pacemaker that shuts itself down for good makes corosync do the same, which may take a moment longer.
-  const goesToo = units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100);
-  if (goesToo || stoppedAgain(report).has(corosync)) return '';
-  const daemons = units.map(({ unit, activeState }) => ({ unit, active: activeState }));
-  const attention = attentionOf({ daemons, inProgress: report.outcome === null });
-  return attention?.is === 'stranded' ? `${attention.message}; ${attention.remedy}` : '';
-}
-
-/** An interrupted run makes no diagnosis, but it may still have left corosync running. */
-function leftAlone({ events }: Report): { unit: string; activeState: string; exitStatus: null }[] {
-  const last = events.findLast(({ type }) => type === 'lone-corosync');
-  if (last?.type !== 'lone-corosync' || last.state !== 'left') return [];
-  return [
-    { unit: corosync, activeState: 'active', exitStatus: null },
-    { unit: pacemaker, activeState: 'inactive', exitStatus: null },
-  ];
+  if (diagnosis.units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100)) return false;
+  const daemons = diagnosis.units.map(({ unit, activeState }) => ({ unit, active: activeState }));
+  return attentionOf(daemons, false) === stranded;
 }

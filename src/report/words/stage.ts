@@ -1,9 +1,12 @@
-/** The name of each stage of a run: live, in the list of what the run waited for, in pictures and their legend. */
-import { joinNames } from '../../lib/words.ts';
-import type { Look } from '../lane.ts';
-import type { ChainKind, ChainSegment, Span } from '../spans.ts';
+/** The words for the stage that a run, a prerequisite or a service is in: live, in reports and in pictures. */
+import { deadlineOf, type RunState } from '../../engine/state.ts';
+import type { PrerequisiteState, ServiceState } from '../../engine/transitions.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { joinNames, times } from '../../lib/words.ts';
+import type { ReportedAttempt, ReportedPrerequisite, ReportedService } from '../report.ts';
+import { prefixed, present, timed, type Verdict } from '../text/layout.ts';
 
-export const stages: Readonly<Record<ChainKind, string>> = {
+export const stages = {
   prepare: 'before the first check',
   prerequisite: 'not met',
   stable: 'met, not stable yet',
@@ -23,51 +26,163 @@ export const stages: Readonly<Record<ChainKind, string>> = {
   finish: 'after the last step',
 };
 
+export type Stage = keyof typeof stages;
+
 export function queueWords(jobs: readonly string[]): string {
   return `${stages.queue}: ${joinNames(jobs, 3)}`;
 }
 
-/** A stretch with what was seen last in it. */
-export function spanWords({ kind, end, again, attempt, words }: Span, required = true): string {
-  const seen = words === '' ? '' : `: ${words}`;
-  switch (kind) {
-    case 'unmet': {
-      if (end === 'done' && !again) return words || stages.prerequisite;
-      const what = { late: 'not met in time', broken: 'broken', skipped: 'skipped' };
-      const how = end in what ? what[end as keyof typeof what] : again ? 'lost' : stages.prerequisite;
-      return `${how}${required || end === 'done' ? '' : ' (optional)'}${seen}`;
-    }
-    case 'start': {
-      if (end === 'failed') return `start failed, attempt ${attempt}${seen}`;
-      return `${stages.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
-    }
-    case 'readiness':
-    case 'lost':
-      if (end === 'failed') return `does not work${seen}`;
-      return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : stages[kind]}${seen}`;
-    default:
-      return `${stages[kind]}${seen}`;
-  }
-}
-
-/** Whose stretch it is. */
-export function stageName({ name, kind }: Pick<ChainSegment, 'name' | 'kind'>): string {
+/** Who is in that stage. */
+export function stageName({ name, kind }: { readonly name: string; readonly kind: Stage }): string {
   if (name !== '') return name;
   return kind === 'queue' ? 'systemd' : ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
 }
 
-/** The legend of a picture, in its order. */
-export const lookWords: Readonly<Record<Look, string>> = {
-  wait: stages.prerequisite,
-  late: 'late, broken or lost',
-  stable: stages.stable,
-  held: 'met, works',
-  queued: stages.queued,
-  start: stages.start,
-  failed: 'start failed',
-  pause: 'pause',
-  readiness: stages.readiness,
-  stop: stages.stop,
-  state: 'as the cluster reports it',
-  doubt: 'not quorate, standby, maintenance',
-};
+/** corosync waits for this prerequisite, not only a later service. */
+export function isForCorosync({ requiredBy }: Pick<ReportedPrerequisite, 'requiredBy'>): boolean {
+  return requiredBy.length === 0;
+}
+
+/** `optional`, `only for web.service`, `lost 3 times`. */
+export function marksOf({ required = true, requiredBy = [], lost = 0 }: Partial<ReportedPrerequisite>): string[] {
+  const only = prefixed('only for ', joinNames(requiredBy, 2));
+  return present(!required && 'optional', only, lost > 0 && `lost ${times(lost)}`);
+}
+
+export function inBrackets(marks: readonly string[]): string {
+  return marks.length > 0 ? ` (${marks.join(', ')})` : '';
+}
+
+/** Its own timeout, where that passes before the deadline of all. The deadline of what only some services need begins later. */
+export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunState): Milliseconds | undefined {
+  const deadlineAt = planned.requiredBy.length > 0 ? Infinity : deadlineOf(state);
+  const { timeout } = planned;
+  return timeout !== undefined && (watchedAt ?? state.at) + timeout < deadlineAt ? timeout : undefined;
+}
+
+/** `4s of 2min`. */
+export function timeWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
+  return formatDuration(now - (row.watchedAt ?? now)) + timed(' of ', ownLimit(row, state));
+}
+
+/** The result of the last check of one that is not met yet. */
+export function lastSeen(row: PrerequisiteState): string {
+  const { observation } = row;
+  if (!observation) return notChecked(row);
+  return observation.status === 'met' ? `${stages.stable}: ${observation.reason}` : observation.reason;
+}
+
+/** Why nothing was seen of it. `after`: what it still waits for. */
+export function notChecked({ planned, watchedAt }: PrerequisiteState, after = planned.after): string {
+  if (watchedAt !== undefined) return 'the first check has not finished';
+  return after.length > 0 ? `not checked, because it comes after ${joinNames(after)}` : 'not checked';
+}
+
+/** The last thing known of it, for the report. */
+export function detailOf(row: PrerequisiteState, { prerequisites }: RunState): string {
+  const { skipReason, observation, planned } = row;
+  if (skipReason) return observation ? `${skipReason}; last seen: ${observation.reason}` : skipReason;
+  const unmet = planned.after.filter(name => prerequisites.get(name)?.status !== 'met');
+  return observation?.reason ?? notChecked(row, unmet);
+}
+
+/** Its turn never came, or the run ended before the first check answered. A deadline makes such a one `late` too. */
+export function isUnseen({ state, watchedMs, seen }: ReportedPrerequisite): boolean {
+  if (watchedMs === null) return state === 'unmet' || state === 'late';
+  return state === 'unmet' && seen === null;
+}
+
+/** `met`, `late`, ... as in the report. */
+export function stateWord(row: ReportedPrerequisite): string {
+  return isUnseen(row) ? 'unseen' : row.state;
+}
+
+export function verdictOfPrerequisite(row: ReportedPrerequisite): Verdict {
+  if (isUnseen(row) || row.state === 'skipped') return 'none';
+  if (row.state === 'met') return 'good';
+  return row.required ? 'bad' : 'doubtful';
+}
+
+/** `met after 5.2s`, `waited 3.1s`: since the start of the run, and since its first check where that came later. */
+export function settledWords(what: string, at: Milliseconds, waited: Milliseconds): string[] {
+  if (waited < 1) return [`${what} at once`];
+  return [`${what} after ${formatDuration(at)}`, ...(at - waited >= 100 ? [`waited ${formatDuration(waited)}`] : [])];
+}
+
+/** What became of it, in a few words, the most important ones first. */
+export function noteOf(row: ReportedPrerequisite): string {
+  const { state, waitedMs, required, lost } = row;
+  const marks = marksOf({ required, lost });
+  if (isUnseen(row)) return ['not checked', ...marks].join(', ');
+  if (state === 'skipped') return [state, ...marks].join(', ');
+  if (state === 'unmet' || state === 'late') return [`not met in ${formatDuration(waitedMs)}`, ...marks].join(', ');
+  const [what = '', ...more] = settledWords(state, settledAt(row), waitedMs);
+  return [what, ...marks, ...more].join(', ');
+}
+
+/** When it was met for good or given up. */
+export function settledAt({ metMs, watchedMs, waitedMs }: ReportedPrerequisite): Milliseconds {
+  return metMs ?? (watchedMs ?? 0) + waitedMs;
+}
+
+/** `doing`: the unit, what it does and for how long. `seen`: what is known of it, or empty. Only for a busy service. */
+export function describeService(
+  row: ServiceState,
+  state: RunState,
+  now?: Milliseconds,
+): { doing: string; seen: string } {
+  const { unit, status, detail, since, retryAt, readyLimit, waitsFor } = row;
+  if (waitsFor.length > 0) {
+    const time = (each: PrerequisiteState) => (now === undefined ? '' : `; ${timeWords(each, state, now)}`);
+    const missing = waitsFor.flatMap(name => state.prerequisites.get(name) ?? []);
+    const names = missing.map(each => `${each.planned.name} (${lastSeen(each)}${time(each)})`);
+    return { doing: `${unit}: ${waitingWords(row, names)}`, seen: '' };
+  }
+  if (status === 'retrying' || status === 'ended') {
+    const next = now === undefined || retryAt === undefined ? '' : `, ${nextAttempt(retryAt - now)}`;
+    return { doing: `${unit}: start failed${next}`, seen: detail };
+  }
+  const stage = status === 'active' ? stages.readiness : stages[status === 'stopping' ? 'stop' : 'start'];
+  const limit = status === 'active' ? timed(' of ', readyLimit) : '';
+  const time = now === undefined || now - since < 1000 ? '' : ` (${formatDuration(now - since)}${limit})`;
+  return { doing: `${unit}: ${stage}${time}`, seen: status === 'starting' ? '' : detail };
+}
+
+export function nextAttempt(pause: Milliseconds): string {
+  return `next attempt in ${formatDuration(Math.max(0, pause))}`;
+}
+
+export function waitingWords({ attempts }: ServiceState, names: readonly string[]): string {
+  return `waiting for ${joinNames(names, 3)}${attempts.length > 0 ? ' before the next attempt' : ''}`;
+}
+
+export const serviceVerdicts = {
+  ready: 'good',
+  active: 'doubtful',
+  failed: 'bad',
+  skipped: 'none',
+  pending: 'none',
+} as const;
+
+/** What became of it, in a few words. `takenBack`: it was stopped because a later service did not start. */
+export function serviceNote({ state, readyMs, attempts, foundActive }: ReportedService, takenBack: boolean): string {
+  const words = {
+    ready: foundActive ? 'ready, was up' : `ready after ${formatDuration(readyMs ?? 0)}`,
+    active: stages.readiness,
+    failed: takenBack ? 'stopped' : 'failed',
+    skipped: 'not started',
+    pending: 'not up',
+  }[state];
+  return attempts.length > 1 ? `${words}, ${attempts.length} attempts` : words;
+}
+
+/** `attempt 1, at 820ms: exited with status 1`. */
+export function attemptWords({ requestedMs, endedMs, detail, jobResult }: ReportedAttempt, number: number): string {
+  const took = endedMs === null ? '' : ` after ${formatDuration(endedMs - requestedMs)}`;
+  const end = jobResult === null ? 'in progress' : `${detail || (jobResult === 'done' ? 'active' : jobResult)}${took}`;
+  return `attempt ${number}, at ${formatDuration(requestedMs)}: ${end}`;
+}
+
+export function daemonName(unit: string): string {
+  return unit.replace(/\.service$/, '');
+}

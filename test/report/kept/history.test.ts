@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelled, wordsOf } from '../../../src/messages/catalogue.ts';
-import { addRun, readBoot, readBoots, readLastRun, type History } from '../../../src/report/history.ts';
+import { addRun, findBoots, numberBoots, readBoots, readLastRun, type History } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { fileEntry } from '../../support/file-entry.ts';
 import * as runs from '../support/runs.ts';
@@ -13,6 +13,10 @@ const report = (boot: number, reason = 'all works'): Report => ({
   bootId: bootId(boot),
   reason,
 });
+
+async function readBoot(history: History, offset: number, currentBootId: string) {
+  return findBoots(numberBoots(await readBoots(history), currentBootId), { offset })[0];
+}
 
 function setUp(failing: Partial<Record<'list' | 'read' | 'write' | 'remove', string>> = {}) {
   const files = new Map<string, { text: string; modifiedMs: number }>();

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
-import { criticalChain, describeSegment } from '../../../src/report/critical-chain.ts';
+import { formatDuration } from '../../../src/lib/duration.ts';
+import { criticalChain, type ChainSegment } from '../../../src/report/critical-chain.ts';
 import type { Report } from '../../../src/report/report.ts';
 
 /** `0-2100 ring0, 2.1s: why`; asserts that the whole run is covered. */
@@ -12,4 +13,10 @@ export function chainOf(report: Report): string[] {
   for (const [index, { from }] of chain.entries()) expect(from).toBe(chain[index - 1]?.to ?? 0);
   expect(chain.at(-1)?.to ?? 0).toBe(report.durationMs);
   return chain.map(segment => `${segment.from} ${segment.kind} ${describeSegment(segment)}`);
+}
+
+/** One segment in a line: `san, 1min 5s: not met yet: connection refused`. */
+function describeSegment({ from, to, name, words }: ChainSegment): string {
+  const took = formatDuration(to - from);
+  return name === '' ? `${took}: ${words}` : `${name}, ${took}: ${words}`;
 }

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { chainLines } from '../../../src/report/text/report.ts';
+import type { Report } from '../../../src/report/report.ts';
+import { Page } from '../../../src/report/text/layout.ts';
+import { addChain, type TextOptions } from '../../../src/report/text/report.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, prerequisite, reportOf, stream } from '../support/stream.ts';
 
@@ -17,6 +19,12 @@ function manyInARow(names: readonly string[]): RunEvent[] {
 }
 
 const twelve = Array.from({ length: 12 }, (_, i) => `san${i}`);
+
+function chainLines(report: Report, options: TextOptions): string[] {
+  const page = new Page(options);
+  addChain(page, report, options.all);
+  return page.lines;
+}
 
 describe('what a run waited for, in the text', () => {
   test('is nothing for a run that was over at once', () => {

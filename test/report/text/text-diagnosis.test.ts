@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { noCause } from '../../../src/cluster/evidence.ts';
-import { reportSchema } from '../../../src/report/json.ts';
 import { createJournalLines } from '../../../src/report/live/narrate.ts';
+import { reportSchema } from '../../../src/report/report.ts';
 import { renderText } from '../../../src/report/text/report.ts';
 import { factOf } from '../../../src/systemd/why.ts';
 import { diagnosedBoot, diagnosis, down, todo } from '../support/diagnosis.ts';

@@ -6,8 +6,7 @@ import { renderHtml } from '../../../src/pictures/html.ts';
 import { escape, markup } from '../../../src/pictures/markup.ts';
 import { dark, light, type Palette } from '../../../src/pictures/styles.ts';
 import { renderSvg } from '../../../src/pictures/svg.ts';
-import { timelineOf } from '../../../src/pictures/timeline.ts';
-import { mostBars } from '../../../src/report/lane.ts';
+import { mostBars, timelineOf } from '../../../src/pictures/timeline.ts';
 import {
   crowd,
   degraded,
