@@ -6,15 +6,8 @@ import type { SourceText } from './source-text.ts';
 
 /** All of them, with an empty line between. `sources` may lack files that could not be read. */
 export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: readonly SourceText[]): string {
-  const lines = new Map(sources.map(({ file, text }) => [file, linesOf(text)]));
-  return diagnostics
-    .map(diagnostic => `${printWithLine(diagnostic, lineOf(diagnostic, lines.get(diagnostic.file) ?? []))}\n`)
-    .join('\n');
-}
-
-/** One, against the text that it is about. */
-export function printDiagnostic(diagnostic: Diagnostic, text: string | undefined): string {
-  return printWithLine(diagnostic, text === undefined ? undefined : lineOf(diagnostic, linesOf(text)));
+  const lines = new Map(sources.map(({ file, text }) => [file, linesWithoutHeaders(text)]));
+  return diagnostics.map(each => printOne(each, lineOf(each, lines.get(each.file) ?? []))).join('\n');
 }
 
 /** Columns of the source line that are shown at most. */
@@ -23,26 +16,22 @@ const widest = 100;
 const leadIn = 30;
 const tabStop = 4;
 
-function printWithLine(diagnostic: Diagnostic, line: string | undefined): string {
-  const { file, line: number, column, code, message, severity, allowed, hint } = diagnostic;
+function printOne(diagnostic: Diagnostic, line: string): string {
+  const { file, line: number, column, length, code, message, severity, allowed, hint } = diagnostic;
   const margin = ' '.repeat(String(number).length + 2);
-  const notes = [
-    ...(allowed ? [`allowed: ${allowed.map(printable).join(', ')}`] : []),
-    ...(hint === undefined ? [] : [hint]),
-  ];
-  return [
+  const rows = [
     `${printable(file)}:${number}:${column}: ${severity === 'warning' ? 'warning: ' : ''}${code}: ${message}`,
-    ...(line === undefined || line.trim() === '' ? [] : underline(diagnostic, line, margin)),
-    ...notes.map(note => `${margin}= ${note}`),
-  ].join('\n');
-}
-
-function underline({ line: number, column, length }: Diagnostic, line: string, margin: string): readonly string[] {
-  const cells = cut(cellsOf(line), column - 1);
-  const before = cells.filter(cell => cell.index < column - 1);
-  const under = cells.filter(cell => cell.index >= column - 1 && cell.index < column - 1 + Math.max(length, 1));
-  const marks = `${' '.repeat(widthOf(before))}${'^'.repeat(Math.max(widthOf(under), 1))}`;
-  return [` ${number} | ${cells.map(cell => cell.shown).join('')}`.trimEnd(), `${margin}| ${marks}`];
+  ];
+  if (line.trim() !== '') {
+    const cells = cut(cellsOf(line), column - 1);
+    const before = widthOf(cells.filter(({ index }) => index < column - 1));
+    const under = widthOf(cells.filter(({ index }) => index < column - 1 + Math.max(length, 1))) - before;
+    rows.push(` ${number} | ${cells.map(cell => cell.shown).join('')}`.trimEnd());
+    rows.push(`${margin}| ${' '.repeat(before)}${'^'.repeat(Math.max(under, 1))}`);
+  }
+  if (allowed) rows.push(`${margin}= allowed: ${allowed.map(printable).join(', ')}`);
+  if (hint !== undefined) rows.push(`${margin}= ${hint}`);
+  return `${rows.join('\n')}\n`;
 }
 
 interface Cell {
@@ -69,11 +58,8 @@ function cut(cells: readonly Cell[], point: number): readonly Cell[] {
   for (let kept = 0; start > 0 && kept < leadIn; start--) kept += cells[start - 1]?.width ?? 0;
   let end = start;
   for (let kept = 0; end < cells.length && kept < widest; end++) kept += cells[end]?.width ?? 0;
-  return [
-    ...(start > 0 ? [{ index: -1, shown: '…', width: 1 }] : []),
-    ...cells.slice(start, end),
-    ...(end < cells.length ? [{ index: Infinity, shown: '…', width: 1 }] : []),
-  ];
+  const ellipsis = (index: number, isCut: boolean) => (isCut ? [{ index, shown: '…', width: 1 }] : []);
+  return [...ellipsis(-1, start > 0), ...cells.slice(start, end), ...ellipsis(Infinity, end < cells.length)];
 }
 
 function widthOf(cells: readonly Cell[]): number {
@@ -84,10 +70,8 @@ function widthOf(cells: readonly Cell[]): number {
 const around = 500;
 
 /** The line without its secrets: an option and its value may be in two lines. */
-function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]): string | undefined {
-  const text = lines[number - 1];
-  if (text === undefined) return undefined;
-  const line = Array.from(text);
+function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]): string {
+  const line = Array.from(lines[number - 1] ?? '');
   const [from, to] = [Math.max(0, column - around), column + around];
   const above = lines.slice(Math.max(0, number - 3), number - 1).map(each => `${each.slice(-around)}\n`);
   const lead = Array.from(above.join(''));
@@ -95,12 +79,9 @@ function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]):
   return [...line.slice(0, from), ...Array.from(redacted).slice(lead.length), ...line.slice(to)].join('');
 }
 
-function linesOf(text: string): readonly string[] {
-  return withoutHeaders(text.replace(/^\ufeff/, '').split(/\r?\n/));
-}
-
 /** Any header may be a secret, whatever its name. They stand in braces, or are indented under `headers:`. */
-function withoutHeaders(lines: readonly string[]): readonly string[] {
+function linesWithoutHeaders(saved: string): readonly string[] {
+  const lines = saved.replace(/^\ufeff/, '').split(/\r?\n/);
   const hide = (text: string) => text.replace(/(?<=:)[^}]+/, sameLength);
   let depth = Infinity;
   return lines.map(line => {

@@ -18,22 +18,14 @@ export function formatDuration(duration: Milliseconds): string {
   if (duration < 1000) return `${Math.round(duration)}ms`;
   if (duration < 9950) return `${Number((duration / 1000).toFixed(1))}s`;
   const seconds = Math.round(duration / 1000);
-  const parts: [number, string][] = [
-    [Math.floor(seconds / 3600), 'h'],
-    [Math.floor((seconds % 3600) / 60), 'min'],
-    [seconds >= 3600 ? 0 : seconds % 60, 's'],
-  ];
-  return parts
-    .filter(([count]) => count > 0)
-    .map(([count, unit]) => `${count}${unit}`)
-    .join(' ');
+  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor((seconds % 3600) / 60)];
+  const parts = Object.entries({ h: hours, min: minutes, s: hours > 0 ? 0 : seconds % 60 });
+  return parts.flatMap(([unit, count]) => (count > 0 ? `${count}${unit}` : [])).join(' ');
 }
 
 /** In the words of the file, which {@link parseDuration} reads: one number with the largest unit that needs no fraction. */
 export function writeDuration(duration: Milliseconds): string {
-  const [name, unit] =
-    Object.entries(units)
-      .toReversed()
-      .find(([, length]) => duration > 0 && duration % length === 0) ?? (duration === 0 ? ['s', 1000] : ['ms', 1]);
+  if (duration === 0) return '0s';
+  const [name, unit] = Object.entries(units).findLast(([, size]) => duration > 0 && duration % size === 0) ?? ['ms', 1];
   return `${duration / unit}${name}`;
 }

@@ -41,11 +41,7 @@ const curlyQuote: Fault = {
   mend: (file, bytes) => `sed -i 's/${bytes}/"/g' ${file}`,
 };
 /** Comments do no harm. */
-const latin1: Fault = {
-  pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m,
-  is: 'is not UTF-8',
-  mend: recode('ISO-8859-1'),
-};
+const latin1: Fault = { pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m, is: 'is not UTF-8', mend: recode('ISO-8859-1') };
 /** It does no harm after a number, and most lines of fstab end with one. */
 const returnAfterOptions: Fault = {
   pattern: /^[ \t]*[^#\s]\S*(?:[ \t]+\S+){1,3}[ \t]*\r$/m,
@@ -101,28 +97,26 @@ export interface Misreading {
 /** `text` is the file as UTF-8, with U+FFFD and NUL where it is something else. */
 export function misreading(file: string, text: string): Misreading | undefined {
   const reader = readers.find(({ files }) => files.test(file));
-  if (reader !== undefined && text.length >= largest)
+  if (!reader) return undefined;
+  if (text.length >= largest)
     return {
       message: `${file} is larger than 1 MiB, and muster reads only the beginning`,
       remedy: `this is probably the wrong file; see: head ${file}`,
       isRefused: false,
     };
-  for (const { pattern, is, mend } of reader?.misreads ?? []) {
+  for (const { pattern, is, mend } of reader.misreads) {
     const found = pattern.exec(text);
-    if (reader === undefined || found === null) continue;
+    if (!found) continue;
     const upTo = text.slice(0, found.index + found[0].length);
     const line = pattern === oldMac.pattern ? 1 : upTo.split('\n').length;
+    const bytes = Buffer.from(upTo.slice(-1)).toString('hex').toUpperCase().replace(/../g, '\\x$&');
     return {
       message: `line ${line} of ${file} ${is}, which ${reader.program} misreads`,
-      remedy: `correct the file: ${mend(file, bytesOf(upTo.slice(-1)), line)}`,
+      remedy: `correct the file: ${mend(file, bytes, line)}`,
       isRefused: reader.refuses === true,
     };
   }
   return undefined;
-}
-
-function bytesOf(character: string): string {
-  return Array.from(new TextEncoder().encode(character), byte => `\\x${byte.toString(16).toUpperCase()}`).join('');
 }
 
 /** The text as its author sees it, so that one misreading does not look like ten mistakes. */

@@ -34,19 +34,14 @@ export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
 
 /** A duration of at least `least` (default: more than nothing). */
 export function duration(least: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
-  const text = noted(z.string({ error: issue => notText(issue.input) }), {
-    pattern: durationPattern.source,
-    examples: ['30s', '2min'],
+  const text = z.string({ error: issue => notText(issue.input) });
+  const toMilliseconds = z.transform((value: string, context): Milliseconds => {
+    const parsed = parseDuration(value);
+    const problem = parsed === undefined ? unreadable(value) : outOfRange(value, parsed, least);
+    if (problem !== undefined) context.issues.push({ code: 'custom', message: problem, input: value });
+    return parsed ?? 0;
   });
-  return z.pipe(
-    text,
-    z.transform((value: string, context): Milliseconds => {
-      const parsed = parseDuration(value);
-      const problem = parsed === undefined ? unreadable(value) : outOfRange(value, parsed, least);
-      if (problem !== undefined) context.issues.push({ code: 'custom', message: problem, input: value });
-      return parsed ?? 0;
-    }),
-  );
+  return z.pipe(noted(text, { pattern: durationPattern.source, examples: ['30s', '2min'] }), toMilliseconds);
 }
 
 function notText(input: unknown): string {

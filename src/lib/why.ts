@@ -40,14 +40,7 @@ export type ClusterWhy =
   /** Pacemaker has ended and asked not to be started again. */
   | 'ended-for-good';
 
-const blind: ReadonlySet<Why> = new Set<NetworkWhy>([
-  'unreachable',
-  'network-down',
-  'no-local-address',
-  'name-server-silent',
-]);
-
 /** This node could not even ask: that says nothing of the other side. */
 export function isBlind(why: Why | undefined): boolean {
-  return why !== undefined && blind.has(why);
+  return why === 'unreachable' || why === 'network-down' || why === 'no-local-address' || why === 'name-server-silent';
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { printDiagnostic, printDiagnostics } from '../../src/config/print-diagnostic.ts';
+import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import type { Diagnostic } from '../../src/config/diagnostic.ts';
 
@@ -58,6 +58,11 @@ describe('a problem as text', () => {
     );
   });
 });
+
+/** One problem, without the last line end. */
+function printDiagnostic(diagnostic: Diagnostic, text: string | undefined): string {
+  return printDiagnostics([diagnostic], text === undefined ? [] : [{ file: diagnostic.file, text }]).replace(/\n$/, '');
+}
 
 function at(line: number, column: number, length: number, more: Partial<Diagnostic> = {}): Diagnostic {
   const place = { file: 'muster.yaml', line, column, length };
