@@ -4,7 +4,7 @@ import { columnsOf } from '../../lib/terminal-text.ts';
 
 /** Drops the parts of a sentence that are empty or do not apply. */
 export function present(...parts: readonly (string | false | null | undefined)[]): string[] {
-  return parts.flatMap(part => part || []);
+  return parts.filter((part): part is string => Boolean(part));
 }
 
 /** Empty without a text. */
