@@ -1,105 +1,105 @@
-/** What the parts of a run share: its events, its orders, the states of units, and a way to wake each other. */
+/** What the parts of a run share: its request, its progress, its orders and the states of units. */
 import type { Diagnosis, Question, Remedy, Running } from '../cluster/evidence.ts';
+import { corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { FindingCode, Obstacle } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
-import type { Systemd, UnitFacts, UnitState } from '../systemd/systemd.ts';
-import type { EventSink, RunEventBody, Trigger } from './event.ts';
+import { isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import type { EventSink, Finding, Identity, RunEventBody } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
 import type { Probes } from './probes.ts';
 import type { Stop } from './stop.ts';
 
-/** Why a run does not wait for a prerequisite, and who asked for that. */
-export interface LeftOut {
-  readonly reason: string;
-  /** Nobody: in a dry run, of what a real one would start first. */
-  readonly by?: string;
-}
-
-/** How long a run of the boot may wait: see patience.ts. */
-export interface Patience {
-  /** systemd starts this run again if it was late or could not continue. */
-  readonly beginsAgain: boolean;
-  /** And has done so. */
-  readonly isLater: boolean;
-}
-
-/** What every part of a run works with. */
-export interface RunContext {
-  /** Replaced when the file is read again before the gate; its services and stack stay the same. */
+/** What the caller decides. */
+export interface RunSettings {
+  /** Replaced when the file is read again before the gate. Its services and stack stay the same. */
   config: Config;
   readonly ports: Ports;
-  readonly probes: Probes;
   readonly examiner: Examiner;
-  readonly emit: Emit;
-  readonly stop: Stop;
-  readonly board: UnitBoard;
-  readonly wakeup: Wakeup;
+  readonly identity: Identity;
   readonly dryRun: boolean;
-  readonly trigger: Trigger;
-  /** A corosync that is down below an active pacemaker is started. */
-  readonly recover: boolean;
-  /** Undefined where there is none: the user's own systemd manager. */
-  readonly guard: RejoinGuard | undefined;
-  /** The end of the pause after a crash; 0 if there is none. */
-  pausedUntil: Milliseconds;
-  /** Found when all services were ready. */
-  obstacles: readonly Obstacle[];
-  /** What was read of the services before anything was waited for. */
-  readonly facts: Map<string, UnitFacts>;
-  /** By the wall clock. */
-  readonly beganAt: Date;
-  /** As the kernel writes it. */
-  readonly bootId: string;
-  readonly patience: Patience;
-  readonly orders: Orders;
-  /** The prerequisites that the run does not wait for, and why. They stay here for the whole run. */
-  readonly leftOut: Map<string, LeftOut>;
-  /** What this run has done so far, for how it ends. */
-  readonly done: {
-    /** Units requested by this run or found active by it: nothing more to say of them. */
-    readonly handled: Set<string>;
-    /** Units whose start this run has asked for, and that are not known to have failed. */
-    readonly requested: Set<string>;
-    /** Units that this run itself brought to active. */
-    readonly started: Set<string>;
-    /** Units that this run started and stopped again. */
-    readonly stopped: Set<string>;
-    /** How often this run has asked for the start of each unit. */
-    readonly attempts: Map<string, number>;
-    /** Units proved to work. */
-    readonly ready: Set<string>;
-  };
-  /** Aborts when the run is over: ends every watch. */
-  readonly over: AbortSignal;
+  /** Start a corosync that is down below an active pacemaker. */
+  readonly recover?: boolean;
+  /** Decides whether this node may rejoin by itself after it went down. A user's own systemd manager has none. */
+  readonly guard?: RejoinGuard | undefined;
+  /** Finds problems in the node's set-up, without delaying the start. Gets what the run has read of the services. */
+  readonly findings?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
 }
 
 /** Looks at the cluster when a run ends. It changes only the words of the result, so the caller hands it in. */
 export interface Examiner {
   /** Why the stack did not come up. Rejects only on abort. */
-  diagnose(
-    ports: Ports,
-    question: Question,
-    signal: AbortSignal,
-  ): Promise<{ readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined }>;
+  diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
   /** What keeps the running services from their work. Never rejects. */
   findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }
 
-/** Stamps events with the time since the run began and passes them on. */
-export type Emit = (body: RunEventBody) => void;
+type Diagnosed = { readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined };
 
-export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
-  const beganAt = clock.now();
-  const tell = toAll(sinks);
-  return body => tell({ at: Math.round((clock.now() - beganAt) * 1000) / 1000, ...body });
+export interface RunContext extends RunSettings {
+  readonly probes: Probes;
+  readonly emit: Emit;
+  readonly stop: Stop;
+  readonly board: UnitBoard;
+  readonly wakeup: Wakeup;
+  readonly orders: Orders;
+  readonly done: Progress;
+  /** By the wall clock. */
+  readonly beganAt: Date;
+  /** Aborts when the run is over, and ends every watch. */
+  readonly over: AbortSignal;
 }
 
-/** One sink for all of them. One that throws is left out from then on: it never fails the run. */
-export function toAll(sinks: readonly EventSink[]): EventSink {
+/** What a run has read and done so far. */
+export class Progress {
+  /** The services, as they were before the wait. */
+  readonly facts = new Map<string, UnitFacts>();
+  /** The end of the pause after a crash; 0 if there is none. */
+  pausedUntil: Milliseconds = 0;
+  /** Prerequisites that are skipped for the whole run. `by` is unset if a dry run skips what a real run would start. */
+  readonly leftOut = new Map<string, { readonly reason: string; readonly by?: string }>();
+  /** Units that were requested or found active. The end of the run reports all others as skipped. */
+  readonly handled = new Set<string>();
+  /** Units that this run has requested, and that are not known to have failed. */
+  readonly requested = new Set<string>();
+  /** Units that this run itself made active. */
+  readonly started = new Set<string>();
+  /** Units that this run started and stopped again. */
+  readonly stopped = new Set<string>();
+  /** Units that were proved to work. */
+  readonly ready = new Set<string>();
+  /** How often this run has requested each unit. */
+  readonly attempts = new Map<string, number>();
+
+  /** False after any start of a service, because an administrator then has to find out why the cluster is down. */
+  get isUntouched(): boolean {
+    return this.attempts.size === 0;
+  }
+
+  /** For the next attempt of the stack. The count of attempts goes on. */
+  forget(unit: string): void {
+    for (const units of [this.handled, this.requested, this.started, this.stopped, this.ready]) units.delete(unit);
+  }
+}
+
+/** The units of the file's services, in their order. */
+export const unitsOf = ({ services }: Config): string[] => services.map(({ unit }) => unit);
+
+/** systemd restarts such a run if it was late or could not continue. */
+export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
+
+/** A later attempt of a boot delays nothing else, so it is more patient than the first one. */
+export const isRestarted = (run: RunSettings): boolean => isBoot(run) && run.identity.attempt !== undefined;
+
+type Emit = (body: RunEventBody) => void;
+
+/** Stamps events with the time since the run began. A sink that throws is dropped, so it never fails the run. */
+export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
+  const beganAt = clock.now();
   const live = new Set(sinks);
-  return event => {
+  return body => {
+    const event = { at: Math.round((clock.now() - beganAt) * 1000) / 1000, ...body };
     for (const sink of live) {
       try {
         sink(event);
@@ -110,109 +110,116 @@ export function toAll(sinks: readonly EventSink[]): EventSink {
   };
 }
 
-/** What somebody tells a run while it waits. */
+export function warn({ emit }: RunContext, code: FindingCode, message: string, remedy: string): void {
+  emit({ type: 'finding', finding: { code, severity: 'warning', message, remedy } });
+}
+
+/** What an administrator tells a waiting run. */
 export type Order =
-  /** Go on without a prerequisite. `by`: who said so. */
+  /** Go on without a prerequisite. `by` is who said so. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
   /** The file was read again, and is valid. */
   | { readonly is: 'reload'; readonly config: Config }
-  /** The file was read again, and is invalid: only to be told. */
+  /** The file was read again, and is invalid. The run only reports that. */
   | { readonly is: 'keep'; readonly reason: string; readonly problems: readonly string[] };
 
-/** `all`: before the gate; `skips`: a later wait; `none`: nothing is waited for. */
-export type Accepted = 'all' | 'skips' | 'none';
+const tooLate = { reason: 'it comes too late for this run, and counts from the next one on', problems: [] };
 
-/** Passes requests to a waiting run. A late request is refused and never kept for a later wait. */
+/** Passes orders to a waiting run. A late order is refused, and never kept for a later wait. */
 export class Orders {
-  readonly #given: () => void;
-  readonly #refused: (order: Order) => void;
-  #queue: Order[] = [];
-  #accepted: Accepted = 'all';
+  /** Oldest first. */
+  readonly queue: Order[] = [];
+  readonly #run: Pick<RunContext, 'wakeup' | 'emit' | 'over'>;
+  #accepted: readonly Order['is'][] = ['skip', 'reload'];
 
-  /** `given`: an order is there to be taken. `refused`: it came too late, or there is nothing in it to obey. */
-  constructor(given: () => void, refused: (order: Order) => void) {
-    this.#given = given;
-    this.#refused = refused;
+  constructor(run: Pick<RunContext, 'wakeup' | 'emit' | 'over'>) {
+    this.#run = run;
   }
 
   give(order: Order): void {
-    if (!this.#accepts(order)) {
-      this.#refused(order);
-      return;
+    if (this.#accepted.includes(order.is)) {
+      this.queue.push(order);
+      this.#run.wakeup.poke();
+    } else if (order.is !== 'skip' && !this.#run.over.aborted) {
+      const { reason, problems } = order.is === 'keep' ? order : tooLate;
+      this.#run.emit({ type: 'config-kept', reason, problems });
     }
-    this.#queue.push(order);
-    this.#given();
   }
 
-  /** From here on only these; what is on its way and is none of them is refused. */
-  accept(accepted: Accepted): void {
+  /** Refuses all other orders from now on, including those in the queue. */
+  accept(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
-    const queue = this.#queue;
-    this.#queue = queue.filter(order => this.#accepts(order));
-    for (const order of queue) if (!this.#accepts(order)) this.#refused(order);
-  }
-
-  get pending(): boolean {
-    return this.#queue.length > 0;
-  }
-
-  /** The oldest one. */
-  take(): Order | undefined {
-    return this.#queue.shift();
-  }
-
-  #accepts({ is }: Order): boolean {
-    if (is === 'keep') return false;
-    return this.#accepted === 'all' || (this.#accepted === 'skips' && is === 'skip');
+    for (const order of this.queue.splice(0)) this.give(order);
   }
 }
 
-/** The latest state of the units that a run cares about, kept by systemd's signals. */
+type Listener = (state: UnitState) => void;
+
+/** The latest states of the units that a run follows, from systemd's signals. Each change wakes the run. */
 interface UnitBoard {
-  /** Adds units; resolves when the state of each is known. */
-  follow(units: readonly string[]): Promise<void>;
+  /** Adds units. Resolves when the state of each is known. */
+  follow(units: readonly string[]): Promise<unknown>;
   get(unit: string): UnitState | undefined;
-  /** Calls back on each change of any followed unit, until `signal` aborts. */
-  onChange(listener: (state: UnitState) => void, signal: AbortSignal): void;
+  /** Calls back at each change of a followed unit, until `signal` aborts or the run is over. */
+  onChange(unit: string, listener: Listener, signal?: AbortSignal): void;
+  /** Like `onChange`, but calls back only in states that pass `test`, including the present one. */
+  when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 
-export function createUnitBoard(systemd: Systemd, signal: AbortSignal): UnitBoard {
+export function createUnitBoard(systemd: Systemd, wakeup: Wakeup, over: AbortSignal): UnitBoard {
   const states = new Map<string, UnitState>();
-  const known = new Map<string, Promise<void>>();
-  const listeners = new Set<(state: UnitState) => void>();
-
-  const follow = (unit: string): Promise<void> => {
-    const already = known.get(unit);
-    if (already) return already;
-    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
-    promise.catch(() => undefined);
+  const known = new Map<string, Promise<UnitState>>();
+  const listeners = new Map<Listener, string>();
+  const follow = (unit: string) => {
+    const { promise, resolve, reject } = Promise.withResolvers<UnitState>();
+    over.addEventListener('abort', () => reject(over.reason), { once: true });
     known.set(unit, promise);
-    systemd.watch(
-      unit,
-      state => {
-        states.set(unit, state);
-        resolve(undefined);
-        for (const listener of listeners) listener(state);
-      },
-      signal,
-    );
+    const changed: Listener = state => {
+      states.set(unit, state);
+      resolve(state);
+      wakeup.poke();
+      for (const [listener, its] of listeners) if (its === unit) listener(state);
+    };
+    systemd.watch(unit, changed, over);
     return promise;
   };
-
   return {
-    async follow(units) {
-      await Promise.all(units.map(follow));
-    },
+    follow: units => Promise.all(units.map(unit => known.get(unit) ?? follow(unit))),
     get: unit => states.get(unit),
-    onChange(listener, listenerSignal) {
-      listeners.add(listener);
-      listenerSignal.addEventListener('abort', () => listeners.delete(listener), { once: true });
+    onChange(unit, listener, signal = over) {
+      if (!signal.aborted) listeners.set(listener, unit);
+      signal.addEventListener('abort', () => listeners.delete(listener), { once: true });
+    },
+    when(unit, test, listener, signal) {
+      const look = (state: UnitState | undefined) => state && test(state) && listener(state);
+      this.onChange(unit, look, signal);
+      look(states.get(unit));
     },
   };
 }
 
-/** Lets a loop sleep till something changed or a time has come. Changes while nobody sleeps are not lost; many count as one. */
+/** Such a unit may still have a job. */
+export function isInactive(state: UnitState | undefined): boolean {
+  return state?.activeState === 'inactive' || state?.activeState === 'failed';
+}
+
+/**
+ * The state of the cluster's units. `down`: muster starts them. `starting`: pacemaker has a start job, which also
+ * starts corosync. `corosync-alone`: corosync votes without pacemaker, and its peers may fence the node, so the run
+ * does not wait. `running`: pacemaker (or pacemaker_remote) is active, so muster starts only what is down.
+ */
+export type Stack = 'down' | 'starting' | 'corosync-alone' | 'running';
+
+export function stackOf({ config, board }: RunContext): Stack {
+  const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? board.get(unit) : undefined);
+  const manager = stateOf(managerOf(config));
+  if (isUp(manager)) return 'running';
+  // A signal reports a job without its type, and the job may be a stop. So it counts only when the unit changes.
+  if (manager?.job && (manager.job.type === 'start' || manager.activeState === 'activating')) return 'starting';
+  return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';
+}
+
+/** Lets a loop sleep until a change or a time. Changes while the loop is awake are not lost, and count as one. */
 export class Wakeup {
   #changed = false;
   #wake: (() => void) | undefined;
@@ -222,31 +229,28 @@ export class Wakeup {
     this.#wake?.();
   }
 
-  /** Resolves at the next change (at once if there was one) or at `at`; undefined: only at a change. Rejects on abort. */
-  async next(clock: Clock, at: Milliseconds | undefined, signal: AbortSignal): Promise<void> {
+  /** Resolves at the next change (at once if there was one), or at `at`, which may be Infinity. Rejects on abort. */
+  async next(clock: Clock, at: Milliseconds, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     if (!this.#changed) await this.#sleep(clock, at, signal);
     this.#changed = false;
   }
 
-  async #sleep(clock: Clock, at: Milliseconds | undefined, signal: AbortSignal): Promise<void> {
-    const timer = new AbortController();
-    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    const onAbort = () => reject(signal.reason as Error);
-    signal.addEventListener('abort', onAbort, { once: true });
-    this.#wake = () => resolve(undefined);
-    // The timer's own rejection, when a change came first, is nobody's business.
-    if (at !== undefined)
-      clock.sleep(Math.max(0, at - clock.now()), timer.signal).then(
-        () => resolve(undefined),
-        () => undefined,
-      );
-    try {
-      await promise;
-    } finally {
-      this.#wake = undefined;
-      signal.removeEventListener('abort', onAbort);
-      timer.abort(new Error('woken'));
-    }
+  async #sleep(clock: Clock, at: Milliseconds, signal: AbortSignal): Promise<void> {
+    using sleeping = scope();
+    await new Promise<void>((resolve, reject) => {
+      this.#wake = resolve;
+      const onAbort = () => reject(signal.reason as Error);
+      signal.addEventListener('abort', onAbort);
+      sleeping.signal.addEventListener('abort', () => signal.removeEventListener('abort', onAbort));
+      if (at !== Infinity) clock.sleep(Math.max(0, at - clock.now()), sleeping.signal).then(resolve, reject);
+    });
   }
+}
+
+/** For `using`: a signal that aborts at the end of the block, or earlier with one of `signals`. */
+export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
+  const own = new AbortController();
+  const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);
+  return { signal, [Symbol.dispose]: () => own.abort(new Error('no longer needed')) };
 }

@@ -1,7 +1,15 @@
+/** How a run ends: its outcome, the exit status for that, and the inquiry that improves its advice. */
+import { pacemaker } from '../cluster/units.ts';
+import { timedOut, within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
-import type { Outcome } from './event.ts';
+import type { Obstacle } from '../messages/findings.ts';
+import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import { lookAt } from '../systemd/why.ts';
+import { isBoot, scope, unitsOf, type RunContext } from './context.ts';
+import type { Finding, Outcome } from './event.ts';
 
-/** How a run ends. `reason` is one sentence, the fact first; `advice` is what to do next, empty when there is nothing. */
+/** `reason` is one sentence, the fact first. `advice` is what to do next, or empty. */
 export interface Ending {
   readonly outcome: Outcome;
   readonly reason: string;
@@ -16,32 +24,122 @@ export interface Ending {
   readonly beside?: string;
   /** The command that follows the advice. None where the node recovers by itself, or where the advice names it. */
   readonly again?: string | undefined;
-  /** Of a run that is held: the last of the advice by itself, for where there is no room for more. */
+  /** The last step of the advice of a held run, for places that have no room for more. */
   readonly step?: string | undefined;
   /** No cluster service was requested, so a boot continues to wait, no matter what happened. */
   readonly mayGoOn?: boolean;
+  /** What keeps the running cluster from its work. The outcome stays, because this node has done its part. */
+  readonly obstacles?: readonly Obstacle[];
 }
 
-/**
- * For a pacemaker that is left over: muster would leave it alone. corosync goes with it: it would vote alone meanwhile, and
- * takes up most of its settings only at its start.
- */
-export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
+/** `broken` comes from wait.ts (a prerequisite, or a masked or missing service) and job.ts (a refused start). */
+const exitCodes = { ready: 0, degraded: 0, failed: 1, held: 3, broken: 4, late: 124 };
 
-const exitCodes: Readonly<Record<Exclude<Outcome, 'interrupted'>, number>> = {
-  ready: 0,
-  degraded: 0,
-  failed: 1,
-  held: 3,
-  broken: 4,
-  late: 124,
-};
-
-/** With which muster.service is begun again. */
+/** systemd restarts muster.service after this exit status. */
 export const goesOnStatus = exitCodes.late;
 
 /** The exit status that stands for an outcome; 130 for an interruption by SIGINT, 143 by anything else. */
 export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined): number {
   if (outcome !== 'interrupted') return exitCodes[outcome];
   return interruptedBy === 'SIGINT' ? 130 : 143;
+}
+
+/** True if systemd restarts the run: always after a deadline, and also if an administrator may repair the cause. */
+export function goesOn(context: RunContext, { outcome, mayGoOn = false }: Ending): boolean {
+  return isBoot(context) && (outcome === 'late' || mayGoOn);
+}
+
+export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';
+
+/** Joins the parts of a reason or an advice, without the empty ones. */
+export const clauses = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('; ');
+
+/** The label followed by the names; empty without names. */
+export function listing(label: string, names: readonly string[], separator = ', '): string {
+  return names.length === 0 ? '' : `${label} ${names.join(separator)}`;
+}
+
+export const seeMissing = (names: readonly string[]): string =>
+  listing('see what is missing: muster check', names, ' ');
+
+export function failedBy(unit: string, reason: string): Ending {
+  return { outcome: 'failed', reason, advice: lookAt(unit), again: 'muster up', culprit: unit };
+}
+
+/** A service that does not work, and how the run ends if that service is required. */
+export interface FailedService {
+  readonly unit: string;
+  readonly detail: string;
+  readonly ending: Ending;
+}
+
+/**
+ * For a pacemaker that is left running, because the next run would leave it alone. corosync stops too, because it would
+ * vote alone meanwhile, and reads most of its settings only at its start.
+ */
+export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
+
+/** How long the end of a run waits for an inquiry. Each single check has less, so one that hangs costs no other. */
+const limit: Milliseconds = 5000;
+
+/** Two inquiries that run beside the start. Each begins at its first call, never rejects, and changes no outcome. */
+export class Inquiry {
+  readonly #context: RunContext;
+  #findings: Promise<readonly Finding[]> | undefined;
+  #diagnosis: Promise<Partial<Ending>> | undefined;
+
+  constructor(context: RunContext) {
+    this.#context = context;
+  }
+
+  /** This asks systemd about some 25 units. So call it only once the wait has begun, or at the end. */
+  findings(known: ReadonlyMap<string, UnitFacts> = new Map()): Promise<readonly Finding[]> {
+    return (this.#findings ??= tellFindings(this.#context, known));
+  }
+
+  /** Call this at the moment of the failure. Resolves with better advice if the cause is known. */
+  diagnose(ending: Ending): Promise<Partial<Ending>> {
+    return (this.#diagnosis ??= diagnose(this.#context, ending));
+  }
+}
+
+async function tellFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {
+  const { findings, ports, stop, emit } = context;
+  if (!findings || stop.signal.aborted) return [];
+  const found = await within(Promise.resolve(known).then(findings), limit, ports.clock, stop.signal).catch(() => []);
+  if (found === timedOut) return [];
+  for (const finding of found) emit({ type: 'finding', finding });
+  return found;
+}
+
+/** Reports what an administrator would look at, if the run ends because of the stack. */
+async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
+  const { config, ports, examiner, board } = context;
+  const culprit = stackCulprit(context, ending);
+  if (culprit === undefined) return {};
+  using looking = scope(context.stop.signal, context.over);
+  const { reason, why, again = 'muster up' } = ending;
+  const question = { reason, why, culprit, services: unitsOf(config), since: context.beganAt };
+  const asked = examiner.diagnose(ports, question, looking.signal);
+  const found = await within(asked, limit, ports.clock, looking.signal).catch((): typeof timedOut => timedOut);
+  if (found === timedOut) return {};
+  context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
+  if (!found.remedy) return {};
+  const { todo: advice, rerun } = found.remedy;
+  // Quorum returns by itself, but nothing starts a service that the run gave up.
+  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(board.get(one.unit)));
+  if (rerun === 'none') return { advice, again: isLeftDown ? 'muster up' : undefined };
+  return { advice, again: rerun === 'restart' && isUp(board.get(pacemaker)) ? stopFirst : again };
+}
+
+/**
+ * The part of the stack that ended the run; empty if systemd itself failed. Undefined if there is nothing to find out:
+ * a prerequisite such as a missing disk explains itself, and so does a held run.
+ */
+function stackCulprit({ config, dryRun }: RunContext, { outcome, culprit = '' }: Ending): string | undefined {
+  if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
+  if (unitsOf(config).includes(culprit)) return culprit;
+  const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
+  if (kind === 'corosync-config') return kind;
+  return outcome === 'failed' || culprit === 'systemd' ? '' : undefined;
 }

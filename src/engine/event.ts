@@ -1,7 +1,4 @@
-/**
- * Everything that can happen in a run. The engine emits these and nothing else; state, report, progress lines and the
- * journal are folds over them.
- */
+/** Everything that can happen in a run. Report, live view and journal all fold these events, so they agree. */
 import type { Diagnosis } from '../cluster/evidence.ts';
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -19,7 +16,7 @@ export interface Finding<Code extends string = FindingCode> {
   readonly remedy: string;
   /** The prerequisite that this makes impossible to meet. */
   readonly prerequisite?: string | undefined;
-  /** Only of an obstacle. */
+  /** Only obstacles have this. */
   readonly effect?: string | undefined;
 }
 
@@ -45,11 +42,11 @@ export interface PlannedPrerequisite {
   readonly requiredBy: readonly string[];
 }
 
-/** A run of muster.service that systemd began again by itself, since the ones before it were late or crashed. */
+/** A run that systemd has restarted, because the earlier runs of muster.service were late or crashed. */
 export interface Attempt {
   /** 2 is the second. */
   readonly number: number;
-  /** From the begin of the first one to the begin of this one. */
+  /** The time from the start of the first run to the start of this one. */
   readonly triedMs: Milliseconds;
   /** How the one before ended: `late: san`. */
   readonly last: string;
@@ -60,126 +57,95 @@ export type SkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' |
 
 export type RunEvent = { readonly at: Milliseconds } & RunEventBody;
 
-export type RunEventBody =
-  | {
-      readonly type: 'run-started';
-      readonly host: string;
-      readonly bootId: string;
-      readonly trigger: Trigger;
-      readonly dryRun: boolean;
-      /** ISO 8601 with offset. */
-      readonly startedAt: string;
-      readonly pid: number;
-      readonly version: string;
-      readonly sources: readonly string[];
-      readonly deadline: Milliseconds;
-      readonly prerequisites: readonly PlannedPrerequisite[];
-      readonly services: readonly string[];
-      /** Of a first run there is none. */
-      readonly attempt?: Attempt;
-    }
-  | { readonly type: 'finding'; readonly finding: Finding }
-  /** The first look at a prerequisite begins; its timeout runs from here. */
-  | { readonly type: 'prerequisite-watched'; readonly name: string }
-  /** Only changes: the same status with the same reason is told once. */
-  | {
-      readonly type: 'prerequisite-observed';
-      readonly name: string;
-      readonly status: ObservationStatus;
-      readonly reason: string;
-      readonly hint?: string;
-    }
-  | { readonly type: 'prerequisite-met'; readonly name: string }
-  /** It held, and no longer does; it is waited for again. */
-  | { readonly type: 'prerequisite-lost'; readonly name: string; readonly reason: string }
-  | { readonly type: 'prerequisite-broken'; readonly name: string; readonly reason: string }
+export type RunEventBody = { [Type in keyof Events]: Readonly<{ type: Type } & Events[Type]> }[keyof Events];
+
+export type EventOf<Type extends string> = Extract<RunEvent, { readonly type: Type }>;
+
+export interface Identity {
+  readonly host: string;
+  /** As the kernel writes it. */
+  readonly bootId: string;
+  readonly trigger: Trigger;
+  readonly pid: number;
+  readonly version: string;
+  /** A first run has none. */
+  readonly attempt?: Attempt;
+}
+
+export interface Plan {
+  readonly sources: readonly string[];
+  readonly deadline: Milliseconds;
+  readonly prerequisites: readonly PlannedPrerequisite[];
+}
+
+type AttemptOf = { unit: string; attempt: number };
+type Verdict = { reason: string; advice: string; step?: string | undefined };
+
+/** The fields of each type of event. */
+interface Events {
+  /** `startedAt` is ISO 8601 with offset. */
+  'run-started': Identity & Plan & { dryRun: boolean; startedAt: string; services: readonly string[] };
+  finding: { finding: Finding };
+  /** The first check of a prerequisite begins. Its timeout runs from here. */
+  'prerequisite-watched': { name: string };
+  /** Only changes: the same status with the same reason is reported once. */
+  'prerequisite-observed': { name: string; status: ObservationStatus; reason: string; hint?: string };
+  'prerequisite-met': { name: string };
+  /** It is no longer met, so the run waits for it again. */
+  'prerequisite-lost': { name: string; reason: string };
+  'prerequisite-broken': { name: string; reason: string };
   /** Its timeout or the deadline passed. */
-  | { readonly type: 'prerequisite-late'; readonly name: string; readonly limit: 'timeout' | 'deadline' }
-  /** Not waited for, because the cluster was already running, the run ended, or an administrator (`by`) skipped it. */
-  | { readonly type: 'prerequisite-skipped'; readonly name: string; readonly reason: string; readonly by?: string }
-  /** The file was read again while the run waited, and applies from now on. Changed prerequisites are checked again, removed ones are skipped. */
-  | {
-      readonly type: 'config-reloaded';
-      readonly sources: readonly string[];
-      readonly deadline: Milliseconds;
-      readonly prerequisites: readonly PlannedPrerequisite[];
-      readonly added: readonly string[];
-      readonly changed: readonly string[];
-      readonly removed: readonly string[];
-    }
+  'prerequisite-late': { name: string; limit: 'timeout' | 'deadline' };
+  /** The cluster was already running, the run ended, or an administrator (`by`) skipped it. */
+  'prerequisite-skipped': { name: string; reason: string; by?: string };
+  /** The file was read again during the wait. Changed prerequisites are checked again, removed ones are skipped. */
+  'config-reloaded': Plan & Record<'added' | 'changed' | 'removed', readonly string[]>;
   /** The file was read again but does not apply, because of its `problems`. The run keeps its settings. */
-  | { readonly type: 'config-kept'; readonly reason: string; readonly problems: readonly string[] }
-  /** Jobs are queued ahead of the cluster's units; told again when the list changes. */
-  | { readonly type: 'gate-blocked'; readonly jobs: readonly string[] }
+  'config-kept': { reason: string; problems: readonly string[] };
+  /** Jobs are queued ahead of the cluster's units. Comes again when the list changes. */
+  'gate-blocked': { jobs: readonly string[] };
   /** The node has crashed, so the start and the deadline wait for the rest of `rejoin: pause`. */
-  | { readonly type: 'stack-paused'; readonly delay: Milliseconds }
-  /** All hold, and the start waits its random part of `stagger`; they are looked at again after it. */
-  | { readonly type: 'stack-staggered'; readonly delay: Milliseconds }
-  /** All hold at the same moment and nothing is queued ahead. */
-  | { readonly type: 'gate-passed' }
-  /** Found running: not started by this run. */
-  | { readonly type: 'service-found-active'; readonly unit: string; readonly limit?: Milliseconds }
-  | {
-      readonly type: 'service-requested';
-      readonly unit: string;
-      readonly attempt: number;
-    }
-  /** The job has left the queue: the start timeout runs from here. */
-  | { readonly type: 'service-starting'; readonly unit: string; readonly attempt: number }
-  | {
-      readonly type: 'service-attempt-ended';
-      readonly unit: string;
-      readonly attempt: number;
-      /** systemd's job result, or `refused`, `start-timeout`, `queue-timeout`. */
-      readonly jobResult: string;
-      readonly active: boolean;
-      readonly detail: string;
-      readonly log: readonly string[];
-    }
-  | { readonly type: 'service-retry'; readonly unit: string; readonly attempt: number; readonly delay: Milliseconds }
-  /** It would be started now (again), but for these prerequisites; told again when the list changes. */
-  | { readonly type: 'service-waiting'; readonly unit: string; readonly prerequisites: readonly string[] }
-  /** `limit`: how long it has to become ready. */
-  | { readonly type: 'service-active'; readonly unit: string; readonly limit?: Milliseconds }
-  /** A look at readiness that says something new. */
-  | {
-      readonly type: 'service-observed';
-      readonly unit: string;
-      readonly status: ObservationStatus;
-      readonly reason: string;
-    }
-  | { readonly type: 'service-ready'; readonly unit: string; readonly detail: string }
-  | { readonly type: 'service-failed'; readonly unit: string; readonly detail: string; readonly log: readonly string[] }
+  'stack-paused': { delay: Milliseconds };
+  /** All prerequisites are met. The start waits for a random part of `stagger`, and then checks them again. */
+  'stack-staggered': { delay: Milliseconds };
+  /** All prerequisites are met at the same moment, and nothing is queued ahead. */
+  'gate-passed': object;
+  /** The service runs, but this run did not start it. */
+  'service-found-active': { unit: string; limit?: Milliseconds };
+  'service-requested': AttemptOf;
+  /** The job has left the queue. The start timeout runs from here. */
+  'service-starting': AttemptOf;
+  /** `jobResult` is systemd's, or `refused`, `start-timeout` or `queue-timeout`. */
+  'service-attempt-ended': AttemptOf & { jobResult: string; active: boolean; detail: string; log: readonly string[] };
+  'service-retry': AttemptOf & { delay: Milliseconds };
+  /** Only these prerequisites delay its next start. Comes again when the list changes. */
+  'service-waiting': { unit: string; prerequisites: readonly string[] };
+  /** `limit` is the time that it has to become ready. */
+  'service-active': { unit: string; limit?: Milliseconds };
+  /** A check of its readiness found something new. */
+  'service-observed': { unit: string; status: ObservationStatus; reason: string };
+  'service-ready': { unit: string; detail: string };
+  'service-failed': { unit: string; detail: string; log: readonly string[] };
   /** This run takes back its own start. `limit` is null when the unit sets none. */
-  | { readonly type: 'service-stopping'; readonly unit: string; readonly limit: Milliseconds | null }
-  | { readonly type: 'service-stopped'; readonly unit: string }
+  'service-stopping': { unit: string; limit: Milliseconds | null };
+  'service-stopped': { unit: string };
+  'service-skipped': { unit: string; cause: SkipCause; detail: string };
   /** The cluster did not become ready and was stopped. All services that are down start again. */
-  | { readonly type: 'stack-retry'; readonly attempt: number; readonly of: number; readonly reason: string }
+  'stack-retry': { attempt: number; of: number; reason: string };
   /** All services are ready, and have to stay so. */
-  | { readonly type: 'stack-settling'; readonly duration: Milliseconds }
-  | { readonly type: 'service-skipped'; readonly unit: string; readonly cause: SkipCause; readonly detail: string }
-  | { readonly type: 'cluster-observed'; readonly cluster: ClusterView }
-  /** A corosync that would have voted without pacemaker is being stopped, or was. */
-  | { readonly type: 'lone-corosync'; readonly state: 'stopping' | 'stopped' | 'left'; readonly detail: string }
-  /** What an administrator would look at, when the stack is why the run ends. */
-  | { readonly type: 'diagnosis'; readonly diagnosis: Diagnosis }
-  /**
-   * This node may not join. Told at once: what is started in any case (pcsd) may take its time. `step`: the last of the advice by itself,
-   * where it is longer.
-   */
-  | { readonly type: 'run-held'; readonly reason: string; readonly advice: string; readonly step?: string | undefined }
-  /** SIGINT, SIGTERM or the system going down. `deferred` is always false: each takes effect at once. */
-  | { readonly type: 'stop-requested'; readonly cause: StopCause; readonly deferred: boolean }
-  | {
-      readonly type: 'run-ended';
-      /** The unit whose state held the node. */
-      readonly heldBy?: string;
-      readonly outcome: Outcome;
-      readonly exitCode: number;
-      readonly reason: string;
-      readonly advice: string;
-      readonly step?: string | undefined;
-    };
+  'stack-settling': { duration: Milliseconds };
+  'cluster-observed': { cluster: ClusterView };
+  /** What the run does about a corosync that would vote without pacemaker. */
+  'lone-corosync': { state: 'stopping' | 'stopped' | 'left'; detail: string };
+  /** What an administrator would look at, if the run ends because of the stack. */
+  diagnosis: { diagnosis: Diagnosis };
+  /** This node may not join. Comes at once, because pcsd may be slow to start. `step` is the end of a long advice. */
+  'run-held': Verdict;
+  /** SIGINT, SIGTERM or a shutdown. `deferred` is always false, because each takes effect at once. */
+  'stop-requested': { cause: StopCause; deferred: boolean };
+  /** `heldBy` is the unit whose state held the node. */
+  'run-ended': Verdict & { outcome: Outcome; exitCode: number; heldBy?: string };
+}
 
 export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 

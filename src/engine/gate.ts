@@ -1,48 +1,45 @@
+/** What may hold up the cluster when all prerequisites are met: jobs of systemd, and orders from other tools. */
+import { isClusterDisabled, startsTarget } from '../cluster/enabled.ts';
 import { corosync, managerOf, stopOrderTarget, writtenStopOrder } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
+import { timedOut, within } from '../lib/async.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { shortList } from '../lib/words.ts';
 import { isUp, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
-import type { RunContext } from './context.ts';
+import { isBoot, isInactive, unitsOf, warn, type RunContext } from './context.ts';
+import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
+import { isDown } from './stop-in-order.ts';
 
-/** Targets that corosync and pacemaker pull in: started early, so that nothing of theirs is queued at the gate. */
+/** corosync and pacemaker pull these in. muster starts them early, so that their jobs are not queued at the gate. */
 const pulledIn = ['network-online.target', stopOrderTarget];
 
-/**
- * What systemd itself would still make the cluster's units wait for. If corosync were requested while a job is queued
- * ahead of pacemaker, corosync would vote alone for as long as that job takes.
- */
+/** If corosync were requested while a job is queued ahead of pacemaker, it would vote alone until that job ends. */
 export interface Gate {
-  /** The queued jobs ahead, as `time-sync.target/start`; empty: the gate is open. */
+  /** The queued jobs ahead, as `time-sync.target/start`. Without any, the gate is open. */
   blockers(): string[];
-  /**
-   * Stops waiting for the jobs of skipped units, and at the deadline for those of all units that are not required. True if
-   * there were any, and no others.
-   */
+  /** Gives up the jobs of skipped units, at the deadline those of optional ones too. True if that opened the gate. */
   giveUp(isDeadline: boolean): Promise<boolean>;
 }
 
-/**
- * Follows all that the services up to pacemaker (or pacemaker_remote) are ordered after or need, and starts the targets that they
- * pull in.
- */
-export async function openGate(context: RunContext, details: ReadonlyMap<string, UnitFacts>): Promise<Gate> {
-  const { board, config } = context;
-  const services = config.services.map(service => service.unit);
-  const manager = managerOf(config);
-  const last = services.includes(manager) ? manager : corosync;
+/** Follows all that the services up to pacemaker (or pacemaker_remote) need or come after, and starts their targets. */
+export async function openGate(context: RunContext): Promise<Gate> {
+  const { board, config, ports, done } = context;
+  const services = unitsOf(config);
+  const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
-  const ahead = new Set(upToLast.flatMap(unit => details.get(unit)?.after ?? []));
-  for (const unit of services) ahead.delete(unit);
-  for (const unit of await onlyInStopOrder(context)) ahead.add(unit);
-  // What still stops stands against a start of it: systemd would refuse that of pacemaker, with corosync up.
-  const needed = upToLast.flatMap(unit => [
-    ...(details.get(unit)?.requires ?? []),
-    ...(details.get(unit)?.bindsTo ?? []),
-  ]);
+  const facts = upToLast.flatMap(unit => done.facts.get(unit) ?? []);
+  const after = facts.flatMap(unit => unit.after);
+  const ahead = new Set(after.filter(unit => !services.includes(unit)));
+  // Leave out the units that `muster install` has not ordered, because their jobs may wait for muster.
+  const ordered = config.stopAfterPacemaker.length > 0 ? await ports.systemd.order(stopOrderTarget, 'after') : [];
+  for (const unit of config.stopAfterPacemaker) if (ordered.includes(unit)) ahead.add(unit);
+  // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
+  const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
   await board.follow([...ahead, ...stops]);
-  // systemd answers a request before it reports the job, so a requested unit counts as queued until the job has ended.
+  // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.
   const starting = new Set<string>();
   const targets = pulledIn.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
@@ -58,7 +55,7 @@ export async function openGate(context: RunContext, details: ReadonlyMap<string,
     async giveUp(isDeadline) {
       const spare = await notNeeded(context, isDeadline);
       // If a service is ordered after the unit by itself, systemd would still hold that service back.
-      for (const unit of upToLast.flatMap(service => details.get(service)?.after ?? [])) spare.delete(unit);
+      for (const unit of after) spare.delete(unit);
       const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined);
       if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
       for (const unit of busy) ahead.delete(unit);
@@ -67,21 +64,12 @@ export async function openGate(context: RunContext, details: ReadonlyMap<string,
   };
 }
 
-/** Without the units that `muster install` has not ordered, because their jobs may wait for muster. */
-async function onlyInStopOrder({ config, ports }: RunContext): Promise<readonly string[]> {
-  if (config.stopAfterPacemaker.length === 0) return [];
-  const ordered = await ports.systemd.order(stopOrderTarget, 'after');
-  return config.stopAfterPacemaker.filter(unit => ordered.includes(unit));
-}
-
-async function notNeeded({ config, ports, leftOut }: RunContext, isDeadline: boolean): Promise<Set<string>> {
+async function notNeeded({ config, ports, done }: RunContext, isDeadline: boolean): Promise<Set<string>> {
   const named = prerequisiteUnits(config);
-  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => leftOut.has(prerequisite.name);
-  const units = new Set(
-    isDeadline
-      ? [...unitsUnderTheCluster(config), ...(await writtenStopOrder(ports.files))]
-      : named.filter(isSkipped).map(({ unit }) => unit),
-  );
+  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => done.leftOut.has(prerequisite.name);
+  const skipped = named.filter(isSkipped).map(({ unit }) => unit);
+  const atTheDeadline = isDeadline && [...unitsUnderTheCluster(config), ...(await writtenStopOrder(ports.files))];
+  const units = new Set(atTheDeadline || skipped);
   for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
   return units;
 }
@@ -91,7 +79,7 @@ async function notNeeded({ config, ports, leftOut }: RunContext, isDeadline: boo
  * that starts without muster. Once the target is active, pacemaker does not wait, and the stop order still holds.
  */
 async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
-  const { board, ports, stop, emit, dryRun } = context;
+  const { board, ports, stop, dryRun } = context;
   const job = board.get(stopOrderTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
@@ -102,8 +90,7 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
     return false;
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
-    const remedy = `see what it waits for: systemctl status ${typed(unit)}`;
-    emit({ type: 'finding', finding: { code: 'job-given-up', severity: 'warning', message, remedy } });
+    warn(context, 'job-given-up', message, `see what it waits for: systemctl status ${typed(unit)}`);
   }
   return true;
 }
@@ -114,7 +101,7 @@ function isBeingStopped(state: UnitState | undefined): boolean {
 }
 
 async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
-  const { board, stop, emit, dryRun, wakeup } = context;
+  const { board, stop, dryRun, wakeup } = context;
   const state = board.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
   const request = await requestStart(context, target);
@@ -125,15 +112,82 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
       wakeup.poke();
     };
     request.job.ended.then(ended, ended);
-    return;
+  } else {
+    const message = `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`;
+    warn(context, 'target-refused', message, `see systemctl status ${target}`);
   }
-  emit({
-    type: 'finding',
-    finding: {
-      code: 'target-refused',
-      severity: 'warning',
-      message: `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`,
-      remedy: `see systemctl status ${target}`,
-    },
+}
+
+/** The run must also end while the bus is away. */
+const answerWithin: Milliseconds = 1000;
+
+/** The ending of a wait that only systemd has held up. */
+export async function blockedEnding({ config, board, ports, stop }: RunContext, blockers: string[]): Promise<Ending> {
+  // A target does nothing itself, so the administrator needs the service that it waits for.
+  const asked = blockers.map(async job => {
+    const id = board.get(job.split('/')[0] ?? '')?.job?.id;
+    const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);
+    return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
   });
+  const answer = await within(Promise.all(asked), answerWithin, ports.clock, stop.signal);
+  const jobs = answer === timedOut ? blockers : answer;
+  const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;
+  return {
+    outcome: 'late',
+    reason,
+    advice: 'see what they wait for: systemctl list-jobs --before',
+    again: 'muster up',
+  };
+}
+
+/** Only a boot respects `pcs cluster disable`. An administrator may still start the cluster by hand. */
+export async function heldAsDisabled(context: RunContext): Promise<Ending | undefined> {
+  const { config, ports } = context;
+  // A disk that cannot be read does not keep the node down.
+  if (!isBoot(context) || !(await isClusterDisabled(config, ports.files).catch(() => false))) return undefined;
+  const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
+  const step = 'then: muster up';
+  const advice = `to start it: systemctl enable pacemaker corosync; ${step}`;
+  return { outcome: 'held', reason, advice, step, culprit: startsTarget };
+}
+
+/** Returns an ending once an administrator has stopped the cluster. */
+export type HeldByStop = () => Ending | undefined;
+
+/**
+ * Detects `pcs cluster stop` while a boot waits. Nothing runs yet, so the only sign is a job of corosync that ends
+ * without changing the unit. A job of pacemaker is no sign, because Debian stops pacemaker at each upgrade. An upgrade
+ * of corosync on RHEL 8 looks the same (`try-restart`), but it has replaced the unit's file.
+ */
+export function heedStops(context: RunContext): HeldByStop {
+  const { config, ports, board, wakeup } = context;
+  if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
+  const fileChangedAt = async ({ fragmentPath }: UnitFacts) => (await ports.files.entry(fragmentPath))?.changedAt;
+  const atFirst = ports.systemd
+    .unit(corosync)
+    .then(async unit => ({ fileChangedAt: await fileChangedAt(unit), startedAt: unit.conditionAt }))
+    .catch(() => undefined);
+  let lastStartAt: number | undefined;
+  let ending: Ending | undefined;
+  let jobId: number | undefined;
+  const judge = async () => {
+    const { result, unit } = await (await ports.systemd.follow(corosync)).ended;
+    const before = await atFirst;
+    // systemd tests the conditions at each start, also at one that is skipped or fails at once.
+    const wasStarted = unit.conditionAt !== (lastStartAt ?? before?.startedAt);
+    lastStartAt = unit.conditionAt;
+    if ((result !== 'done' && result !== 'lost') || wasStarted || !isDown(unit)) return;
+    // What cannot be told from an upgrade must not keep the node down. One upgrade may stop corosync several times.
+    if (before?.fileChangedAt === undefined || before.fileChangedAt !== (await fileChangedAt(unit))) return;
+    const reason = 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot';
+    ending = { outcome: 'held', reason, advice: 'to start it: muster up' };
+    wakeup.poke();
+  };
+  board.onChange(corosync, state => {
+    if (state.job === undefined || state.job.id === jobId) return;
+    jobId = state.job.id;
+    // A signal reports a job without its type.
+    if (state.job.type !== 'start' && isInactive(state)) judge().catch(() => undefined);
+  });
+  return () => ending;
 }

@@ -6,9 +6,11 @@ import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Clock, Files } from '../ports.ts';
 
-/** The files of the rejoin guard. units/muster-guard uses the same names. */
 export const guardUnit = 'muster-guard.service';
 export const guardFolder = '/var/lib/muster/guard';
+
+// Only units/muster-guard writes the two marks. Their names carry the meaning, because a full disk still takes a new
+// name, and no crash leaves half of one.
 /** Exists while the cluster runs and after a crash. It contains the id of the run. */
 const runningMark = 'running';
 /** Exists after an orderly stop. If both exist, `running` counts. */
@@ -27,11 +29,8 @@ export interface GuardOptions {
   readonly rejoin: Rejoin;
 }
 
-export interface Verdict {
-  /** Undefined if this node may join. */
-  readonly held: Held | undefined;
-  /** Undefined if that is unknown. */
-  readonly hasCrashed?: boolean;
+/** The parts of the judgement are unset if they are unknown. */
+export interface Verdict extends Partial<Judgement> {
   /** Describes a problem of the guard that does not stop the run. */
   readonly trouble: string | undefined;
 }
@@ -54,84 +53,60 @@ export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejo
   return afterUncleanShutdown === 'hold' || maxUncleanBoots !== undefined || pause > 0;
 }
 
-export function createRejoinGuard(options: GuardOptions): RejoinGuard {
-  const { files, rejoin, bootId } = options;
-  let entered: Promise<GuardRecord | undefined> | undefined;
-
-  const consider = async (write: boolean): Promise<Verdict & { readonly record?: GuardRecord }> => {
+export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions): RejoinGuard {
+  const save = (record: GuardRecord) => files.write(pathOf(recordName), printRecord(record));
+  const consider = async (write: boolean): Promise<Verdict> => {
     if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
+    const step = 'if only the record is damaged: muster release';
+    const advice = `make sure that ${guardFolder} can be read and written and has free space (${seeDisk}), then: muster up`;
     try {
-      const { lastRun, record, damaged } = await read(options);
-      if (damaged && rejoin.afterUncleanShutdown === 'hold') return refuse(damagedRecord);
-      const now = options.clock.wallTime().toISOString();
-      const judgement = judge({ rejoin, lastRun, record, bootId, now });
-      if (write) await files.write(pathOf(recordName), printRecord(judgement.record));
-      return {
-        held: judgement.held,
-        hasCrashed: judgement.hasCrashed,
-        trouble: damaged ? `${damagedRecord}, so the count starts again at 0` : undefined,
-        record: judgement.record,
-      };
+      const { damaged, ...stored } = await read(files);
+      const damage = `${pathOf(recordName)}, which counts the crashes of this node, is damaged`;
+      if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
+      const judgement = judge({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
+      if (write) await save(judgement.record);
+      return { ...judgement, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
       const trouble = `the rejoin guard cannot ${write ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
-      return rejoin.afterUncleanShutdown === 'hold' ? refuse(trouble) : { held: undefined, trouble };
+      return inDoubt(rejoin, trouble, advice, step);
     }
   };
 
+  let entered: Promise<Verdict> | undefined;
   return {
     look: () => consider(false),
-    async enter() {
-      const considered = consider(true);
-      entered = considered.then(({ record }) => record);
-      return await considered;
-    },
+    enter: () => (entered = consider(true)),
     async leave() {
-      const record = await entered;
-      if (record?.waiting === undefined || record.waiting === null) return;
-      await files.write(pathOf(recordName), printRecord({ ...record, waiting: null })).catch(() => undefined);
+      const record = (await entered)?.record;
+      if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(() => undefined);
     },
     isMarked: async () => (await files.read(pathOf(runningMark))) !== undefined,
-    async release(once) {
-      const { lastRun, record } = await read(options);
-      await files.write(pathOf(recordName), printRecord(release({ lastRun, record, bootId, now: '' }, once)));
-    },
+    release: async once => save(release({ ...(await read(files)), bootId, now: '' }, once)),
   };
 }
 
-const whereDamaged = 'if only the record is damaged: muster release';
-
-const damagedRecord = `${guardFolder}/${recordName}, which counts the crashes of this node, is damaged`;
+export const seeDisk = `df ${guardFolder}; findmnt -T ${guardFolder}`;
 
 /** With `hold`, an unknown state counts as a crash. */
-function refuse(trouble: string): Verdict {
-  return {
-    held: {
-      reason: `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`,
-      advice: `make sure that ${guardFolder} can be read and written and has free space (df ${guardFolder}; findmnt -T ${guardFolder}), then: muster up; ${whereDamaged}`,
-      step: whereDamaged,
-    },
-    trouble,
-  };
+export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advice: string, step: string): Verdict {
+  if (afterUncleanShutdown !== 'hold') return { held: undefined, trouble };
+  const reason = `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`;
+  return { held: { reason, advice: `${advice}; ${step}`, step }, trouble };
 }
 
-async function read({
-  files,
-}: GuardOptions): Promise<{ lastRun: LastRun | undefined; record: GuardRecord; damaged: boolean }> {
-  const [running, clean, text] = await Promise.all([
-    files.read(pathOf(runningMark)),
-    files.read(pathOf(cleanMark)),
-    files.read(pathOf(recordName)),
-  ]);
+type Stored = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
+
+async function read(files: GuardOptions['files']): Promise<Stored> {
+  const paths = [runningMark, cleanMark, recordName].map(pathOf);
+  const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
   const record = text === undefined ? emptyRecord : parseRecord(text);
-  const end = running !== undefined ? 'running' : clean !== undefined ? 'clean' : undefined;
-  const modified = end && (await files.entry(pathOf(end === 'clean' ? cleanMark : runningMark)))?.modifiedAt;
+  const end = running !== undefined ? runningMark : clean !== undefined ? cleanMark : undefined;
+  const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
   // On a full disk the file has no id of the run, so use its time instead.
   const run = (running ?? clean ?? '').trim() || (at ?? '');
   return { lastRun: end && { run, end, at }, record: record ?? emptyRecord, damaged: record === undefined };
 }
-
-// Decides whether this node may join, from the files of the guard unit and muster's own record. Pure. Only `within` depends on a clock.
 
 /** The last run of the cluster; undefined if none is known. */
 export interface LastRun {
@@ -151,16 +126,9 @@ export interface GuardFacts {
   readonly now: string;
 }
 
-interface Held {
-  readonly reason: string;
-  readonly advice: string;
-  /** The last step of the advice. */
-  readonly step: string;
-}
-
 export interface Judgement {
-  /** Undefined if the node may join. */
-  readonly held: Held | undefined;
+  /** Undefined if the node may join. `step` is the last step of the advice. */
+  readonly held: { readonly reason: string; readonly advice: string; readonly step: string } | undefined;
   /** True if the node has crashed since the cluster was last stopped in order. */
   readonly hasCrashed: boolean;
   /** The new record. If the node may join, it notes that a run is waiting. */
@@ -172,27 +140,28 @@ const thenRelease = 'then: muster release';
 /** Enough, because `maxUncleanBoots` is at most 100. */
 const mostRemembered = 101;
 
-/** Call this only while the cluster and the guard unit are stopped. */
+/** Decides if this node may join, while the cluster and the guard unit are stopped. Only `within` uses a clock. */
 export function judge(facts: GuardFacts): Judgement {
+  const { rejoin, lastRun, record, bootId, now } = facts;
+  const { maxUncleanBoots: most, within = Infinity } = rejoin;
   const known = learn(facts);
-  const counted = countedOf(known.unclean, facts);
-  const { maxUncleanBoots: most } = facts.rejoin;
+  // Crashes with a time in the future count, because the clock was set back and their age is unknown.
+  const counted = known.unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
   const tooMany = most !== undefined && (known.tooMany || counted.length > most);
-  const held = isReleasedOnce(facts)
-    ? undefined
-    : (holdUnclean(facts) ?? (tooMany ? holdLoop(counted, facts) : undefined));
-  const hasCrashed = facts.lastRun?.end === 'running' || known.unclean.length > 0;
-  return { held, hasCrashed, record: { ...known, tooMany, waiting: held ? null : facts.bootId } };
+  const isReleasedOnce = record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
+  const held = isReleasedOnce ? undefined : (holdUnclean(facts) ?? (tooMany ? holdLoop(counted, facts) : undefined));
+  const hasCrashed = lastRun?.end === 'running' || known.unclean.length > 0;
+  return { held, hasCrashed, record: { ...known, tooMany, waiting: held ? null : bootId } };
 }
 
-/** Returns the record after `muster release`. With `once`, the count is kept. */
+/** The record after `muster release`. It names the run, so it never covers a later crash. `once` keeps the count. */
 export function release({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
   const run = lastRun?.run ?? null;
   if (once) return { ...record, once: { run, boot: bootId } };
   return { ...record, unclean: [], tooMany: false, released: run, once: null };
 }
 
-/** Adds what happened since the last decision. Each crashed run counts once, and so does each reset of a waiting node. */
+/** Adds what happened since the last decision. Each crashed run and each reset of a waiting node counts once. */
 function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const isNew = lastRun !== undefined && (record.seen?.run !== lastRun.run || record.seen.end !== lastRun.end);
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
@@ -201,16 +170,6 @@ function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const what = isNew ? 'stack' : record.waiting !== null && record.waiting !== bootId ? 'waiting' : undefined;
   const unclean = what === undefined ? record.unclean : [...record.unclean, { at: now, what } as const];
   return { ...record, seen, unclean: unclean.slice(-mostRemembered) };
-}
-
-/** Crashes with a time in the future count, because the clock was set back and their age is unknown. */
-function countedOf(unclean: readonly UncleanEnd[], { rejoin: { within }, now }: GuardFacts): readonly UncleanEnd[] {
-  if (within === undefined) return unclean;
-  return unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
-}
-
-function isReleasedOnce({ lastRun, record, bootId }: GuardFacts): boolean {
-  return record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
 }
 
 function holdUnclean({ rejoin, lastRun, record }: GuardFacts): Judgement['held'] {
@@ -223,7 +182,7 @@ function holdUnclean({ rejoin, lastRun, record }: GuardFacts): Judgement['held']
   };
 }
 
-function holdLoop(counted: readonly UncleanEnd[], { rejoin, now }: GuardFacts): Judgement['held'] {
+function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): Judgement['held'] {
   const { maxUncleanBoots: most = 0, within } = rejoin;
   const limit = `rejoin: maxUncleanBoots: ${most}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
   const waited = counted.filter(({ what }) => what === 'waiting').length;
@@ -241,10 +200,9 @@ function holdLoop(counted: readonly UncleanEnd[], { rejoin, now }: GuardFacts): 
   };
 }
 
-// What muster remembers between boots, in one file that is always replaced as a whole.
-
 const run = z.nullable(z.string());
 
+/** What muster remembers between boots, in one file that is always replaced as a whole. */
 const schema = z.looseObject({
   schema: z.literal('muster.guard/1'),
   /** The state of the guard unit at the last decision. */
@@ -262,7 +220,6 @@ const schema = z.looseObject({
 });
 
 export type GuardRecord = Readonly<z.infer<typeof schema>>;
-type UncleanEnd = Readonly<GuardRecord['unclean'][number]>;
 
 export const emptyRecord: GuardRecord = {
   schema: 'muster.guard/1',

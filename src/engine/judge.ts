@@ -1,4 +1,4 @@
-/** The pure judge: the latest observations in, a verdict out. It alone decides what a run waits for. */
+/** Decides what a run waits for. Only a pure function of the latest observations can say that all are met at once. */
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
@@ -9,151 +9,103 @@ export interface Standing {
   readonly after: readonly string[];
   readonly timeout: Milliseconds | undefined;
   readonly stable: Milliseconds;
-  /** Its first look; undefined while what it comes `after` is awaited. */
+  /** When its first check began. Undefined while the run waits for what it comes `after`. */
   readonly watchedAt: Milliseconds | undefined;
   readonly status: ObservationStatus;
-  /** Something was seen of it, if only that it cannot be known. */
+  /** A check has ended, even if its result is `unknown`. */
   readonly looked: boolean;
   /** Since when it has been met without a break. */
   readonly metSince: Milliseconds | undefined;
-  /** When it was met for the first time: if that was within its timeout, only the deadline of all counts from then on. */
+  /** If it was first met within its timeout, only the deadline counts from then on, also after a loss. */
   readonly firstMetAt: Milliseconds | undefined;
-  /** False: nobody waits for it at this moment. */
+  /** False if nobody waits for it at this moment. */
   readonly awaited?: boolean;
   /** The run does not wait for it. */
   readonly leftOut?: boolean;
 }
 
 export type Standpoint =
-  /** What it comes after has not been met. */
-  | { readonly is: 'pending' }
-  | { readonly is: 'waiting'; readonly until: Milliseconds }
-  /** Met, but not for as long as `stable` asks. */
-  | { readonly is: 'settling'; readonly until: Milliseconds }
-  | { readonly is: 'holds' }
-  | { readonly is: 'broken' }
-  | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' }
-  /** Left out: it holds nothing back. */
-  | { readonly is: 'skipped' };
+  /** `pending`: what it comes after has not been met. `skipped`: it is left out, and delays nothing. */
+  | { readonly is: 'pending' | 'holds' | 'broken' | 'skipped' }
+  /** `settling`: it is met, but not yet for as long as `stable` asks. */
+  | { readonly is: 'waiting' | 'settling'; readonly until: Milliseconds }
+  | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' };
 
-export type Verdict =
-  /** Every required one is met, and the run waits for no optional one. */
-  | { readonly is: 'holds' }
-  /** `wakeAt`: when time alone changes the verdict. */
-  | { readonly is: 'waiting'; readonly wakeAt: Milliseconds }
-  | { readonly is: 'broken'; readonly names: readonly string[] }
-  | { readonly is: 'late'; readonly names: readonly string[] };
+export type Standpoints = ReadonlyMap<string, Standpoint>;
 
-/**
- * Before something broken ends the run, the other required ones get this long to finish their first look, so that all that are broken
- * are told at once.
- */
-const firstLooksWithin: Milliseconds = 2000;
+export type Unmet = { readonly is: 'broken' | 'late'; readonly names: readonly string[] };
 
 export interface Judgement {
-  readonly verdict: Verdict;
-  readonly standpoints: ReadonlyMap<string, Standpoint>;
+  /** `holds`: all required ones are met, and no optional one is open. `wakeAt`: when time alone changes the verdict. */
+  readonly verdict: { readonly is: 'holds' } | { readonly is: 'waiting'; readonly wakeAt: Milliseconds } | Unmet;
+  readonly standpoints: Standpoints;
 }
 
+/** Required prerequisites get this long for their first check, so that all broken ones are reported together. */
+const firstLooksWithin: Milliseconds = 2000;
+
+export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
+const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
+export const isUnmet = (verdict: Judgement['verdict']): verdict is Unmet => isGivenUp(verdict.is);
+
 /**
- * Judges at `now`. Those that are not awaited are judged without a deadline and decide nothing.
- * `deadlineAt` is on the same clock. With `onUnmet` `first` the first required one that is broken or late decides; with
- * `all` the rest is awaited before.
+ * Prerequisites that are not awaited have no deadline and decide nothing. With `onUnmet: first`, the first required one
+ * that is broken or late decides. With `all`, the run waits for the others first.
  */
 export function judge(
-  standings: readonly Standing[],
+  all: readonly Standing[],
   now: Milliseconds,
   deadlineAt: Milliseconds,
   onUnmet: 'first' | 'all',
 ): Judgement {
-  const byName = new Map(standings.map(standing => [standing.name, standing]));
-  const counted = withTheirPredecessors(standings, byName);
-  const limitOf = (standing: Standing) => (counted.has(standing) ? deadlineAt : Infinity);
-  const standpoints = new Map(
-    standings.map(standing => [standing.name, standpointOf(standing, now, limitOf(standing))]),
-  );
-  const at = (standing: Standing) => standpoints.get(standing.name)?.is;
-  const required = [...counted].filter(standing => standing.required);
-  const lost = required.filter(standing => at(standing) === 'broken' || at(standing) === 'late');
-  const stuck = withoutTurn(
-    standings.filter(standing => at(standing) === 'pending'),
-    lost,
-    byName,
-  );
-  const open = [...counted].filter(standing => {
-    const point = at(standing);
-    return point === 'waiting' || point === 'settling' || (point === 'pending' && !stuck.has(standing.name));
-  });
+  const names = countedNames(all);
+  const limitOf = ({ name }: Standing) => (names.has(name) ? deadlineAt : Infinity);
+  const standpoints = new Map(all.map(one => [one.name, standpointOf(one, now, limitOf(one))]));
+  const at = ({ name }: Standing) => standpoints.get(name)?.is;
+  const counted = all.filter(({ name }) => names.has(name));
+  const required = counted.filter(standing => standing.required);
+  const lost = required.filter(one => isGivenUp(at(one)));
+  const stuck = withoutTurn(all, lost, standpoints);
+  const anyOpen = counted.some(one => isOpen(at(one)) && !stuck.has(one.name));
 
-  const broken = lost.filter(standing => at(standing) === 'broken');
-  const firstLooksUntil = broken.length > 0 ? endOfFirstLooks([...counted], now) : undefined;
-  if (lost.length > 0 && (open.length === 0 || (onUnmet === 'first' && firstLooksUntil === undefined))) {
-    // One that never got its turn is not what it failed for, unless nothing else is.
-    const late = lost.filter(standing => standing.watchedAt !== undefined);
-    const culprits = [broken, late].find(list => list.length > 0) ?? lost;
-    const names = culprits.map(standing => standing.name);
-    return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names }, standpoints };
+  const broken = lost.filter(one => at(one) === 'broken');
+  const unseen = broken.length > 0 ? required.filter(({ leftOut, looked }) => !leftOut && !looked) : [];
+  const firstLooksUntil = Math.max(...unseen.map(({ watchedAt = -Infinity }) => watchedAt + firstLooksWithin));
+  if (lost.length > 0 && (!anyOpen || (onUnmet === 'first' && firstLooksUntil <= now))) {
+    // A prerequisite that never got its turn is blamed only if no other is.
+    const late = lost.filter(({ watchedAt }) => watchedAt !== undefined);
+    const culprits = ([broken, late].find(list => list.length > 0) ?? lost).map(({ name }) => name);
+    return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names: culprits }, standpoints };
   }
-  if (open.length === 0) return { verdict: { is: 'holds' }, standpoints };
-  const wakeAt = Math.min(
-    deadlineAt,
-    firstLooksUntil ?? Infinity,
-    ...[...standpoints.values()].flatMap(point => ('until' in point ? [point.until] : [])),
-  );
+  if (!anyOpen) return { verdict: { is: 'holds' }, standpoints };
+  const limits = Array.from(standpoints.values(), point => ('until' in point ? point.until : Infinity));
+  const wakeAt = Math.min(deadlineAt, firstLooksUntil > now ? firstLooksUntil : Infinity, ...limits);
   return { verdict: { is: 'waiting', wakeAt }, standpoints };
 }
 
-/** When the last of the first looks that are still under way has had its time; undefined when there is none. */
-function endOfFirstLooks(counted: readonly Standing[], now: Milliseconds): Milliseconds | undefined {
-  const ends = counted.flatMap(({ required, leftOut, looked, watchedAt }) =>
-    required && leftOut !== true && !looked && watchedAt !== undefined ? [watchedAt + firstLooksWithin] : [],
-  );
-  const last = Math.max(...ends);
-  return last > now ? last : undefined;
-}
-
-/**
- * The awaited ones, and whatever those that are not watched yet come after, directly or through others. Once one is watched, what it
- * came after no longer matters to it. In the order of the file.
- */
-function withTheirPredecessors(
-  standings: readonly Standing[],
-  byName: ReadonlyMap<string, Standing>,
-): ReadonlySet<Standing> {
-  const counted = new Set(standings.filter(({ awaited }) => awaited !== false));
-  for (const { watchedAt, after, leftOut } of counted) {
-    for (const name of watchedAt === undefined && leftOut !== true ? after : []) {
-      const earlier = byName.get(name);
-      if (earlier) counted.add(earlier);
-    }
-  }
-  return new Set(standings.filter(standing => counted.has(standing)));
-}
-
-/** The names that can never get their turn: the lost ones themselves, and every pending one that comes after them, directly or through others. */
-function withoutTurn(
-  pending: readonly Standing[],
-  lost: readonly Standing[],
-  byName: ReadonlyMap<string, Standing>,
-): ReadonlySet<string> {
-  const followers = new Map<string, string[]>();
-  for (const { name, after } of pending) {
-    for (const earlier of after) {
-      const known = followers.get(earlier);
-      if (known) known.push(name);
-      else followers.set(earlier, [name]);
-    }
-  }
-  const stuck = new Set([...lost.map(({ name }) => name), ...[...followers.keys()].filter(name => !byName.has(name))]);
+/** The awaited ones and all that they come after, directly or not. Once one is watched, its `after` is irrelevant. */
+function countedNames(all: readonly Standing[]): ReadonlySet<string> {
+  const unwatched = all.filter(({ watchedAt, leftOut }) => watchedAt === undefined && !leftOut);
+  const earlierOf = new Map(unwatched.map(({ name, after }) => [name, after]));
+  const names = new Set(all.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
   // The loop also visits names that are added meanwhile.
-  for (const name of stuck) for (const follower of followers.get(name) ?? []) stuck.add(follower);
+  for (const name of names) for (const earlier of earlierOf.get(name) ?? []) names.add(earlier);
+  return names;
+}
+
+/** The names that can never get their turn: the lost ones, and every pending one that follows them, directly or not. */
+function withoutTurn(all: readonly Standing[], lost: readonly Standing[], points: Standpoints): ReadonlySet<string> {
+  const pending = all.filter(({ name }) => points.get(name)?.is === 'pending');
+  const pairs = pending.flatMap(({ name, after }) => after.map(earlier => ({ earlier, name })));
+  const followers = Map.groupBy(pairs, ({ earlier }) => earlier);
+  const stuck = new Set([...lost.map(({ name }) => name), ...[...followers.keys()].filter(name => !points.has(name))]);
+  for (const earlier of stuck) for (const { name } of followers.get(earlier) ?? []) stuck.add(name);
   return stuck;
 }
 
-/** Whether `standing` no longer holds back what comes after it: it holds, it is left out, or it is optional and given up. */
-export function isSettled(standing: Standing, point: Standpoint | undefined): boolean {
-  if (point?.is === 'holds' || point?.is === 'skipped') return true;
-  return !standing.required && (point?.is === 'broken' || point?.is === 'late');
+/** True if a prerequisite no longer delays those after it: it holds, is left out, or is optional and given up. */
+export function isSettled(one: Pick<Standing, 'required'> | undefined, point: Standpoint | undefined): boolean {
+  return point?.is === 'holds' || point?.is === 'skipped' || (!one?.required && isGivenUp(point?.is));
 }
 
 function standpointOf(standing: Standing, now: Milliseconds, deadlineAt: Milliseconds): Standpoint {

@@ -1,5 +1,6 @@
 /** What a run asks of other programs than systemd. A rehearsal answers from its scenario instead. */
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
+import type { Config, Prerequisite, Service } from '../config/config.ts';
 import type { Condition, Polling } from '../kinds/condition.ts';
 import { conditionOf, type ConditionSpec } from '../kinds/registry.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -15,7 +16,10 @@ export interface Probes {
   readiness(unit: string, options: ReadinessOptions): Readiness | undefined;
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
   waitsForAll(signal: AbortSignal): Promise<boolean>;
-  /** Stricter than `down`: even resources that pacemaker would stop by itself are an objection. */
+  /**
+   * Stricter than `down`: even resources that pacemaker would stop by itself are an objection. A pacemaker whose
+   * controller hangs can end `inactive` without an orderly stop, and its peers then call the node unclean.
+   */
   objectionToStop(signal: AbortSignal): Promise<string | undefined>;
   /** Undefined if this node is not in standby. */
   leaveStandby(signal: AbortSignal): Promise<Left | undefined>;
@@ -39,12 +43,32 @@ export function probesOf(ports: Ports): Probes {
   };
 }
 
+/** What ready means for a service: what the file says, else what muster knows, else that it is active. */
+export function readinessFor({ probes, config }: { probes: Probes; config: Config }, service: Service): Readiness {
+  if (service.ready) {
+    const condition = probes.condition(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false });
+    return { every: condition.freshFor ?? 250, look: signal => condition.look(signal) };
+  }
+  const known = probes.readiness(service.unit, { requireQuorum: config.stack.requireQuorum });
+  return known ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
+}
+
+/** Checks all of them once, in parallel, and describes the required ones that are not met. */
+export async function unmetOf(all: readonly Prerequisite[], probes: Probes, signal: AbortSignal): Promise<string[]> {
+  const looks = all.map(async ({ name, spec, polling, required }) => {
+    const { status, reason } = await probes.condition(spec, polling).look(signal);
+    return required && status !== 'met' ? [`${name} (${reason})`] : [];
+  });
+  return (await Promise.all(looks)).flat();
+}
+
 const timeout: Milliseconds = 10_000;
 const interval: Milliseconds = 250;
 const looks = 20;
 
 type Left = { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
 
+/** Deletes both the permanent and the transient attribute, and checks whether that helped. */
 async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<Left | undefined> {
   const node = await askNodeName(ports, signal);
   if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
@@ -56,10 +80,7 @@ async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<Left | und
     const { exitCode, spawnError, timedOut, stderr } = await ports.commands.run(argv, { timeout, signal });
     if (exitCode === 0) continue;
     const why = spawnError ?? (timedOut ? 'no answer within 10s' : stderr.trim().split('\n')[0]);
-    return {
-      is: 'failed',
-      reason: `crm_attribute: ${why === undefined || why === '' ? `exit status ${exitCode ?? '?'}` : why}`,
-    };
+    return { is: 'failed', reason: `crm_attribute: ${why || `exit status ${exitCode ?? '?'}`}` };
   }
   for (let look = 1; ; look += 1) {
     const now = await standbyOf(node, ports, signal);
@@ -69,10 +90,9 @@ async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<Left | und
   }
 }
 
-/** Or why it cannot be known. */
+/** A string says why it cannot be known. */
 async function standbyOf(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
   const view = await askCrmMon(ports, signal);
   if ('reason' in view) return view.reason;
-  const node = view.nodes.find(each => each.name === name);
-  return node?.standby ?? `crm_mon does not list ${name}`;
+  return view.nodes.find(each => each.name === name)?.standby ?? `crm_mon does not list ${name}`;
 }

@@ -1,14 +1,13 @@
-/** Tells all nodes how the run goes, by transient attributes of this one in pacemaker. Nothing here can fail or hold up a run. */
+/** Publishes the run to all nodes, as transient attributes in pacemaker. Nothing here can fail or hold up a run. */
 import { attributes } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
-import type { CommandResult } from '../ports.ts';
+import type { CommandResult, Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
-import type { EventSink, Finding, Outcome } from './event.ts';
+import { scope, warn, type RunContext } from './context.ts';
+import type { Outcome, RunEvent } from './event.ts';
 import { apply, initialState } from './state.ts';
 
 /** attrd answers about 1.2 s after the start of pacemaker, and resources are placed once a DC is elected. */
@@ -17,102 +16,76 @@ const patienceAtStart: Milliseconds = 60_000;
 const patienceAtEnd: Milliseconds = 5000;
 const timeout: Milliseconds = 5000;
 
-export interface Publisher {
-  /** Is to hear of every event: when pacemaker becomes active it publishes that the node is `starting`. */
-  readonly sink: EventSink;
-  /** Publishes how the run ends, if pacemaker runs; bounded by 5 s. To be called once. */
-  end(context: RunContext, ending: Ending): Promise<void>;
-}
+type Published = Outcome | 'starting';
 
-export const publishesNothing: Publisher = { sink: () => undefined, end: () => Promise.resolve() };
+export class Publisher {
+  readonly #ports: Ports;
+  readonly #over: AbortSignal;
+  #state = initialState;
+  #starting: AbortController | undefined;
+  #writing: Promise<unknown> | undefined;
 
-export function createPublisher(ports: RunContext['ports'], over: AbortSignal): Publisher {
-  let state = initialState;
-  let starting: AbortController | undefined;
-  let writing: Promise<unknown> = Promise.resolve();
+  constructor(ports: Ports, over: AbortSignal) {
+    this.#ports = ports;
+    this.#over = over;
+  }
 
-  const values = (outcome: Outcome | 'starting') => {
-    const unmet = state.prerequisites.rows().filter(({ status }) => status !== 'met');
-    // Ignore prerequisites of later services. A resource may provide them, and the attribute would keep that resource away.
-    const ofTheNode = unmet.filter(({ planned }) => planned.requiredBy.length === 0);
-    const failed = state.services.rows().some(({ status }) => status === 'failed');
-    const isDegraded = ofTheNode.length > 0 || (outcome === 'degraded' && (failed || unmet.length === 0));
-    return {
-      // The first one keeps resources away: it is the first to be there.
-      [attributes.degraded]: isDegraded ? '1' : '0',
+  /** Must get every event. When pacemaker becomes active, it publishes that the node is `starting`. */
+  hear(event: RunEvent): void {
+    this.#state = apply(this.#state, event);
+    if (event.type !== 'service-active' || event.unit !== pacemaker) return;
+    this.#starting?.abort(new Error('started again'));
+    this.#starting = new AbortController();
+    this.#writing = this.#publish('starting', patienceAtStart, this.#starting.signal);
+  }
+
+  /** Publishes the outcome if pacemaker runs, within 5 s. Call it once. */
+  async end(context: RunContext, outcome: Outcome): Promise<void> {
+    const { board, stop } = context;
+    this.#starting?.abort(new Error('the run ends'));
+    await this.#writing;
+    if (outcome === 'interrupted' || stop.signal.aborted || !isUp(board.get(pacemaker))) return;
+    const why = await this.#publish(outcome, patienceAtEnd, stop.signal);
+    if (why === undefined) return;
+    const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${why}`;
+    const remedy = 'make sure that attrd_updater works (attrd_updater -n muster-outcome -Q), then: muster up';
+    warn(context, 'not-published', message, remedy);
+  }
+
+  /** Tries until all are written, unless the tool cannot run at all. Resolves with the reason of a failure. */
+  async #publish(outcome: Published, patience: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
+    using trying = scope(signal, this.#over);
+    const untilWritten = async () => {
+      for (;;) {
+        const failed = await this.#write(outcome, trying.signal);
+        if (!failed) return undefined;
+        if (failed.spawnError !== undefined) return `attrd_updater cannot be run (${failed.spawnError})`;
+        await this.#ports.clock.sleep(interval, trying.signal);
+      }
+    };
+    const why = await within(untilWritten(), patience, this.#ports.clock, signal).catch(() => undefined);
+    return why === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : why;
+  }
+
+  /** Resolves with the first command that failed. */
+  async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
+    const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
+    // Ignore prerequisites of later services. A resource may provide them, and the attribute would keep it away.
+    const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
+    const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
+    const values = {
+      // This one keeps resources away, so it is written first.
+      [attributes.degraded]: lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0)) ? '1' : '0',
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
-      [attributes.time]: isoTime(ports.clock.wallTime().getTime()),
+      [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),
     };
-  };
-  const publish = async (outcome: Outcome | 'starting', patience: Milliseconds, signal: AbortSignal) => {
-    const own = new AbortController();
-    const until = AbortSignal.any([signal, over, own.signal]);
-    try {
-      return await within(
-        untilWritten(ports, () => values(outcome), until),
-        patience,
-        ports.clock,
-        signal,
-      );
-    } finally {
-      own.abort(new Error('over'));
+    for (const [name, value] of Object.entries(values)) {
+      // An empty list is no attribute at all.
+      const change = value === '' ? ['--delete'] : ['--update', value];
+      const result = await this.#ports.commands.run(['attrd_updater', '--name', name, ...change], { timeout, signal });
+      if (result.exitCode !== 0) return result;
     }
-  };
-
-  return {
-    sink(event) {
-      state = apply(state, event);
-      if (event.type !== 'service-active' || event.unit !== pacemaker) return;
-      starting?.abort(new Error('started again'));
-      starting = new AbortController();
-      writing = publish('starting', patienceAtStart, starting.signal).catch(() => undefined);
-    },
-    async end({ board, emit, stop }, { outcome }) {
-      starting?.abort(new Error('the run ends'));
-      await writing;
-      if (outcome === 'interrupted' || stop.signal.aborted || !isUp(board.get(pacemaker))) return;
-      const written = await publish(outcome, patienceAtEnd, stop.signal).catch(() => undefined);
-      if (written === undefined || written === 'written') return;
-      emit({ type: 'finding', finding: notPublished(written === timedOut ? undefined : written.reason) });
-    },
-  };
-}
-
-/** Again and again until all are written; what cannot be run at all is not tried again. */
-async function untilWritten(
-  ports: RunContext['ports'],
-  values: () => Readonly<Record<string, string>>,
-  signal: AbortSignal,
-): Promise<'written' | { readonly reason: string }> {
-  for (;;) {
-    const result = await write(ports, values(), signal);
-    if (result === undefined) return 'written';
-    if (result.spawnError !== undefined) return { reason: `attrd_updater cannot be run (${result.spawnError})` };
-    await ports.clock.sleep(interval, signal);
+    return undefined;
   }
-}
-
-/** The first that failed. */
-async function write(
-  { commands }: RunContext['ports'],
-  values: Readonly<Record<string, string>>,
-  signal: AbortSignal,
-): Promise<CommandResult | undefined> {
-  for (const [name, value] of Object.entries(values)) {
-    // An empty list is no attribute at all.
-    const change = value === '' ? ['--delete'] : ['--update', value];
-    const result = await commands.run(['attrd_updater', '--name', name, ...change], { timeout, signal });
-    if (result.exitCode !== 0) return result;
-  }
-  return undefined;
-}
-
-function notPublished(reason = "pacemaker's attribute daemon did not accept them within 5s"): Finding {
-  return {
-    code: 'not-published',
-    severity: 'warning',
-    message: `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${reason}`,
-    remedy: 'make sure that attrd_updater works (attrd_updater -n muster-outcome -Q), then: muster up',
-  };
 }

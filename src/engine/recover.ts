@@ -4,20 +4,17 @@ import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
 import { behindTheGate } from '../config/plan.ts';
 import type { Observation } from '../kinds/condition.ts';
-import { conditionOf } from '../kinds/registry.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isStalled } from '../services/pacemaker-remote.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { Finding } from './event.ts';
-import { probesOf } from './probes.ts';
-import { readinessFor } from './verify-service.ts';
+import { probesOf, readinessFor, unmetOf } from './probes.ts';
 
-/** Longer than dc-deadtime's 20 s: a pacemaker that only waits for its first election is not to be called broken. */
+/** Longer than dc-deadtime's 20 s, so that a pacemaker that waits for its first election does not count as broken. */
 export const patience: Milliseconds = 30_000;
-
-/** The election itself. */
+/** The time for the election itself. */
 const afterDeadtime: Milliseconds = 10_000;
 
 /** A service that is active and does not work. */
@@ -30,37 +27,35 @@ export interface Trouble {
 
 export interface Diagnosed {
   readonly troubles: readonly Trouble[];
-  /** corosync is down below an active pacemaker, which joins again by itself once corosync runs. */
+  /** corosync is down below an active pacemaker. Since version 2.1, pacemaker rejoins by itself once corosync runs. */
   readonly corosyncIsMissing: boolean;
 }
 
-/** Looks at all services at the same time; one works as soon as one look says so. Quorum is never asked for. */
+/** Checks all services at the same time. One good check is enough for a service. Quorum is never required. */
 export async function findTroubles(config: Config, ports: Ports, signal: AbortSignal): Promise<Diagnosed> {
   const units = config.services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
   const isActive = (unit: string) => isUp(states.find(({ name }) => name === unit));
   const corosyncIsMissing = units.includes(corosync) && !isActive(corosync) && isActive(pacemaker);
   const withoutQuorum = { ...config, stack: { ...config.stack, requireQuorum: false } };
-  const found = await Promise.all(
-    config.services.map(async (service): Promise<Trouble | undefined> => {
-      const { unit } = service;
-      if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return undefined;
-      const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
-      const giveUpAt = ports.clock.now() + patience;
-      for (;;) {
-        const look = await readiness.look(signal);
-        if (look.status === 'met') return undefined;
-        // Nobody is to restart what cannot be looked at.
-        const stalled = await isStalled(unit, ports.files);
-        if (stalled || ports.clock.now() >= giveUpAt) {
-          if (!stalled && unit === pacemaker && (await waitsForPeers(look, ports))) return undefined;
-          return look.status === 'unknown' && !stalled ? undefined : { unit, reason: look.reason, stalled };
-        }
-        await ports.clock.sleep(readiness.every, signal);
+  const troublesOf = async (service: Service): Promise<Trouble[]> => {
+    const { unit } = service;
+    if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return [];
+    const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
+    const giveUpAt = ports.clock.now() + patience;
+    for (;;) {
+      const look = await readiness.look(signal);
+      if (look.status === 'met') return [];
+      if (await isStalled(unit, ports.files)) return [{ unit, reason: look.reason, stalled: true }];
+      if (ports.clock.now() >= giveUpAt) {
+        if (unit === pacemaker && (await waitsForPeers(look, ports))) return [];
+        // Never restart a service that cannot be checked.
+        return look.status === 'unknown' ? [] : [{ unit, reason: look.reason, stalled: false }];
       }
-    }),
-  );
-  return { troubles: found.filter(trouble => trouble !== undefined), corosyncIsMissing };
+      await ports.clock.sleep(readiness.every, signal);
+    }
+  };
+  return { troubles: (await Promise.all(config.services.map(troublesOf))).flat(), corosyncIsMissing };
 }
 
 /** The first node elects itself only after dc-deadtime. A restart of pacemaker would begin that wait again. */
@@ -71,19 +66,13 @@ async function waitsForPeers({ why }: Observation, { systemd, files, clock }: Po
   return clock.now() - activeEnterAt < deadtime + afterDeadtime;
 }
 
-/**
- * Returns the units to stop so that these can start again, in start order. In the cluster stack, this includes everything that depends on the first
- * of them. Other services, such as pcsd, are stopped alone.
- */
+/** The units to stop, in start order. A part of the stack takes all that depends on it along. pcsd stops alone. */
 export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
-  const broken = (unit: string) => troubles.some(trouble => trouble.unit === unit);
-  // Nothing depends on what is not required.
-  const isApart = ({ evenIfHeld, required }: Service) => evenIfHeld || !required;
-  const first = services.findIndex(service => !isApart(service) && broken(service.unit));
+  const isBroken = ({ unit }: Service) => troubles.some(trouble => trouble.unit === unit);
+  // Nothing depends on a service that is not required.
+  const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
   const goesAlong = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
-  return services
-    .filter((service, index) => goesAlong(service, index) || (isApart(service) && broken(service.unit)))
-    .map(({ unit }) => unit);
+  return services.filter((service, index) => isBroken(service) || goesAlong(service, index)).map(({ unit }) => unit);
 }
 
 /** Why these must not be stopped. A corosync that does not work has no votes that the rest could lose. */
@@ -98,8 +87,8 @@ export async function objectionsToRestart(
   return objectionsToStop(ports, signal, { votes });
 }
 
-/** Required prerequisites that are not met now and that a stopped stack would wait for before its restart; `without`: those that are left out. */
-export async function unmetNow(
+/** The unmet prerequisites that a stopped stack would wait for before its restart, except those in `without`. */
+export function unmetNow(
   config: Config,
   without: readonly string[],
   ports: Ports,
@@ -107,18 +96,12 @@ export async function unmetNow(
 ): Promise<string[]> {
   const behind = behindTheGate(config);
   const awaited = config.prerequisites.filter(({ name }) => !behind.has(name) && !without.includes(name));
-  const unmet = await Promise.all(
-    awaited.map(async ({ name, spec, polling, required }) => {
-      const { status, reason } = await conditionOf(spec, polling, ports).look(signal);
-      return required && status !== 'met' ? [`${name} (${reason})`] : [];
-    }),
-  );
-  return unmet.flat();
+  return unmetOf(awaited, probesOf(ports), signal);
 }
 
 /**
- * Resumes the suspended processes of a unit, and resolves with the reason if that failed. A suspended corosync cannot be stopped well: `systemctl
- * stop` waits 90 s for `corosync-cfgtool`, and pacemaker does not stop meanwhile.
+ * Resumes the suspended processes of a unit, and resolves with the reason if that failed. A suspended corosync cannot
+ * be stopped well: `systemctl stop` waits 90 s for `corosync-cfgtool`, and pacemaker does not stop meanwhile.
  */
 export async function goOn(unit: string, { commands }: Ports, signal: AbortSignal): Promise<string | undefined> {
   const argv = ['systemctl', 'kill', '--signal=SIGCONT', unit];
@@ -126,12 +109,12 @@ export async function goOn(unit: string, { commands }: Ports, signal: AbortSigna
   return exitCode === 0 ? undefined : stderr.trim() || 'systemctl kill failed';
 }
 
-/** Where corosync does not tell its own: with the defaults of a cluster of two it is 6.6 s. */
+/** Used if corosync does not report its own. With the defaults of a cluster of two, it is 6.6 s. */
 const usualRingTime: Milliseconds = 10_000;
 
 /**
- * How long the services may report outdated states after they were suspended: until corosync has rebuilt its membership.
- * Seen: a node that its peer was fencing called itself online for 3 s.
+ * How long the services may report outdated states after they were suspended: until corosync has rebuilt its
+ * membership. Seen: a node that its peer was fencing called itself online for 3 s.
  */
 export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<Milliseconds> {
   const asked = ['token', 'consensus'].map(async name => {
@@ -144,8 +127,7 @@ export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: Ab
 }
 
 export async function pacemakerIsUp({ systemd }: Pick<Ports, 'systemd'>): Promise<boolean> {
-  const [state] = await systemd.list([pacemaker]);
-  return isUp(state);
+  return (await systemd.list([pacemaker])).some(isUp);
 }
 
 export function describeTrouble({ unit, reason, stalled }: Trouble): string {
@@ -155,10 +137,6 @@ export function describeTrouble({ unit, reason, stalled }: Trouble): string {
 
 /** Keeps in the report what was done before the run began. */
 export function recovered(done: readonly string[]): Finding {
-  return {
-    code: 'recovered',
-    severity: 'note',
-    message: `before this run, --recover ${done.join('; ')}`,
-    remedy: 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd',
-  };
+  const remedy = 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd';
+  return { code: 'recovered', severity: 'note', message: `before this run, --recover ${done.join('; ')}`, remedy };
 }

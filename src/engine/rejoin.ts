@@ -1,44 +1,64 @@
-/** The rejoin guard in a run: asked before anything is waited for, told when the wait is over, looked after once corosync is up. */
+/** The rejoin guard in a run: it is asked before the wait, checked once corosync is up, and left at the end. */
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, type UnitState } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { isInactive, stackOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
-import type { Finding } from './event.ts';
-import { guardFolder, guardUnit, usesGuard, type RejoinGuard, type Verdict } from './guard.ts';
+import { guardFolder, guardUnit, inDoubt, seeDisk, usesGuard, type RejoinGuard } from './guard.ts';
 import { requestStart } from './job.ts';
-import { stackOf } from './preflight.ts';
 import { isDown } from './stop-in-order.ts';
 
-/** How long the guard's unit may take to note how the stack has just been stopped; longer than its own time limit. */
+/** How long the guard's unit may take to record how the stack was stopped. This exceeds its own time limit. */
 const guardSettles: Milliseconds = 35_000;
 /** How long somebody else's corosync may be on its way up or down: its unit has 90 s. */
 const corosyncSettles: Milliseconds = 90_000;
-/** How long its folder may take, so that a hanging disk does not block the boot. */
+/** How long the guard's folder may take to answer, so that a hanging disk does not block the boot. */
 const diskLimit: Milliseconds = 20_000;
 
-/** Why this node may not join again by itself; undefined: it may, or somebody else has just started it. The stack was found down. */
+/** Why this node may not rejoin by itself. Undefined if it may, or if somebody else has started the stack. */
 export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
-  const { guard, config, dryRun, emit } = context;
-  if (guard === undefined || !usesGuard(config.rejoin)) return undefined;
-  if ((await untilAtRest(context)) === 'starting' || stackOf(context) !== 'down') return undefined;
-  const { held, trouble, hasCrashed } = await answer(context, dryRun ? guard.look() : guard.enter());
+  const { guard, ports, dryRun, stop } = context;
+  const { rejoin } = context.config;
+  if (!guard || !usesGuard(rejoin) || stackOf(context) !== 'down') return undefined;
+  if (!(await comesToRest(context)) || stackOf(context) !== 'down') return undefined;
+  const answer = await within(dryRun ? guard.look() : guard.enter(), diskLimit, ports.clock, stop.signal);
+  const advice = `see what is wrong with the disk: findmnt -T ${guardFolder}`;
+  const hangs = inDoubt(rejoin, `${guardFolder} did not answer within 20s: its disk hangs`, advice, 'then: muster up');
+  const { held, trouble, hasCrashed } = answer === timedOut ? hangs : answer;
   if (held) return { outcome: 'held', ...held, culprit: guardUnit };
-  if (trouble !== undefined) emit({ type: 'finding', finding: cannotGuard(trouble) });
+  if (trouble !== undefined) {
+    const message = `${trouble}, so the rejoin guard did not check this start, and it does not count for maxUncleanBoots`;
+    const remedy = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}`;
+    warn(context, 'guard-failed', message, remedy);
+  }
   // In doubt it pauses, because a fenced node that is back too soon stays down.
-  if (hasCrashed !== false && config.rejoin.pause > 0 && !dryRun) await beginPause(context);
+  if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
+  const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
+  if (delay > 0) {
+    context.done.pausedUntil = ports.clock.now() + delay;
+    context.emit({ type: 'stack-paused', delay });
+  }
   return undefined;
 }
 
-async function beginPause(context: RunContext): Promise<void> {
-  const { config, ports, emit } = context;
-  const delay = Math.ceil(config.rejoin.pause - (await sinceBoot(ports)));
-  if (delay <= 0) return;
-  context.pausedUntil = ports.clock.now() + delay;
-  emit({ type: 'stack-paused', delay });
+/**
+ * Waits until the guard's unit is inactive or the stack is up. That unit follows corosync, so it gets more time while
+ * corosync is on its way. False if somebody's start of corosync takes longer: the mark is then no sign of a crash.
+ */
+async function comesToRest(context: RunContext): Promise<boolean> {
+  const { board, wakeup, ports, stop } = context;
+  await board.follow([guardUnit]);
+  let giveUpAt = ports.clock.now() + corosyncSettles + guardSettles;
+  for (;;) {
+    const [guard, own] = [board.get(guardUnit), board.get(corosync)];
+    if (guard?.loadState !== 'loaded' || isInactive(guard) || stackOf(context) !== 'down') return true;
+    if (!own || isDown(own)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardSettles);
+    if (ports.clock.now() >= giveUpAt) return own?.activeState !== 'activating' && own?.job?.type !== 'start';
+    await wakeup.next(ports.clock, giveUpAt, stop.signal);
+  }
 }
 
 /** The age of process 1, because the clock of a container counts from the boot of its host. */
@@ -53,71 +73,31 @@ async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   return started <= now ? now - started : now;
 }
 
-/** Also when it was never entered. Bounded: how the run ends is decided. */
+/** Also works if the guard was never entered. The time is limited, because the outcome is already decided. */
 export async function leaveGuard({ guard, ports, dryRun, over }: RunContext): Promise<void> {
   if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, over);
 }
 
 /**
- * A corosync without the guard's mark: the unit could not write it, or came to this node later than the stack. It is
- * asked once more, and told when the next crash would go unnoticed.
+ * corosync may run without the guard's mark, if the unit could not write it or was installed after the start. This
+ * starts the unit once more, and reports if the next crash would go unnoticed.
  */
 export async function watchOver(context: RunContext): Promise<void> {
   const { guard, config, board, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(board.get(corosync))) return;
   const unit = await ports.systemd.unit(guardUnit);
-  // Not installed, or not wanted by corosync, which would have it stopped again at once: `guard-missing` tells.
+  // Unless corosync wants the unit, systemd would stop it again at once. The finding `guard-missing` reports that.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
   const why = isUp(unit) ? await unmarked(context, guard) : await startGuard(context);
   if (why === undefined) return;
-  emit({ type: 'finding', finding: unnoticed(why, config.rejoin.afterUncleanShutdown === 'hold') });
-}
-
-/**
- * Until the guard's unit is, or the stack is up. It goes with corosync: while that is on its way up or down, it has its time left. `starting`:
- * somebody's start of corosync takes longer, and the mark is of that start, not of a crash.
- */
-async function untilAtRest(context: RunContext): Promise<'at rest' | 'starting'> {
-  const { board, wakeup, ports, stop } = context;
-  const { clock } = ports;
-  await board.follow([guardUnit]);
-  let giveUpAt = clock.now() + corosyncSettles + guardSettles;
-  while (isBusy(board.get(guardUnit)) && stackOf(context) === 'down') {
-    const own = board.get(corosync);
-    const isOnItsWay = own !== undefined && !isDown(own);
-    if (!isOnItsWay) giveUpAt = Math.min(giveUpAt, clock.now() + guardSettles);
-    if (clock.now() >= giveUpAt)
-      return own?.activeState === 'activating' || own?.job?.type === 'start' ? 'starting' : 'at rest';
-    await wakeup.next(clock, giveUpAt, stop.signal);
-  }
-  return 'at rest';
-}
-
-function isBusy(state: UnitState | undefined): boolean {
-  if (state?.loadState !== 'loaded') return false;
-  return state.activeState !== 'inactive' && state.activeState !== 'failed';
-}
-
-async function answer({ ports, config, stop }: RunContext, asked: Promise<Verdict>): Promise<Verdict> {
-  const verdict = await within(asked, diskLimit, ports.clock, stop.signal);
-  if (verdict !== timedOut) return verdict;
-  const trouble = `${guardFolder} did not answer within 20s: its disk hangs`;
-  if (config.rejoin.afterUncleanShutdown === 'start') return { held: undefined, trouble };
-  const step = 'then: muster up';
-  const reason = `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`;
-  return {
-    held: { reason, advice: `see what is wrong with the disk: findmnt -T ${guardFolder}; ${step}`, step },
-    trouble,
-  };
+  const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
+  const message = `${guardUnit} does not watch the running cluster: ${why}. If this node crashes, its next start will not notice`;
+  const remedy = `make sure that ${guardFolder} can be written and has free space (${seeDisk}), then: systemctl restart ${guardUnit}`;
+  emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
 }
 
 async function unmarked({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
-  const seen = await within(
-    guard.isMarked().catch((error: unknown) => messageOf(error)),
-    diskLimit,
-    ports.clock,
-    stop.signal,
-  );
+  const seen = await within(guard.isMarked().catch(messageOf), diskLimit, ports.clock, stop.signal);
   if (seen === true) return undefined;
   if (seen === timedOut) return `${guardFolder} does not answer`;
   return typeof seen === 'string' ? `its record cannot be read: ${seen}` : `its record in ${guardFolder} is missing`;
@@ -129,22 +109,4 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
   const ended = await within(request.job.ended, guardSettles, context.ports.clock, context.stop.signal);
   if (ended === timedOut) return 'it does not finish';
   return isUp(ended.unit) ? undefined : `it could not write its record: journalctl -b -u ${guardUnit}`;
-}
-
-function cannotGuard(trouble: string): Finding {
-  return {
-    code: 'guard-failed',
-    severity: 'warning',
-    message: `${trouble}, so the rejoin guard did not check this start, and it does not count for maxUncleanBoots`,
-    remedy: `make sure that ${guardFolder} can be read and written and has free space: df ${guardFolder}; findmnt -T ${guardFolder}`,
-  };
-}
-
-function unnoticed(why: string, isHold: boolean): Finding {
-  return {
-    code: 'guard-failed',
-    severity: isHold ? 'error' : 'warning',
-    message: `${guardUnit} does not watch the running cluster: ${why}. If this node crashes, its next start will not notice`,
-    remedy: `make sure that ${guardFolder} can be written and has free space (df ${guardFolder}; findmnt -T ${guardFolder}), then: systemctl restart ${guardUnit}`,
-  };
 }

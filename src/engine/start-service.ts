@@ -1,314 +1,294 @@
 /** The attempts to start one service, and the one request for corosync and pacemaker together. */
-import pRetry from 'p-retry';
-import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
+import pRetry, { AbortError, type RetryContext } from 'p-retry';
+import { invocationOf, lastLog } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import type { Backoff, Config, Service } from '../config/config.ts';
+import type { Backoff, Service } from '../config/config.ts';
 import { qdeviceUnit } from '../config/fields.ts';
 import { timedOut, within } from '../lib/async.ts';
-import type { Milliseconds } from '../lib/duration.ts';
-import { isUp, SystemdError, type Job, type JobRequest, type UnitDetails, type UnitFacts } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
+import { isRestarted, stackOf, unitsOf, type RunContext } from './context.ts';
+import { clauses, failedBy, listing, type Ending, type FailedService } from './ending.ts';
 import {
   awaitJob,
+  hasStopped,
+  hopeless,
   judgeJobEnd,
-  noticeShutdown,
-  outlastStops,
-  queueTime,
+  judgeRefusal,
   requestStart,
-  type Hopeless,
-  type JobOutcome,
-  type QueueTime,
-  type StartVerdict,
-  type WhyNotAgain,
+  stopInTheWay,
+  throwAtShutdown,
+  type StartFailure,
 } from './job.ts';
-import { stackOf } from './preflight.ts';
 import { Stopped } from './stop.ts';
-import { hasFallen } from './verify-service.ts';
+import { hasFallen, withOwnWords } from './verify.ts';
+import type { Waits } from './wait.ts';
 
-export type StartResult =
-  /** `finished`: a oneshot that has done its work and is inactive. */
-  | { readonly is: 'active'; readonly foundActive: boolean; readonly finished: boolean }
-  /** `hopeless`: no other try can help. */
-  | {
-      readonly is: 'failed';
-      readonly outcome: Hopeless['outcome'];
-      readonly detail: string;
-      readonly why: Hopeless['why'];
-      readonly hopeless: boolean;
-    }
-  /** It failed as `detail` says, and was not tried again: so ended what `beforeRetry` waited for. */
-  | { readonly is: 'unmet'; readonly ending: Ending; readonly detail: string };
+/** However short the deadline is, a job also waits for what its unit pulls in, as pcsd does for pcsd-ruby. */
+const leastQueueTime: Milliseconds = 30_000;
 
-export interface StartHooks {
-  /** Called as soon as a start has been written to systemd. */
-  readonly onRequested: () => void;
-  /** Waited for before each further attempt; an ending from it is the last word. */
-  readonly beforeRetry?: (() => Promise<{ readonly ending?: Ending }>) | undefined;
-  /** Where corosync and pacemaker are started by one request. */
-  readonly together?: Together | undefined;
+/** `finished` is a oneshot that has done its work and is inactive. */
+type Started = 'active' | 'finished';
+
+class AttemptFailed extends Error {
+  readonly failure: StartFailure;
+
+  constructor(failure: StartFailure) {
+    super(failure.detail);
+    this.failure = failure;
+  }
 }
 
-/** Starts one service, with its attempts. Rejects with `Stopped` when the run is stopped; a job that runs by then is left to run. */
-export async function startService(context: RunContext, service: Service, hooks: StartHooks): Promise<StartResult> {
-  const { board, emit, ports, stop, done } = context;
-  const { onRequested, beforeRetry, together } = hooks;
-  const { unit } = service;
-  // Up since an earlier attempt of the stack.
-  if (isUp(board.get(unit)) && done.started.has(unit)) {
-    onRequested();
-    return { is: 'active', foundActive: false, finished: false };
+/** The start of one service, with all its attempts. */
+export class Start {
+  readonly service: Service;
+  /** Counts on from earlier attempts of the stack. */
+  attempt: number;
+  queueTime: Milliseconds;
+  readonly #context: RunContext;
+  readonly #waits: Waits | undefined;
+  readonly #together: Together | undefined;
+  /** Set if the prerequisites did not allow another request. */
+  #unmet: Ending | undefined;
+
+  constructor(context: RunContext, service: Service, waits?: Waits, together?: Together) {
+    this.service = service;
+    this.attempt = context.done.attempts.get(service.unit) ?? 0;
+    this.queueTime = Math.max(context.config.deadline, leastQueueTime);
+    this.#context = context;
+    this.#waits = waits;
+    this.#together = together;
   }
-  let unmet: Ending | undefined;
-  /** Starting pacemaker then would pull in a corosync that nobody has looked at. */
-  const pullsCorosyncUp = () =>
-    unit !== corosync && !service.evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync));
-  const whyNotAgain = async () => {
-    if (pullsCorosyncUp()) return `${corosync} went down`;
-    unmet = (await beforeRetry?.())?.ending;
-    return unmet?.reason;
-  };
-  if (isUp(board.get(unit)) && together?.holds(unit) !== true) {
-    emit({ type: 'service-found-active', unit, limit: service.readyTimeout });
-    onRequested();
-    // Somebody else's now, whatever an earlier attempt of the stack had started.
-    done.attempts.delete(unit);
-    return { is: 'active', foundActive: true, finished: false };
-  }
-  try {
-    const earlier = done.attempts.get(unit) ?? 0;
-    const queue = queueTime(context.config);
-    const { finished } = await pRetry(
-      attempt => tryOnce(context, service, { attempt: earlier + attempt, queue, whyNotAgain }, hooks),
-      {
-        retries: service.attempts - 1,
-        minTimeout: 0, // p-retry schedules no timer of its own: the engine's clock does the waiting, below
+
+  /** The first request has been written to systemd by the time this returns its promise. */
+  async run(): Promise<Started | FailedService> {
+    const { board, ports, emit, stop, done } = this.#context;
+    const { unit, attempts, readyTimeout } = this.service;
+    // It has been up since an earlier attempt of the stack.
+    if (isUp(board.get(unit)) && done.started.has(unit)) return 'active';
+    if (isUp(board.get(unit)) && !this.#together?.holds(unit)) {
+      emit({ type: 'service-found-active', unit, limit: readyTimeout });
+      done.handled.add(unit);
+      // It is somebody else's now, even if an earlier attempt of the stack had started it.
+      done.attempts.delete(unit);
+      return 'active';
+    }
+    try {
+      return await pRetry(() => this.#tryOnce(), {
+        retries: attempts - 1,
         signal: stop.signal,
-        shouldRetry: async ({ error, attemptNumber }) => {
-          if (!(error instanceof AttemptFailed) || error.verdict.is === 'hopeless') return false;
-          if (pullsCorosyncUp()) return false;
-          const delay = backoffDelay(service.backoff, attemptNumber, ports.random);
-          emit({ type: 'service-retry', unit, attempt: earlier + attemptNumber + 1, delay });
-          await ports.clock.sleep(delay, stop.signal);
-          if (await whyNotAgain()) return false;
+        // p-retry's own timers cannot run in virtual time, so the hook pauses on the engine's clock.
+        minTimeout: 0,
+        onFailedAttempt: failed => this.#pause(failed),
+        shouldRetry: async () => {
+          if (await this.#whyNotAgain()) return false;
           await ports.systemd.resetFailed(unit);
           return true;
         },
-      },
-    );
-    return { is: 'active', foundActive: false, finished };
-  } catch (error) {
-    if (error instanceof SystemdError && !stop.signal.aborted) {
-      // Its start may have been asked for, and nobody is left to tell what came of it.
-      const detail = `it may have started; ${error.message}`;
-      emit({ type: 'service-failed', unit, detail, log: [] });
+      });
+    } catch (error) {
+      // The request may have reached systemd, and nothing will report what came of it.
+      if (error instanceof SystemdError && !stop.signal.aborted)
+        emit({ type: 'service-failed', unit, detail: `it may have started; ${error.message}`, log: [] });
+      if (!(error instanceof AttemptFailed)) throw error;
+      emit({ type: 'service-failed', unit, detail: error.message, log: [] });
+      return { unit, detail: error.message, ending: endingOf(unit, error.failure, this.#unmet) };
     }
-    if (!(error instanceof AttemptFailed)) throw error;
-    const { verdict } = error;
-    if (unmet) return { is: 'unmet', ending: unmet, detail: verdict.detail };
-    const { detail } = verdict;
-    if (verdict.is === 'failed') return { is: 'failed', outcome: 'failed', detail, why: undefined, hopeless: false };
-    return { is: 'failed', outcome: verdict.outcome, detail, why: verdict.why, hopeless: true };
+  }
+
+  async #pause({ error, attemptNumber, retriesLeft }: RetryContext): Promise<void> {
+    const { ports, emit, stop } = this.#context;
+    if (!(error instanceof AttemptFailed) || retriesLeft === 0 || this.#pullsCorosyncUp()) throw error;
+    const delay = backoffDelay(this.service.backoff, attemptNumber, ports.random);
+    emit({ type: 'service-retry', unit: this.service.unit, attempt: this.attempt + 1, delay });
+    await ports.clock.sleep(delay, stop.signal);
+  }
+
+  /** Call this before each further request. Undefined if that may be made. */
+  async #whyNotAgain(): Promise<string | undefined> {
+    if (this.#pullsCorosyncUp()) return `${corosync} went down`;
+    if (this.service.unit === corosync) this.#unmet = await this.#waits?.beforeRetry();
+    return this.#unmet?.reason;
+  }
+
+  /** If corosync went down, a start of pacemaker would pull it in again without any check. */
+  #pullsCorosyncUp(): boolean {
+    const { board, done } = this.#context;
+    const { unit, evenIfHeld } = this.service;
+    return unit !== corosync && !evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync));
+  }
+
+  async #tryOnce(): Promise<Started> {
+    const context = this.#context;
+    const { ports, emit, done } = context;
+    const { unit, readyTimeout } = this.service;
+    const since = ports.clock.wallTime();
+    const both = unit === corosync ? this.#together : undefined;
+    const attempt = ++this.attempt;
+    const job = await this.#request(both);
+    const end = await awaitJob(context, this, job);
+    if (end.result === 'canceled') await throwAtShutdown(context);
+    const verdict = end.timeout ?? judgeJobEnd(end);
+    if (verdict.is === 'active') {
+      emit({ type: 'service-attempt-ended', unit, attempt, jobResult: end.result, active: true, detail: '', log: [] });
+      emit({ type: 'service-active', unit, limit: readyTimeout });
+      if (both?.joined) done.attempts.delete(unit);
+      else done.started.add(unit);
+      // A restarted run joins the request of an earlier run, so that start is still muster's own.
+      if (both?.joined && !isRestarted(context)) done.requested.delete(unit);
+      return isUp(end.unit) ? 'active' : 'finished';
+    }
+
+    if (hasFallen(end.unit)) done.requested.delete(unit);
+    // A queued job stays in the queue, and so does pacemaker's behind it.
+    const besides = end.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(job, end);
+    // A start that systemd skipped has no invocation, and so no log of its own.
+    const invocation = { ...invocationOf(end.unit, context.identity.bootId), since };
+    const log = end.unit.conditionResult ? await lastLog(ports, invocation, context.over) : [];
+    const culprits = end.result === 'dependency' ? await failedDependencies(context, end) : [];
+    const detail = withOwnWords(clauses(verdict.detail + listing(':', culprits), besides), unit, log);
+    return this.#fail(end.result, { ...verdict, detail }, log);
+  }
+
+  /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */
+  async #request(both: Together | undefined): Promise<Job> {
+    const { emit, done } = this.#context;
+    const { unit } = this.service;
+    const ask = () => both?.request() ?? requestStart(this.#context, unit);
+    const job = unit === pacemaker ? this.#together?.take() : undefined;
+    const asked = job ? { job } : ask();
+    emit({ type: 'service-requested', unit, attempt: this.attempt });
+    done.attempts.set(unit, this.attempt);
+    done.requested.add(unit);
+    done.handled.add(unit);
+    let request = await asked;
+    try {
+      while ('refused' in request) {
+        done.requested.delete(unit);
+        const failure = await this.#outlastStop(request.refused);
+        const besides = both && `systemd starts it only together with ${pacemaker}`;
+        if (failure) this.#fail('refused', { ...failure, detail: clauses(failure.detail, besides) }, []);
+        request = await ask();
+      }
+    } catch (error) {
+      const detail = 'systemd refused its start until something else had stopped';
+      if (error instanceof Stopped && !done.requested.has(unit))
+        emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
+      throw error;
+    }
+    done.requested.add(unit);
+    return request.job;
+  }
+
+  /** Waits for the stop that caused the refusal, which counts as time in the queue. Undefined means: ask again. */
+  async #outlastStop(refusal: Refusal): Promise<StartFailure | undefined> {
+    const { ports, emit, done, stop } = this.#context;
+    const { unit } = this.service;
+    const other = await stopInTheWay(this.#context, refusal);
+    if (other === undefined) return judgeRefusal(unit, refusal);
+    if (done.started.has(other))
+      return hopeless(`somebody stops ${other}, which this run has started, and muster does not override that`);
+    const began = ports.clock.now();
+    const limit = Math.max(0, this.queueTime);
+    const stopLimit = (await ports.systemd.settings(other))?.timeoutStopMs ?? Infinity;
+    const has = Number.isFinite(stopLimit) ? ` (it has ${formatDuration(stopLimit)} for that)` : '';
+    const reason = `waits for ${other}, which still stops${has}: systemd refuses the start until then`;
+    emit({ type: 'service-observed', unit, status: 'unmet', reason });
+    if (!(await hasStopped(this.#context, other, began + limit, stop.signal)))
+      return hopeless(
+        `${other} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
+      );
+    this.queueTime -= ports.clock.now() - began;
+    const why = await this.#whyNotAgain();
+    return why ? hopeless(`systemd refused the start until ${other} had stopped, and meanwhile: ${why}`) : undefined;
+  }
+
+  /** Reports the end of the attempt. An `AbortError` makes p-retry give up. */
+  #fail(jobResult: string, failure: StartFailure, log: readonly string[]): never {
+    const ended = { unit: this.service.unit, attempt: this.attempt, jobResult, log };
+    this.#context.emit({ type: 'service-attempt-ended', ...ended, active: false, detail: failure.detail });
+    throw failure.is === 'hopeless' ? new AbortError(new AttemptFailed(failure)) : new AttemptFailed(failure);
   }
 }
 
-/** The delay before attempt `attempt + 1`: grows by the factor up to the maximum; with jitter, between half of that and all. */
+/** The pause after an attempt. It grows by the factor up to the maximum. Jitter takes off up to half of it. */
 export function backoffDelay(backoff: Backoff, attempt: number, random: () => number): Milliseconds {
   const delay = Math.min(backoff.max, backoff.initial * backoff.factor ** (attempt - 1));
   return Math.round(backoff.jitter ? delay * (0.5 + random() / 2) : delay);
 }
 
-type Failure = Exclude<StartVerdict, { is: 'active' }>;
-
-class AttemptFailed extends Error {
-  readonly verdict: Failure;
-
-  constructor(verdict: Failure) {
-    super(verdict.detail);
-    this.verdict = verdict;
-  }
-}
-
-interface Try {
-  readonly attempt: number;
-  readonly queue: QueueTime;
-  readonly whyNotAgain: WhyNotAgain;
-}
-
-async function tryOnce(
-  context: RunContext,
-  service: Service,
-  { attempt, queue, whyNotAgain }: Try,
-  { onRequested, together }: StartHooks,
-): Promise<{ readonly finished: boolean }> {
-  const { emit, done } = context;
-  const { unit } = service;
-  const since = context.ports.clock.wallTime();
-  const both = unit === corosync ? together : undefined;
-  const ask = () => both?.request() ?? requestStart(context, unit);
-  const joined = together?.take(unit);
-  const requested = joined ? Promise.resolve({ job: joined }) : ask();
-  emit({ type: 'service-requested', unit, attempt });
-  done.attempts.set(unit, attempt);
-  done.requested.add(unit);
-  onRequested();
-  const taken = await outlastStops(context, unit, await requested, { ask, queue, whyNotAgain }).catch(
-    (error: unknown) => leaveUnasked(context, unit, error),
-  );
-  if ('verdict' in taken) {
-    const { verdict } = taken;
-    const told = both
-      ? { ...verdict, detail: `${verdict.detail}; systemd starts it only together with ${pacemaker}` }
-      : verdict;
-    return fail(context, unit, { attempt, jobResult: 'refused', verdict: told, log: [] });
-  }
-  const outcome = await awaitJob(context, service, { job: taken.job, attempt, queue });
-  if (outcome.result === 'canceled') await orderedByShutdown(context);
-  const verdict = verdictOf(outcome);
-  if (verdict.is === 'active') {
-    const jobResult = outcome.result;
-    emit({ type: 'service-attempt-ended', unit, attempt, jobResult, active: true, detail: '', log: [] });
-    emit({ type: 'service-active', unit, limit: service.readyTimeout });
-    if (both?.joined) done.attempts.delete(unit);
-    else done.started.add(unit);
-    // A later attempt of the boot joins what an earlier one has asked for: that is muster's own.
-    if (both?.joined && !context.patience.isLater) done.requested.delete(unit);
-    return { finished: !isUp(outcome.unit) };
-  }
-  if (hasFallen(outcome.unit)) done.requested.delete(unit);
-  // A job that is only queued stays so, and pacemaker's behind it.
-  const besides = outcome.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(taken.job, outcome);
-  // A start that systemd skipped has no invocation, hence no log of its own.
-  const invocation = { ...invocationOf(outcome.unit, context.bootId), since };
-  const log = outcome.unit.conditionResult ? await lastLog(context.ports, invocation, context.over) : [];
-  const named = outcome.result === 'dependency' ? await withCulprits(context, verdict, outcome.unit) : verdict;
-  const told = besides === undefined ? named : { ...named, detail: `${named.detail}; ${besides}` };
-  return fail(context, unit, { attempt, jobResult: outcome.result, verdict: inOwnWords(unit, told, log), log });
-}
-
-/** The order to stop, while systemd refused the start: nothing was started. */
-function leaveUnasked({ emit, done }: RunContext, unit: string, error: unknown): never {
-  if (error instanceof Stopped && !done.requested.has(unit)) {
-    const detail = 'systemd refused its start until something else had stopped';
-    emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
-  }
-  throw error;
-}
-
-/** systemd says only that something did not start, not what. */
-async function withCulprits({ ports }: RunContext, verdict: Failure, unit: UnitDetails): Promise<Failure> {
+/** systemd says only that a dependency did not start, but not which one. */
+async function failedDependencies({ ports }: RunContext, { unit }: JobEnd): Promise<string[]> {
   const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
   const states = await ports.systemd.list(required).catch(() => []);
-  const culprits = states.filter(state => !isUp(state)).map(({ id, activeState }) => `${id} (${activeState})`);
-  return culprits.length === 0 ? verdict : { ...verdict, detail: `${verdict.detail}: ${culprits.join(', ')}` };
+  return states.filter(state => !isUp(state)).map(({ id, activeState }) => `${id} (${activeState})`);
 }
 
-function inOwnWords(unit: string, verdict: Failure, log: readonly string[]): Failure {
-  const words = ownWords(unit, log);
-  return words === undefined ? verdict : { ...verdict, detail: `${verdict.detail}: ${words}` };
-}
-
-function fail(
-  { emit }: RunContext,
-  unit: string,
-  end: { attempt: number; jobResult: string; verdict: Failure; log: readonly string[] },
-): never {
-  const { verdict, ...rest } = end;
-  emit({ type: 'service-attempt-ended', unit, ...rest, active: false, detail: verdict.detail });
-  throw new AttemptFailed(verdict);
-}
-
-/** A job that still runs, or that systemd holds back, is not hurried by asking for it again. One that is queued may still come to its turn. */
-function verdictOf({ result, unit, detail }: JobOutcome): StartVerdict {
-  if (result === 'queue-timeout') return { is: 'hopeless', outcome: 'late', detail };
-  if (result === 'start-timeout') return { is: 'hopeless', outcome: 'failed', detail };
-  return judgeJobEnd({ result, unit });
-}
-
-/** At shutdown systemd cancels and refuses every start: an order to stop, not a failure of the unit. Rejects with it then. */
-async function orderedByShutdown(context: RunContext): Promise<void> {
-  await noticeShutdown(context);
-  context.stop.signal.throwIfAborted();
+function endingOf(unit: string, { is, detail, outcome = 'failed', why }: StartFailure, unmet?: Ending): Ending {
+  // A lost prerequisite is the reason to report, because it may have caused the failure.
+  const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
+  if (unmet) return { ...unmet, reason: `${unmet.reason}, so ${notAgain}` };
+  if (outcome !== 'late')
+    return { ...failedBy(unit, `${unit} did not start, because ${detail}`), outcome, why, hopeless: is === 'hopeless' };
+  const advice = 'see what it waits for: systemctl list-jobs --before';
+  return { ...failedBy(unit, `${unit} has not started yet, because ${detail}`), outcome, advice };
 }
 
 /** How long pacemaker may take to end with its corosync, or to stop without one. */
 const settles: Milliseconds = 30_000;
 
 /**
- * corosync and pacemaker as systemd itself starts them: one request for pacemaker, whose transaction holds the start of corosync. Whatever
- * becomes of muster meanwhile, both come up or neither does.
+ * Starts corosync through one request for pacemaker, as systemd itself does. So both come up or neither does, even if
+ * muster is killed meanwhile. A second request for corosync would start it alone where systemd refuses pacemaker, and
+ * `Wants=pacemaker` on corosync would start a pacemaker that somebody has stopped.
  */
 export class Together {
+  /** The two were on their way already, so their start is somebody else's or that of an earlier run. */
+  joined = false;
   readonly #context: RunContext;
-  /** pacemaker's, until it is its turn to be told of. */
+  /** pacemaker's job, until its turn comes. */
   #job: Job | undefined;
-  #joined = false;
-  /** pacemaker may want it, and then it is up by the time that it is its turn. */
+  /** pacemaker may want the quorum device, which is then up before its turn. */
   #bringsDevice = false;
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** Asks for both, and resolves with the job of corosync. Throws `Stopped`. */
-  request(): Promise<JobRequest> {
-    const { done, board } = this.#context;
-    this.#bringsDevice = !isUp(board.get(qdeviceUnit));
-    this.#joined = stackOf(this.#context) === 'starting';
-    const asked = requestStart(this.#context, pacemaker);
-    for (const unit of [corosync, pacemaker]) done.requested.add(unit);
-    return asked.then(request => this.#followBoth(request));
-  }
-
-  /** The two were on their way already: what comes up then is somebody else's, or an earlier run's. */
-  get joined(): boolean {
-    return this.#joined;
-  }
-
-  /** Whether its start has come with that of corosync: found up, it is this run that has started it. */
-  holds(unit: string): boolean {
-    return (unit === pacemaker && this.#job !== undefined) || (unit === qdeviceUnit && this.#bringsDevice);
-  }
-
-  /** The job that came with corosync's, once. */
-  take(unit: string): Job | undefined {
-    if (unit !== pacemaker) return undefined;
-    const job = this.#job;
-    this.#job = undefined;
-    return job;
-  }
-
   /**
-   * corosync did not come up, so pacemaker is not to run: systemd fails its job with that of corosync, but starts it when corosync was only
-   * skipped. Resolves with what there is to say of that.
+   * False if a service of the site stands between the two, if their unit files do not tie them together, or if systemd
+   * may skip corosync and still start pacemaker.
    */
-  async withoutCorosync(below: Job, { result }: JobOutcome): Promise<string | undefined> {
-    const { done, ports, over } = this.#context;
-    const job = this.take(pacemaker);
-    done.requested.delete(pacemaker);
-    if (job === undefined) return undefined;
-    // It is given up though systemd still waits for it.
-    if (result === 'start-timeout') await ports.systemd.cancel(below.id);
-    const ended = await within(job.ended, settles, ports.clock, over);
-    if (ended === timedOut || !isUp(ended.unit)) return undefined;
-    const [now] = await ports.systemd.list([corosync]);
-    if (isUp(now)) return undefined;
-    const request = await ports.systemd.stop(pacemaker);
-    if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
-    await within(request.job.ended, settles, ports.clock, over);
-    return `${pacemaker}, which systemd had started without it, was stopped`;
+  static isPossible({ config, done, board }: RunContext): boolean {
+    const [own, other] = [done.facts.get(corosync), done.facts.get(pacemaker)];
+    const [first, last] = [unitsOf(config).indexOf(corosync), unitsOf(config).indexOf(pacemaker)];
+    if (!own || !other || last < first || isUp(board.get(pacemaker))) return false;
+    const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdeviceUnit && !one.required);
+    const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
+    // With `nocluster` on the kernel command line, the run does not get this far.
+    const isNeverSkipped = own.conditions.every(
+      ({ type, parameter, negated }) => type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated,
+    );
+    return areAdjacent && isTied && isNeverSkipped;
   }
 
-  /** The run ends before its turn: pacemaker follows corosync all the same. */
-  leave(): void {
-    const { done, emit } = this.#context;
-    if (this.take(pacemaker) === undefined || !done.requested.has(pacemaker)) return;
-    done.handled.add(pacemaker);
-    emit({ type: 'service-requested', unit: pacemaker, attempt: (done.attempts.get(pacemaker) ?? 0) + 1 });
+  /** The services in the order of their start. pacemaker does not wait for the quorum device, so it moves up. */
+  get order(): readonly Service[] {
+    const { config } = this.#context;
+    const own = config.services.filter(({ unit }) => unit === pacemaker);
+    return config.services
+      .filter(one => !own.includes(one))
+      .toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...own);
   }
 
-  async #followBoth(request: JobRequest): Promise<JobRequest> {
-    const { done, ports } = this.#context;
+  /** Requests both, and resolves with the job of corosync. */
+  async request(): Promise<JobRequest> {
+    const { done, board, ports } = this.#context;
+    this.#bringsDevice = !isUp(board.get(qdeviceUnit));
+    this.joined = stackOf(this.#context) === 'starting';
+    const asked = requestStart(this.#context, pacemaker);
+    done.requested.add(corosync).add(pacemaker);
+    const request = await asked;
     if ('refused' in request) {
       done.requested.delete(pacemaker);
       return request;
@@ -321,42 +301,44 @@ export class Together {
     ended.catch(() => undefined);
     return { job: { ...job, ended } };
   }
-}
 
-/**
- * Whether one transaction does what the file wants: not with a service of the site between the two, where the unit files do not tie them
- * together, or where systemd may skip corosync and start pacemaker all the same.
- */
-export function startTogether(context: RunContext): boolean {
-  const { config, facts, board } = context;
-  const between = betweenTheTwo(config);
-  const [own, other] = [facts.get(corosync), facts.get(pacemaker)];
-  if (!between || !own || !other || isUp(board.get(pacemaker))) return false;
-  const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
-  return isTied && between.every(waitsForNobody) && own.conditions.every(isChecked);
-}
+  /** True if the start of the unit came with that of corosync. If it is up, this run has started it. */
+  holds(unit: string): boolean {
+    return (unit === pacemaker && this.#job !== undefined) || (unit === qdeviceUnit && this.#bringsDevice);
+  }
 
-/** With one transaction the quorum device comes after pacemaker, which does not wait for it. */
-export function inOrderOfStart({ services }: Config, together: boolean): readonly Service[] {
-  if (!together) return services;
-  const first = services.filter(({ unit }) => unit === corosync || unit === pacemaker);
-  const at = services.findIndex(({ unit }) => unit === corosync);
-  const others = services.filter(service => !first.includes(service));
-  return [...others.slice(0, at), ...first, ...others.slice(at)];
-}
+  /** Hands out pacemaker's job, once. */
+  take(): Job | undefined {
+    const job = this.#job;
+    this.#job = undefined;
+    return job;
+  }
 
-/** Undefined where the file does not start the two in that order. */
-function betweenTheTwo({ services }: Config): readonly Service[] | undefined {
-  const units = services.map(({ unit }) => unit);
-  const [first, last] = [units.indexOf(corosync), units.indexOf(pacemaker)];
-  return first === -1 || last < first ? undefined : services.slice(first + 1, last);
-}
+  /**
+   * corosync did not come up, so pacemaker must not run. systemd fails both jobs together, but it starts pacemaker if
+   * corosync was only skipped. Resolves with a note for the report in that case.
+   */
+  async withoutCorosync(below: Job, { result }: JobEnd): Promise<string | undefined> {
+    const { done, ports, over } = this.#context;
+    const job = this.take();
+    done.requested.delete(pacemaker);
+    if (job === undefined) return undefined;
+    // muster has given up, but systemd still waits for corosync.
+    if (result === 'start-timeout') await ports.systemd.cancel(below.id);
+    const ended = await within(job.ended, settles, ports.clock, over);
+    if (ended === timedOut || !isUp(ended.unit)) return undefined;
+    if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
+    const request = await ports.systemd.stop(pacemaker);
+    if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
+    await within(request.job.ended, settles, ports.clock, over);
+    return `${pacemaker}, which systemd had started without it, was stopped`;
+  }
 
-function waitsForNobody({ unit, required }: Service): boolean {
-  return unit === qdeviceUnit && !required;
-}
-
-/** The run does not begin with `nocluster` on the kernel command line. */
-function isChecked({ type, parameter, negated }: UnitFacts['conditions'][number]): boolean {
-  return type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated;
+  /** If the run ends before pacemaker's turn, pacemaker still follows corosync, and the report has to say so. */
+  leave(): void {
+    const { done, emit } = this.#context;
+    if (!this.take() || !done.requested.has(pacemaker)) return;
+    done.handled.add(pacemaker);
+    emit({ type: 'service-requested', unit: pacemaker, attempt: (done.attempts.get(pacemaker) ?? 0) + 1 });
+  }
 }

@@ -1,42 +1,44 @@
 /** Stops services in reverse order, as `down` and a run that takes back its own start do. */
-import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
-import { isUp, restartIsDue, type Job, type JobEnd, type UnitState } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
+import { isUp, restartIsDue, type UnitState } from '../systemd/systemd.ts';
+import { isInactive, scope, unitsOf, type RunContext } from './context.ts';
 
 export interface StoppedService {
   readonly unit: string;
-  /** `not asked`: one before it did not stop. */
+  /** `not asked` if an earlier service did not stop. */
   readonly result: 'stopped' | 'was down' | 'failed' | 'not asked';
   readonly tookMs: Milliseconds | null;
-  /** Why it did not stop; what is odd about how it did; else empty. */
+  /** Why it did not stop, or what was odd about its stop. Otherwise empty. */
   readonly detail: string;
 }
 
 export type StopStep =
-  /** `limit` is the unit's own TimeoutStopSec=; Infinity: it has none. */
+  /** `limit` is the unit's own TimeoutStopSec=, or Infinity. */
   | { readonly is: 'stopping'; readonly unit: string; readonly limit: Milliseconds }
-  /** What it still waits for: resources of the cluster. */
+  /** `reason` names the resources of the cluster that it still waits for. */
   | { readonly is: 'waiting'; readonly unit: string; readonly reason: string }
   | ({ readonly is: 'ended' } & StoppedService);
 
-/** Beyond the unit's own TimeoutStopSec=, so that systemd's verdict comes first. */
+type Tell = (step: StopStep) => void;
+
+/** Added to the unit's own TimeoutStopSec=, so that systemd's verdict comes first. */
 const grace: Milliseconds = 5000;
 const lookEvery: Milliseconds = 2000;
 
 /**
- * `units` in the order of their start. Each is asked when the one before is down, and has its own TimeoutStopSec=; when one
- * does not stop, the rest is not asked. Never kills, never cancels, and never stops corosync under a pacemaker that is not
- * surely down. Rejects with the signal's reason on abort; systemd still finishes what was requested.
+ * `units` are in the order of their start. Each has its own TimeoutStopSec=, and if one does not stop, the rest is left
+ * running. Never kills, never cancels, and never stops corosync under a pacemaker that is not surely down. Rejects on
+ * abort, but systemd still finishes what was requested.
  */
 export async function stopInOrder(
   units: readonly string[],
   ports: Ports,
-  tell: (step: StopStep) => void,
+  tell: Tell,
   signal: AbortSignal,
 ): Promise<StoppedService[]> {
   const services: StoppedService[] = [];
@@ -51,22 +53,18 @@ export async function stopInOrder(
   return services;
 }
 
-/** Neither up, nor on its way, nor asked for. */
-export function isDown({ activeState, job }: UnitState): boolean {
-  return (activeState === 'inactive' || activeState === 'failed') && job === undefined;
-}
+/** Neither up, nor on its way, nor requested. */
+export const isDown = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
 
-async function stopOne(
-  unit: string,
-  ports: Ports,
-  tell: (step: StopStep) => void,
-  signal: AbortSignal,
-): Promise<StoppedService> {
+/** These run the resources, and stop them first. */
+const isManager = (unit: string): boolean => unit === pacemaker || unit === pacemakerRemote;
+
+async function stopOne(unit: string, ports: Ports, tell: Tell, signal: AbortSignal): Promise<StoppedService> {
   const { systemd, clock } = ports;
   const failed = (detail: string): StoppedService => ({ unit, result: 'failed', tookMs: null, detail });
   signal.throwIfAborted();
   const before = await systemd.details(unit);
-  // A queued start would bring it up again behind our back: systemd refuses the stop then, and says so.
+  // A queued start would bring it up again unnoticed. systemd refuses the stop then, and says so.
   if (isDown(before)) {
     const left = await leftOf(before, ports);
     if (left !== undefined) return failed(left);
@@ -80,80 +78,38 @@ async function stopOne(
   signal.throwIfAborted();
   const request = await systemd.stop(unit);
   if ('refused' in request) return failed(`systemd refused: ${request.refused.message}`);
-  const ended = await awaitStop(unit, request.job, limit + grace, { ports, tell, signal });
+  using looking = scope(signal);
+  if (isManager(unit)) tellResources(unit, ports, tell, looking.signal).catch(() => undefined);
+  const ended = await within(request.job.ended, limit + grace, clock, signal);
   if (ended === timedOut)
     return failed(`it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
-  const { activeState } = ended.unit;
-  const down = (activeState === 'inactive' || activeState === 'failed') && !restartIsDue(ended.unit);
-  if (!down) return failed(`its stop ended with ${ended.result}, and it is ${activeState}`);
-  const result = ended.unit.service?.result ?? '';
-  if (isManager(unit) && activeState === 'failed') {
-    return failed(`its stop failed (${result}): resources may still run here, and processes of it may be left`);
-  }
-  const detail = activeState === 'failed' ? oddityOf(result, limit) : '';
-  return { unit, result: 'stopped', tookMs: Math.round(clock.now() - beganAt), detail };
+  const { activeState, service } = ended.unit;
+  if (!isInactive(ended.unit) || restartIsDue(ended.unit))
+    return failed(`its stop ended with ${ended.result}, and it is ${activeState}`);
+  const stopped: StoppedService = { unit, result: 'stopped', tookMs: Math.round(clock.now() - beganAt), detail: '' };
+  if (activeState !== 'failed') return stopped;
+  const how = `its stop failed (${service?.result ?? ''})`;
+  if (isManager(unit)) return failed(`${how}: resources may still run here, and processes of it may be left`);
+  if (service?.result !== 'timeout') return { ...stopped, detail: `systemd calls ${how}` };
+  // The pcsd of Debian 12 (pcs 0.11.5) sometimes hangs when it is told to stop, however long one waits.
+  return { ...stopped, detail: `it did not end by itself within ${formatDuration(limit)}` };
 }
 
-/** The pcsd of Debian 12 (pcs 0.11.5) hangs now and then when it is told to stop, however long one waits. */
-function oddityOf(result: string, limit: Milliseconds): string {
-  if (result === 'timeout') return `it did not end by itself within ${formatDuration(limit)}`;
-  return `systemd calls its stop failed (${result})`;
-}
-
-/** Why corosync must not be stopped now: whether pacemaker is among the services or not. */
+/** Why corosync must not be stopped now. This applies even if pacemaker is not among the services. */
 async function pacemakerAbove(ports: Ports): Promise<string | undefined> {
   const [state] = await ports.systemd.list([pacemaker]);
-  if (state === undefined) return undefined;
-  if (!isDown(state)) {
-    const is = isUp(state) ? 'is active' : `is ${state.activeState}`;
-    return `${pacemaker} ${is}, so corosync must keep running`;
-  }
-  return leftOf(state, ports);
+  if (!state || isDown(state)) return state && leftOf(state, ports);
+  return `${pacemaker} is ${isUp(state) ? 'active' : state.activeState}, so corosync must keep running`;
 }
 
-/** Its resources run below it, and it stops them first. */
-function isManager(unit: string): boolean {
-  return unit === pacemaker || unit === pacemakerRemote;
-}
-
-/**
- * Why a pacemaker that failed is not surely down: systemd leaves its processes alone (KillMode=process, SendSIGKILL=no). Undefined for all
- * other units.
- */
+/** Why a failed pacemaker is not surely down: systemd leaves its processes alone (KillMode=process, SendSIGKILL=no). */
 export async function leftOf({ name, activeState }: UnitState, { files }: Ports): Promise<string | undefined> {
-  if (!isManager(name)) return undefined;
-  if (activeState !== 'failed' || (await processesOf(name, files)).length === 0) return undefined;
+  if (!isManager(name) || activeState !== 'failed' || (await processesOf(name, files)).length === 0) return undefined;
   return `${name} failed and processes of it are left (systemctl status ${name}): resources may still run here`;
 }
 
-interface Watch {
-  readonly ports: Ports;
-  readonly tell: (step: StopStep) => void;
-  readonly signal: AbortSignal;
-}
-
-/** Meanwhile tells which resources pacemaker still stops. */
-async function awaitStop(
-  unit: string,
-  job: Job,
-  limit: Milliseconds,
-  { ports, tell, signal }: Watch,
-): Promise<JobEnd | typeof timedOut> {
-  const { clock } = ports;
-  const looking = new AbortController();
-  if (isManager(unit)) {
-    const told = (reason: string) => tell({ is: 'waiting', unit, reason });
-    tellResources(ports, told, AbortSignal.any([signal, looking.signal])).catch(() => undefined);
-  }
-  try {
-    return await within(job.ended, limit, clock, signal);
-  } finally {
-    looking.abort(new Error('stopped'));
-  }
-}
-
-/** Until abort. crm_mon does not say where a resource is being stopped, so all that are being stopped are named. */
-async function tellResources(ports: Ports, tell: (reason: string) => void, signal: AbortSignal): Promise<void> {
+/** Runs until abort. crm_mon does not say on which node a resource is stopping, so this names all that are. */
+async function tellResources(unit: string, ports: Ports, tell: Tell, signal: AbortSignal): Promise<void> {
   let last = '';
   for (;;) {
     await ports.clock.sleep(lookEvery, signal);
@@ -161,80 +117,86 @@ async function tellResources(ports: Ports, tell: (reason: string) => void, signa
     if (!('here' in look)) continue;
     const stopping = look.view.resources.filter(resource => resource.stopping).map(({ id }) => `${id} (stopping)`);
     const reason = [...new Set([...stopping, ...look.here.map(({ id }) => id)])].join(', ');
-    if (reason !== '' && reason !== last) tell(reason);
+    if (reason !== '' && reason !== last) tell({ is: 'waiting', unit, reason });
     last = reason;
   }
 }
 
-/** How long a pacemaker that systemd starts once more may be on its way. */
-const restartSettles: Milliseconds = 5000;
-
-/**
- * A node without pacemaker does not vote: stops the corosync that this run started when pacemaker is down and never
- * worked. A corosync that was found running is left alone, and so is everything while the system shuts down.
- */
-export async function stopLoneCorosync(context: RunContext): Promise<void> {
-  const { config, done, ports, emit, stop, over } = context;
-  const inOrder = config.services.some(({ unit }) => unit === pacemaker);
-  if (!inOrder || !done.requested.has(corosync) || done.ready.has(pacemaker) || stop.shuttingDown) return;
-  // Asked, not taken from the board: the signal that tells of a pacemaker requested just now may still be on its way.
-  const [own, other] = await askWhenSettled(context);
-  if (!mayVote(own) || mayRun(other)) return;
-  const leftAlone = config.stack.stopLoneCorosync
-    ? other && (await leftOf(other, ports))
-    : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  if (leftAlone !== undefined) {
-    emit({ type: 'lone-corosync', state: 'left', detail: leftAlone });
-    return;
-  }
-  emit({
-    type: 'lone-corosync',
-    state: 'stopping',
-    detail: 'pacemaker is down, and a node without it must not vote',
-  });
-  // A start of ours that has not come to its end would stand against the stop.
-  if (own?.job?.type === 'start') await ports.systemd.cancel(own.job.id);
-  const request = await ports.systemd.stop(corosync);
-  if ('refused' in request) {
-    emit({ type: 'lone-corosync', state: 'left', detail: `systemd refused to stop it: ${request.refused.message}` });
-    return;
-  }
-  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
-  const ended = await within(request.job.ended, limit, ports.clock, over);
-  if (ended !== timedOut && !isUp(ended.unit)) {
-    done.stopped.add(corosync);
-    emit({ type: 'lone-corosync', state: 'stopped', detail: 'stopped' });
-  } else {
-    emit({ type: 'lone-corosync', state: 'left', detail: `it did not stop within ${formatDuration(limit)}` });
-  }
+/** Stops the stack that this run has started. `stuck` says why some of it still runs. */
+export async function takeBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
+  const { config, ports, probes, stop, emit, done } = context;
+  if ((await ports.systemd.list(stack)).every(isDown)) return {};
+  // Without pacemaker, corosync votes alone, and that has to end in any case.
+  const isAlone = (await ports.systemd.list([managerOf(config)])).every(isDown);
+  const objection = isAlone ? undefined : await probes.objectionToStop(stop.signal);
+  if (objection !== undefined) return { stuck: objection };
+  const tell = (step: StopStep) => {
+    const { unit } = step;
+    if (step.is === 'stopping')
+      emit({ type: 'service-stopping', unit, limit: Number.isFinite(step.limit) ? step.limit : null });
+    else if (step.is === 'waiting')
+      emit({ type: 'service-observed', unit, status: 'unmet', reason: `still stops ${step.reason}` });
+    else if (step.result === 'stopped') {
+      done.stopped.add(unit);
+      emit({ type: 'service-stopped', unit });
+    } else if (step.result === 'failed')
+      emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });
+  };
+  // Ending half-way would leave corosync without pacemaker. So only a shutdown, which stops both, may interrupt this.
+  const failed = (await stopInOrder(stack, ports, tell, stop.shutdown)).find(({ result }) => result === 'failed');
+  return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
 }
 
 /**
- * The states of both. A pacemaker that failed is soon started once more by systemd itself (Restart=), and is on its way for
- * a moment then: whether it runs is known after that. Nobody waits for that at an order to stop, nor for a start that is only queued.
+ * A node without pacemaker must not vote. So this stops the corosync of this run if pacemaker is down and never worked.
+ * One that has worked may have left resources running, and the peers may fence a node that leaves then. A corosync that
+ * was found running is left alone, and so is everything during a shutdown.
  */
+export async function stopLoneCorosync(context: RunContext): Promise<void> {
+  const { config, done, ports, emit, stop } = context;
+  const inOrder = unitsOf(config).includes(pacemaker);
+  if (!inOrder || !done.requested.has(corosync) || done.ready.has(pacemaker) || stop.shuttingDown) return;
+  // Ask systemd, because the signal about a pacemaker that was just requested may still be on its way.
+  const [own, other] = await askWhenSettled(context);
+  if (!own || !mayVote(own) || (other && mayRun(other))) return;
+  const leftAlone = config.stack.stopLoneCorosync
+    ? other && (await leftOf(other, ports))
+    : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
+  const why = leftAlone ?? (await stopCorosync(context, own));
+  if (why === undefined) done.stopped.add(corosync);
+  emit({ type: 'lone-corosync', state: why === undefined ? 'stopped' : 'left', detail: why ?? 'stopped' });
+}
+
+/** Resolves with the reason if it did not stop. */
+async function stopCorosync({ ports, emit, over }: RunContext, { job }: UnitState): Promise<string | undefined> {
+  emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
+  // An unfinished start of ours would conflict with the stop.
+  if (job?.type === 'start') await ports.systemd.cancel(job.id);
+  const request = await ports.systemd.stop(corosync);
+  if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
+  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
+  const ended = await within(request.job.ended, limit, ports.clock, over);
+  return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
+}
+
+/** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
+const restartSettles: Milliseconds = 5000;
+
+/** The states of corosync and pacemaker. Does not wait after an order to stop, or for a start that is only queued. */
 async function askWhenSettled({ ports, wakeup, stop, over }: RunContext): Promise<readonly (UnitState | undefined)[]> {
   const giveUpAt = ports.clock.now() + restartSettles;
   for (;;) {
-    const states = await ports.systemd.list([corosync, pacemaker]);
-    const onItsWay = mayRun(states[1]) && !isUp(states[1]) && states[1]?.activeState !== 'inactive';
-    if (!onItsWay || stop.signal.aborted || ports.clock.now() >= giveUpAt) return states;
+    const [own, other] = await ports.systemd.list([corosync, pacemaker]);
+    const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
+    if (!onItsWay || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [own, other];
     await wakeup.next(ports.clock, giveUpAt, over);
   }
 }
 
-/** Up, or on its way up; one that is being stopped already is left to whoever stops it. */
-function mayVote(state: UnitState | undefined): boolean {
-  if (state === undefined || state.job?.type === 'stop') return false;
-  return isUp(state) || state.activeState === 'activating' || state.job !== undefined;
+/** Up, or on its way up. A unit that is already stopping is left to whoever stops it. */
+function mayVote(state: UnitState): boolean {
+  return state.job ? state.job.type !== 'stop' : isUp(state) || state.activeState === 'activating';
 }
 
-/**
- * Up, on its way up or down, or with a job: not surely down. One that only waits for systemd to start it once more is down,
- * and the stop of corosync takes that back.
- */
-function mayRun(state: UnitState | undefined): boolean {
-  if (state === undefined) return false;
-  if (restartIsDue(state) && state.job === undefined) return false;
-  return state.job !== undefined || (state.activeState !== 'inactive' && state.activeState !== 'failed');
-}
+/** Not surely down. A unit that only waits for its restart is down, because the stop of corosync cancels that. */
+const mayRun = (state: UnitState): boolean => state.job !== undefined || !(isInactive(state) || restartIsDue(state));

@@ -1,9 +1,13 @@
 import type { StopCause } from './event.ts';
 
-/** The order to stop, from a signal. The first cause wins. */
+/** The order to stop, from a signal or a shutdown. It takes effect at once. The first cause wins. */
 export class Stop {
   readonly #controller = new AbortController();
   readonly #shutdown = new AbortController();
+  /** Aborts with the order, with a {@link Stopped} as its reason. */
+  readonly signal = this.#controller.signal;
+  /** Aborts only when the system goes down. For work that no other order may leave half done. */
+  readonly shutdown = this.#shutdown.signal;
   readonly #onRequest: (cause: StopCause) => void;
   #cause: StopCause | undefined;
 
@@ -11,21 +15,11 @@ export class Stop {
     this.#onRequest = onRequest;
   }
 
-  /** Aborts with the order, with a {@link Stopped} as its reason. */
-  get signal(): AbortSignal {
-    return this.#controller.signal;
-  }
-
-  /** Aborts only when the system goes down: for what must not be left half done for any other order. */
-  get shutdown(): AbortSignal {
-    return this.#shutdown.signal;
-  }
-
   get cause(): StopCause | undefined {
     return this.#cause;
   }
 
-  /** The system goes down, whatever was asked for before that. */
+  /** True if the system goes down, even if another cause came first. */
   get shuttingDown(): boolean {
     return this.#shutdown.signal.aborted;
   }
@@ -40,7 +34,7 @@ export class Stop {
   }
 }
 
-/** Why a wait was given up: not a failure of what was waited for. */
+/** Every wait of a run rejects with this when the run is stopped. It is no failure of what the run waited for. */
 export class Stopped extends Error {
   override readonly name = 'Stopped';
   override readonly cause: StopCause;

@@ -5,356 +5,303 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { messageOf } from '../lib/words.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import { isCalm, type ReadinessLook } from '../services/readiness.ts';
-import { isUp } from '../systemd/systemd.ts';
-import { stateOf } from '../systemd/why.ts';
-import type { RunContext } from './context.ts';
-import type { ClusterView, Finding } from './event.ts';
-import { describeFall, hasFallen, readinessFor, verifyService, type Failure, type Verified } from './verify-service.ts';
+import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { stateOf, whyServiceDown } from '../systemd/why.ts';
+import { scope, warn, type RunContext } from './context.ts';
+import { failedBy, type Ending, type FailedService } from './ending.ts';
+import type { ClusterView } from './event.ts';
+import { readinessFor } from './probes.ts';
 
-/** Proves, for all services at the same time, that each really works. */
-export interface Verification {
-  /** Begins with a service that is active. */
-  begin(service: Service): void;
-  /** Whether a required one of those that were begun does not work or is down again. */
-  hasFailed(): Promise<boolean>;
-  /**
-   * The result of all that were begun, in that order. All that are ready must stay so for `settle`. Rejects with `Stopped`
-   * when the run is stopped.
-   */
-  finish(settle: Milliseconds): Promise<readonly Verified[]>;
-  /** Ends all looks: nothing more is told. */
-  abandon(): void;
+/** What is wrong with a service that does not work. */
+type Failure = { readonly detail: string } & Pick<Ending, 'why' | 'hopeless'>;
+
+interface Check extends Service {
+  /** A service that is proved again has only the rest of its `readyTimeout`. */
+  readonly giveUpAt: Milliseconds;
+  /** Unset until the first proof ends. `abandoned`: a service that it depends on has failed. */
+  result?: 'ready' | 'abandoned' | FailedService;
+  /** It went down since it was last ready. */
+  wentDown?: boolean;
 }
 
-export function createVerification(context: RunContext): Verification {
-  let anyFailed = false;
-  const begun: { readonly service: Service; readonly result: Promise<Verified> }[] = [];
-  const tellCluster = createClusterTeller(context);
-  const abandoned = new AbortController();
-  /** Why pacemaker cannot join, however long it is given: the corosync below it. */
-  let withoutCorosync = '';
-  const corosyncLost = new AbortController();
-  const loseCorosync = (why: string) => {
-    if (corosyncLost.signal.aborted) return;
-    withoutCorosync = why;
-    corosyncLost.abort(new Error(why));
-  };
+const isReady = ({ result }: Check): boolean => result === 'ready';
+const failsTheRun = (check: Check): boolean => check.required && check.result !== undefined && !isReady(check);
 
-  /** Of its first proof: one that has to be proved again has what is left of its time. */
-  const giveUps = new Map<Service, Milliseconds>();
-  const giveUpAt = (service: Service) => {
-    const at = giveUps.get(service) ?? context.ports.clock.now() + service.readyTimeout;
-    giveUps.set(service, at);
-    return at;
-  };
-  const falls = watchForFalls(context, abandoned.signal);
-  let corosyncSeenAt: Milliseconds = -Infinity;
-  let calm = false;
+/** A single check may fall into the election of another DC, which takes some seconds. */
+const electionTime: Milliseconds = 10_000;
+const unknown = {
+  quorate: undefined,
+  waitForAll: undefined,
+  dc: undefined,
+  standby: undefined,
+  maintenance: undefined,
+};
 
-  const verify = async (service: Service): Promise<Verified> => {
-    const givenUp = service.unit === pacemaker ? [abandoned.signal, corosyncLost.signal] : [abandoned.signal];
-    const signal = AbortSignal.any([context.stop.signal, context.over, ...givenUp]);
-    const onLook = (look: ReadinessLook) => {
-      if (service.unit === corosync) corosyncSeenAt = context.ports.clock.now();
-      if (service.unit === pacemaker) calm = isCalm(look);
-      tellCluster(look);
-    };
-    try {
-      const result = await verifyService(context, { service, giveUpAt: giveUpAt(service) }, signal, onLook);
-      if (result.is === 'ready') {
-        falls.watch(service.unit);
-        if (service.unit === corosync) watchReadyCorosync(context, () => loseCorosync(fellDown));
-        if (service.unit === pacemaker && (await leaveStandby(context, signal)))
-          tellCluster({ status: 'met', reason: '', cluster: { standby: false } });
-        return result;
-      }
-      if (service.unit === corosync && hasFallen(context.board.get(corosync))) loseCorosync(fellDown);
-      else if (service.unit === corosync && result.hopeless) loseCorosync(unusable);
-      return await failed(context, service.unit, result, signal);
-    } catch (error) {
-      context.stop.signal.throwIfAborted();
-      if (!givenUp.some(({ aborted }) => aborted)) throw error;
-      const { unit } = service;
-      if (corosyncLost.signal.aborted && !abandoned.signal.aborted)
-        context.emit({ type: 'service-observed', unit, status: 'unmet', reason: withoutCorosync });
-      return { is: 'abandoned' };
+/** Verifies all services at the same time. */
+export class Verification {
+  readonly #context: RunContext;
+  readonly #abandoned: AbortSignal;
+  readonly #checks: Check[] = [];
+  readonly #proofs: Promise<void>[] = [];
+  /** Aborts with the reason why pacemaker cannot join above this corosync, however long it waits. */
+  readonly #corosyncLost = new AbortController();
+  #corosyncSeenAt: Milliseconds = -Infinity;
+  #isCalm = false;
+  #cluster: ClusterView = unknown;
+
+  /** `abandoned` ends all checks, and nothing is reported after it. */
+  constructor(context: RunContext, abandoned: AbortSignal) {
+    this.#context = context;
+    this.#abandoned = abandoned;
+  }
+
+  /** The service must be active. */
+  begin(service: Service): void {
+    const check = { ...service, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
+    const proof = this.#prove(check);
+    // `finish` passes the error on.
+    proof.catch(() => undefined);
+    this.#checks.push(check);
+    this.#proofs.push(proof);
+  }
+
+  /** True if a required service does not work, or is down again. */
+  async hasFailed(): Promise<boolean> {
+    const falls = await Promise.all(this.#checks.filter(one => one.required).map(one => this.#fallOf(one)));
+    return this.#checks.some(failsTheRun) || falls.some(Boolean);
+  }
+
+  /** Waits for all results. Ready services must stay ready for `settle`. */
+  async finish(settle: Milliseconds): Promise<{ failed: FailedService[]; obstacles: readonly Obstacle[] }> {
+    const { board, examiner, ports, stop, over } = this.#context;
+    const checks = this.#checks;
+    await Promise.all(this.#proofs);
+    if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
+
+    // This may take seconds, so it comes before the last check of the services.
+    const running = { units: checks.filter(isReady).map(({ unit }) => unit), calm: this.#isCalm && settle === 0 };
+    const signal = AbortSignal.any([stop.signal, over]);
+    const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
+    await this.#tellQuorum();
+
+    // A service that systemd restarts (Restart=) must not end the run as ready without a new proof.
+    const restarts = (check: Check) => isReady(check) && check.wentDown && !hasFallen(board.get(check.unit));
+    while (checks.some(restarts)) await Promise.all(checks.filter(restarts).map(check => this.#prove(check)));
+
+    // systemd's state at the end has the last word. Go in order, so that the first to go down is reported first.
+    const failed: FailedService[] = [];
+    for (const check of checks) {
+      const fall = isReady(check) && (await this.#fallOf(check));
+      const { signal: lost } = this.#corosyncLost;
+      const why = check.unit === pacemaker && lost.aborted && messageOf(lost.reason);
+      if (fall) await this.#fail(check, fall, over);
+      else if (why && isReady(check)) await this.#fail(check, { detail: `it was ready, but ${why}` }, over);
+      // The start of pacemaker may have brought corosync back, and then no other failure is reported.
+      else if (why && check.result === 'abandoned' && failed.length === 0)
+        await this.#fail(check, { detail: why }, over);
+      if (typeof check.result === 'object') failed.push(check.result);
     }
-  };
+    return { failed, obstacles };
+  }
 
-  return {
-    begin(service) {
-      const result = verify(service);
-      // Its own failure is looked at in finish().
-      void result.then(
-        ({ is }) => {
-          if (is === 'ready' || !service.required) return;
-          anyFailed = true;
-          context.wakeup.poke();
-        },
-        () => undefined,
-      );
-      begun.push({ service, result });
-    },
-    async hasFailed() {
-      const { board, ports } = context;
-      const fallen = begun.filter(({ service }) => service.required && hasFallen(board.get(service.unit)));
-      // systemd shows a service as failed for an instant before it restarts it: its second word counts.
-      const details = await Promise.all(fallen.map(({ service }) => ports.systemd.details(service.unit)));
-      return anyFailed || details.some(hasFallen);
-    },
-    async finish(settle) {
-      const first = await Promise.all(begun.map(async ({ service, result }) => ({ service, proof: await result })));
-      const lasted = await lasting(context, first, settle);
-      // This may take seconds, so it comes before the last check of the services.
-      context.obstacles = await obstaclesOf(context, lasted, calm && settle === 0);
-      await tellQuorumAtEnd(context, lasted, { seenAt: corosyncSeenAt, tellCluster });
-      const checked: Verified[] = [];
-      // In order, so that what went down first is told first.
-      for (const { service, proof } of await proveAgain(context, lasted, { falls, verify })) {
-        const result = await recheck(context, service.unit, proof);
-        const lost = service.unit === pacemaker && corosyncLost.signal.aborted;
-        if (lost && result.is === 'ready')
-          checked.push(
-            await failed(context, service.unit, { detail: `it was ready, but ${withoutCorosync}` }, context.over),
-          );
-        // If the start of pacemaker has brought corosync back, this is no separate failure.
-        else if (lost && result.is === 'abandoned' && !checked.some(({ is }) => is === 'failed'))
-          checked.push(await failed(context, service.unit, { detail: withoutCorosync }, context.over));
-        else checked.push(result);
+  async #prove(check: Check): Promise<void> {
+    const { board, emit, stop, wakeup } = this.#context;
+    const { unit } = check;
+    const lost = this.#corosyncLost;
+    const signal = AbortSignal.any([stop.signal, this.#abandoned, ...(unit === pacemaker ? [lost.signal] : [])]);
+    const fell = () => lost.abort(new Error('corosync went down, so pacemaker has no cluster to join'));
+    try {
+      const failure = await this.#untilReady(check, signal);
+      if (failure) {
+        if (unit === corosync && hasFallen(board.get(unit))) fell();
+        if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
+        await this.#fail(check, failure, signal);
+      } else {
+        this.#watchForFall(check);
+        if (unit === corosync) board.when(unit, hasFallen, fell, this.#abandoned);
+        if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#tellCluster({ standby: false });
+        check.result = 'ready';
       }
-      return checked;
-    },
-    abandon: () => abandoned.abort(new Error('abandoned')),
-  };
-}
-
-/** Nothing falls for that long, and each is found ready again after it. */
-async function lasting(
-  context: RunContext,
-  first: readonly Proved[],
-  settle: Milliseconds,
-): Promise<readonly Proved[]> {
-  const { board, emit, stop, ports, over } = context;
-  const mustLast = first.filter(({ proof }) => proof.is === 'ready');
-  const bad = first.some(({ service, proof }) => service.required && proof.is !== 'ready');
-  if (settle === 0 || mustLast.length === 0 || bad) return first;
-  emit({ type: 'stack-settling', duration: settle });
-  const fallen = Promise.withResolvers<undefined>();
-  const units = mustLast.map(({ service }) => service.unit);
-  const listening = new AbortController();
-  board.onChange(
-    state => {
-      if (units.includes(state.name) && hasFallen(state)) fallen.resolve(undefined);
-    },
-    AbortSignal.any([over, listening.signal]),
-  );
-  const fell = units.some(unit => hasFallen(board.get(unit)))
-    ? undefined
-    : await within(fallen.promise, settle, ports.clock, stop.signal);
-  listening.abort();
-  if (fell !== timedOut) return first;
-  return Promise.all(
-    first.map(async ({ service, proof }): Promise<Proved> => {
-      if (proof.is !== 'ready') return { service, proof };
-      const look = await lookPatiently(context, service);
-      if (look.status === 'met' || hasFallen(board.get(service.unit))) return { service, proof };
-      const detail = `it was ready, but no longer ${formatDuration(settle)} later (settle): ${look.reason}`;
-      return { service, proof: await failed(context, service.unit, { detail, why: look.why }, stop.signal) };
-    }),
-  );
-}
-
-async function obstaclesOf(
-  { examiner, ports, stop, over }: RunContext,
-  proved: readonly Proved[],
-  calm: boolean,
-): Promise<RunContext['obstacles']> {
-  if (proved.some(({ service, proof }) => service.required && proof.is !== 'ready')) return [];
-  const units = proved.flatMap(({ service, proof }) => (proof.is === 'ready' ? service.unit : []));
-  return examiner.findObstacles({ units, calm }, ports, AbortSignal.any([stop.signal, over]));
-}
-
-/** A single look may fall into the election of another DC, which is over in some seconds. */
-const momentsOfWeakness: Milliseconds = 10_000;
-
-/** The first look that finds the service ready, or the last one. */
-async function lookPatiently(context: RunContext, service: Service): Promise<ReadinessLook> {
-  const { board, stop, ports } = context;
-  const readiness = readinessFor(context, service);
-  const until = ports.clock.now() + momentsOfWeakness;
-  for (;;) {
-    const look = await readiness.look(stop.signal);
-    if (look.status === 'met' || hasFallen(board.get(service.unit)) || ports.clock.now() >= until) return look;
-    await ports.clock.sleep(readiness.every, stop.signal);
+    } catch (error) {
+      stop.signal.throwIfAborted();
+      if (!signal.aborted) throw error;
+      const reason = messageOf(signal.reason);
+      if (!this.#abandoned.aborted) emit({ type: 'service-observed', unit, status: 'unmet', reason });
+      check.result = 'abandoned';
+    }
+    if (failsTheRun(check)) wakeup.poke();
   }
-}
 
-/**
- * A node that joins is a member before it is quorate, and one that settles may lose its peers: the end counts. What was seen a
- * moment ago, where all was up already, is the end.
- */
-async function tellQuorumAtEnd(
-  context: RunContext,
-  proved: readonly Proved[],
-  { seenAt, tellCluster }: { readonly seenAt: Milliseconds; readonly tellCluster: (look: ReadinessLook) => boolean },
-): Promise<void> {
-  const { board, emit, stop, ports } = context;
-  const own = proved.find(({ service }) => service.unit === corosync);
-  if (own?.proof.is !== 'ready' || hasFallen(board.get(corosync))) return;
-  const { service } = own;
-  const readiness = readinessFor(context, service);
-  if (ports.clock.now() - seenAt < readiness.every) return;
-  const look = await readiness.look(stop.signal);
-  const { status, reason } = look;
-  if (tellCluster(look) && status === 'met') emit({ type: 'service-observed', unit: corosync, status, reason });
-}
-
-const fellDown = 'corosync went down, so pacemaker has no cluster to join';
-const unusable = 'pacemaker cannot work with this corosync';
-
-function watchReadyCorosync({ board, over }: RunContext, lost: () => void): void {
-  board.onChange(state => {
-    if (state.name === corosync && hasFallen(state)) lost();
-  }, over);
-  if (hasFallen(board.get(corosync))) lost();
-}
-
-/** A service that was ready may fall before the run ends: the last word is systemd's state at the end. */
-async function recheck(context: RunContext, unit: string, result: Verified): Promise<Verified> {
-  if (result.is !== 'ready' || !hasFallen(context.board.get(unit))) return result;
-  const details = await context.ports.systemd.details(unit);
-  if (!hasFallen(details)) return result;
-  return failed(context, unit, describeFall(details), context.over);
-}
-
-async function failed(
-  context: RunContext,
-  unit: string,
-  { detail, why, hopeless = false }: Failure,
-  signal: AbortSignal,
-): Promise<Extract<Verified, { is: 'failed' }>> {
-  const details = await context.ports.systemd.details(unit);
-  const invocation = { ...invocationOf(details, context.bootId), since: context.beganAt };
-  const log = await lastLog(context.ports, invocation, signal);
-  const words = ownWords(unit, log);
-  const told = words === undefined ? detail : `${detail}: ${words}`;
-  context.emit({ type: 'service-failed', unit, detail: told, log });
-  return { is: 'failed', unit, detail: told, why, hopeless };
-}
-
-/** Folds what single looks tell into one view of the cluster, and tells it when it changes; true when it has. */
-function createClusterTeller({ emit }: RunContext): (look: ReadinessLook) => boolean {
-  let view: ClusterView = {
-    quorate: undefined,
-    waitForAll: undefined,
-    dc: undefined,
-    standby: undefined,
-    maintenance: undefined,
-  };
-  return ({ cluster }) => {
-    if (cluster === undefined) return false;
-    const next = { ...view, ...cluster };
-    if (JSON.stringify(next) === JSON.stringify(view)) return false;
-    view = next;
-    emit({ type: 'cluster-observed', cluster: view });
-    return true;
-  };
-}
-
-interface Proved {
-  readonly service: Service;
-  readonly proof: Verified;
-}
-
-/** Which services went down since they were ready. */
-export interface Falls {
-  /** From this moment on, in which it is ready. */
-  watch(unit: string): void;
-  /** Whether it went down since then. */
-  has(unit: string): boolean;
-}
-
-/** Tells at once of a service that goes down after it was ready: what was proved of it holds no longer. */
-function watchForFalls({ board, emit, over }: RunContext, abandoned: AbortSignal): Falls {
-  const watched = new Set<string>();
-  const down = new Set<string>();
-  const look = (unit: string) => {
+  /** Checks the service until it works, goes down or has had its time. Undefined if it works. Rejects on abort. */
+  async #untilReady(check: Check, signal: AbortSignal): Promise<Failure | undefined> {
+    const { ports, emit, board, done } = this.#context;
+    const { unit, giveUpAt } = check;
+    const { clock } = ports;
+    const readiness = readinessFor(this.#context, check);
+    let last: ReadinessLook | undefined;
+    for (;;) {
+      const look = await this.#untilFall(unit, signal, looking => readiness.look(looking));
+      if (look) {
+        const { status, reason, why } = look;
+        if (unit === corosync) this.#corosyncSeenAt = clock.now();
+        if (unit === pacemaker) this.#isCalm = isCalm(look);
+        this.#tellCluster(look.cluster);
+        if (status === 'met' && isUp(board.get(unit))) {
+          done.ready.add(unit);
+          emit({ type: 'service-ready', unit, detail: reason });
+          return undefined;
+        }
+        if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
+        // Another start cannot help if muster's own check failed. It may help with a `ready:` of the file.
+        if (status === 'broken') return { detail: `it cannot become ready: ${reason}`, why, hopeless: !check.ready };
+        last = look;
+      } else {
+        const details = await ports.systemd.details(unit);
+        signal.throwIfAborted();
+        if (hasFallen(details)) return describeFall(details);
+      }
+      if (clock.now() >= giveUpAt) break;
+      const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
+      if (look) await this.#untilFall(unit, signal, sleeping => clock.sleep(pause, sleeping));
+      else await clock.sleep(pause, signal);
+    }
     const state = board.get(unit);
-    if (state === undefined || isUp(state) || down.has(unit)) return;
-    down.add(unit);
-    const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
-    emit({ type: 'service-observed', unit, status: 'unmet', reason });
-  };
-  board.onChange(
-    ({ name }) => {
-      if (watched.has(name)) look(name);
-    },
-    AbortSignal.any([over, abandoned]),
-  );
-  return {
-    watch(unit) {
-      watched.add(unit);
-      down.delete(unit);
-      look(unit);
-    },
-    has: unit => down.has(unit),
-  };
-}
+    const now = isUp(state) || !state ? '' : ` and is ${stateOf(state)} now`;
+    const detail = `it was not ready within ${formatDuration(check.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
+    return { detail, why: last?.why };
+  }
 
-/**
- * Proves once more those that went down and are started again by systemd (Restart=): not one of the ready may be down, or up
- * and not looked at, when the run ends.
- */
-async function proveAgain(
-  { board }: RunContext,
-  proved: readonly Proved[],
-  { falls, verify }: { readonly falls: Falls; readonly verify: (service: Service) => Promise<Verified> },
-): Promise<readonly Proved[]> {
-  const wentDown = ({ service: { unit }, proof }: Proved) =>
-    proof.is === 'ready' && !hasFallen(board.get(unit)) && falls.has(unit);
-  let all = proved;
-  for (;;) {
-    const again = new Set(all.filter(wentDown).map(({ service }) => service));
-    if (again.size === 0) return all;
-    all = await Promise.all(
-      all.map(async ({ service, proof }) => ({ service, proof: again.has(service) ? await verify(service) : proof })),
-    );
+  /** Resolves like `work`, or with false as soon as the unit is seen down. */
+  async #untilFall<T>(unit: string, signal: AbortSignal, work: (until: AbortSignal) => Promise<T>): Promise<T | false> {
+    signal.throwIfAborted();
+    using listening = scope();
+    const fallen = new AbortController();
+    this.#context.board.when(unit, hasFallen, () => fallen.abort(new Error('fallen')), listening.signal);
+    try {
+      return !fallen.signal.aborted && (await work(AbortSignal.any([signal, fallen.signal])));
+    } catch (error) {
+      signal.throwIfAborted();
+      if (fallen.signal.aborted) return false;
+      throw error;
+    }
+  }
+
+  /** Reports at once when a ready service goes down, because its proof no longer holds. */
+  #watchForFall(check: Check): void {
+    const tell = (state: UnitState) => {
+      check.wentDown = true;
+      const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
+      this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });
+    };
+    check.wentDown = false;
+    this.#context.board.when(check.unit, state => !isUp(state) && !check.wentDown, tell, this.#abandoned);
+  }
+
+  async #fallOf({ unit }: Check): Promise<Failure | false> {
+    const details = hasFallen(this.#context.board.get(unit)) && (await this.#context.ports.systemd.details(unit));
+    return details && hasFallen(details) && describeFall(details);
+  }
+
+  /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */
+  async #settle(duration: Milliseconds): Promise<void> {
+    const { board, emit, stop, ports } = this.#context;
+    const ready = this.#checks.filter(isReady);
+    emit({ type: 'stack-settling', duration });
+    const fall = Promise.withResolvers<UnitState>();
+    for (const { unit } of ready) board.when(unit, hasFallen, fall.resolve, this.#abandoned);
+    if ((await within(fall.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
+    const checkAgain = async (check: Check): Promise<void> => {
+      const readiness = readinessFor(this.#context, check);
+      const giveUpAt = ports.clock.now() + electionTime;
+      for (;;) {
+        const { status, reason, why } = await readiness.look(stop.signal);
+        if (status === 'met' || hasFallen(board.get(check.unit))) return;
+        const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
+        if (ports.clock.now() >= giveUpAt) return this.#fail(check, { detail, why }, stop.signal);
+        await ports.clock.sleep(readiness.every, stop.signal);
+      }
+    };
+    await Promise.all(ready.map(checkAgain));
+  }
+
+  /** The quorum at the end counts: a node is a member before it is quorate, and may lose its peers while it settles. */
+  async #tellQuorum(): Promise<void> {
+    const { board, emit, stop, ports } = this.#context;
+    const own = this.#checks.find(({ unit }) => unit === corosync);
+    if (!own || !isReady(own) || hasFallen(board.get(corosync))) return;
+    const readiness = readinessFor(this.#context, own);
+    // If everything was up already, corosync was checked a moment ago.
+    if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
+    const { status, reason, cluster } = await readiness.look(stop.signal);
+    if (this.#tellCluster(cluster) && status === 'met')
+      emit({ type: 'service-observed', unit: corosync, status, reason });
+  }
+
+  /** Merges what one check has seen into the view of the cluster. If that changes, reports it and returns true. */
+  #tellCluster(seen: ReadinessLook['cluster']): boolean {
+    const cluster = { ...this.#cluster, ...seen };
+    if (JSON.stringify(cluster) === JSON.stringify(this.#cluster)) return false;
+    this.#cluster = cluster;
+    this.#context.emit({ type: 'cluster-observed', cluster });
+    return true;
+  }
+
+  async #fail(check: Check, { detail: plain, why, hopeless = false }: Failure, signal: AbortSignal): Promise<void> {
+    const { ports, identity, beganAt, emit } = this.#context;
+    const { unit } = check;
+    const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
+    const log = await lastLog(ports, { ...invocation, since: beganAt }, signal);
+    const detail = withOwnWords(plain, unit, log);
+    emit({ type: 'service-failed', unit, detail, log });
+    const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), why, hopeless };
+    check.result = { unit, detail, ending };
   }
 }
 
-// `standby: leave`: a node whose stack this run has started, and which works, takes part again.
+export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {
+  const words = ownWords(unit, log);
+  return words === undefined ? detail : `${detail}: ${words}`;
+}
 
 /**
- * Deletes both the permanent and the transient attribute, and looks whether that helped. Called once pacemaker works, before
- * the services behind it are proved: what they need of the cluster is not placed on a node in standby. Tells a finding in
- * any case; a failure changes nothing of how the run ends, since the node works and standby harms nobody. Bounded; rejects
- * only on abort. True: it is out of standby.
+ * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
+ * instant before it restarts it, so ask systemd a second time before you report a fall.
+ */
+export function hasFallen(state: UnitState | undefined): boolean {
+  if (state === undefined || restartIsDue(state)) return false;
+  return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
+}
+
+/** A fall is hopeless if pacemaker said so, or after an orderly stop, which only somebody else can have requested. */
+export function describeFall(unit: UnitDetails): Failure {
+  const { code, fact } = whyServiceDown(unit);
+  const end = code === 'unit-down' ? 'went down without an error' : fact;
+  const lived = unit.activeExitAt - unit.activeEnterAt;
+  const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
+  if (code === 'ended-for-good') return { detail, why: code, hopeless: true };
+  return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
+}
+
+/**
+ * Obeys `standby: leave` if this run has started pacemaker, and returns true if the node has left standby. This comes
+ * before the proof of later services, because they may need resources, and a node in standby gets none. A failure is
+ * only a finding, because the node works and standby harms nobody. Takes a limited time, and rejects only on abort.
  */
 async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
-  const { config, ports, emit, done, dryRun } = context;
-  if (config.stack.standby !== 'leave' || dryRun || !done.started.has(pacemaker)) return false;
-  const left = await context.probes.leaveStandby(signal);
-  if (left === undefined) return false;
-  const finding = left.is === 'left' ? outOfStandby(left.node) : stillInStandby(left.reason);
-  emit({ type: 'finding', finding: { ...finding, remedy: await inOwnTool(finding.remedy, ports.files) } });
-  return left.is === 'left';
-}
-
-function outOfStandby(node: string): Finding {
-  return {
-    code: 'standby-left',
-    severity: 'note',
-    message: `this node (${node}) was in standby, and muster took it out because of standby: leave in the prerequisites file`,
-    remedy: `nothing to do; to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${node}`,
-  };
-}
-
-function stillInStandby(reason: string): Finding {
-  return {
-    code: 'standby-kept',
-    severity: 'warning',
-    message: `muster could not take this node out of standby, so it runs no resources: ${reason}`,
-    remedy: 'do it by hand: pcs node unstandby',
-  };
+  const { config, ports, probes, emit, done } = context;
+  const left = config.stack.standby === 'leave' && done.started.has(pacemaker) && (await probes.leaveStandby(signal));
+  if (!left) return false;
+  if (left.is === 'failed') {
+    const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
+    warn(context, 'standby-kept', message, await inOwnTool('do it by hand: pcs node unstandby', ports.files));
+    return false;
+  }
+  const message = `this node (${left.node}) was in standby, and muster took it out because of standby: leave in the prerequisites file`;
+  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${left.node}`;
+  const remedy = await inOwnTool(`nothing to do; ${toKeep}`, ports.files);
+  emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });
+  return true;
 }

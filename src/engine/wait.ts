@@ -1,320 +1,297 @@
-/** The wait for prerequisites, before corosync and before later services, and how it ends. */
+/**
+ * The waits for prerequisites. Each is a loop that asks the judge and then sleeps until something changes. All must be
+ * met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
+ */
 import { corosync } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
-import { servicesBehindTheCluster } from '../config/plan.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
+import { describeSpec } from '../kinds/registry.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { mostNamed, shortList } from '../lib/words.ts';
+import { mostNamed } from '../lib/words.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { RunContext } from './context.ts';
-import type { Ending } from './ending.ts';
-import type { Gate } from './gate.ts';
-import type { Judgement } from './judge.ts';
-import { isUntouched } from './patience.ts';
-import { stackOf, unusableService, type Stack } from './preflight.ts';
-import type { Watchlist } from './watchlist.ts';
+import { whyNotLoaded } from '../systemd/why.ts';
+import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
+import { failedBy, type Ending } from './ending.ts';
+import type { Plan } from './event.ts';
+import { blockedEnding, heedStops, type Gate, type HeldByStop } from './gate.ts';
+import { isUnmet, type Standpoints, type Unmet } from './judge.ts';
+import type { Verification } from './verify.ts';
+import { sameContent, Watchlist } from './watchlist.ts';
 
-export type Waited =
-  /** All hold at the same moment and nothing is queued ahead: start now. */
-  | { readonly is: 'go'; readonly missing: readonly string[] }
-  /** Somebody started the stack: it is not waited any further. */
-  | { readonly is: 'found'; readonly stack: Exclude<Stack, 'down'> }
-  | { readonly is: 'ended'; readonly ending: Ending }
-  /** The file was read again, so the wait starts again. */
-  | { readonly is: 'reloaded'; readonly config: Config };
+/** `go`: all are met and nothing is queued ahead. A state of the stack means that somebody else has started it. */
+type Waited = 'go' | Exclude<Stack, 'down'> | Ending;
 
-export interface WaitRequest {
-  /** What is waited for here; the rest holds up only the services that require it. */
-  readonly awaited: ReadonlySet<string>;
-  /** What the first wait waits for. Before another attempt, what became of the rest of it is told when the wait is over. */
-  readonly atTheGate: ReadonlySet<string>;
-  readonly deadlineAt: Milliseconds;
-  /** The service that waits to be tried again; undefined at the first wait. */
-  readonly retriedUnit: string | undefined;
-  /** An order of an administrator that keeps the first wait from going on. */
-  readonly heldBy: () => Ending | undefined;
-}
+/** The waits of one attempt of the stack. They decide nothing about a prerequisite: judge.ts does. */
+export class Waits {
+  readonly watchlist: Watchlist;
+  /** The prerequisites that the run went on without: optional or skipped ones. */
+  missing = new Set<string>();
+  readonly #context: RunContext;
+  /** Set when the gate is passed for the first time. */
+  #passed: { readonly gate: Gate; readonly missing: readonly string[] } | undefined;
+  /** The deadline is for all waits at the gate together, without the pause after a crash. */
+  #spent: Milliseconds = 0;
+  /** The names that the current wait has reported last. */
+  #told = '';
 
-/**
- * Waits until every required prerequisite holds at the same moment and the gate is open. Rejects with `Stopped` when the
- * run is stopped. Decides nothing itself: the judge does.
- */
-export async function awaitPrerequisites(
-  context: RunContext,
-  watchlist: Watchlist,
-  gate: Gate,
-  { awaited, atTheGate, deadlineAt, retriedUnit, heldBy }: WaitRequest,
-): Promise<Waited> {
-  const { config, ports, board, stop, wakeup, orders, emit } = context;
-  const { clock } = ports;
-  let startAt: Milliseconds | undefined;
-  let wokenAt = clock.now();
-  const wait = async (until: Milliseconds) => {
-    await wakeup.next(clock, until, stop.signal);
-    wokenAt = clock.now();
-  };
-  const isFirstWait = retriedUnit === undefined;
-  const tellBlockers = createBlockerTeller(context);
-  const tellWait = createWaitTeller(context, retriedUnit);
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.watchlist = new Watchlist(context);
+  }
 
-  orders.accept(isFirstWait ? 'all' : 'skips');
-  for (;;) {
-    const reloaded = takeOrders(context, watchlist);
-    if (reloaded) return { is: 'reloaded', config: reloaded };
-    const stack = stackOf(context);
-    if (stack !== 'down') return { is: 'found', stack };
-    const hopeless = unusableService(config.services, unit => board.get(unit)) ?? (isFirstWait ? heldBy() : undefined);
-    if (hopeless) return { is: 'ended', ending: hopeless };
-
-    const { verdict, standpoints } = watchlist.judge(deadlineAt, config.onUnmet, awaited);
-    if (verdict.is === 'broken' || verdict.is === 'late') {
-      const ending = unmetEnding(verdict, standpoints, watchlist, config.deadline);
-      return { is: 'ended', ending: { ...ending, mayGoOn: isUntouched(context) } };
-    }
-    if (verdict.is === 'holds' && clock.now() < context.pausedUntil) {
-      await wait(context.pausedUntil);
-      continue;
-    }
-    const blockers = verdict.is === 'holds' ? gate.blockers() : [];
-    if (verdict.is === 'holds') {
-      tellBlockers(blockers);
-      if (blockers.length === 0) {
-        if (isFirstWait) startAt ??= stagger(context);
-        if (startAt !== undefined && clock.now() < startAt) {
-          await wait(startAt);
-          continue;
-        }
-        if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue;
-        if (isFirstWait) emit({ type: 'gate-passed' });
-        const all = isFirstWait ? standpoints : watchlist.judge(deadlineAt, config.onUnmet, atTheGate).standpoints;
-        return { is: 'go', missing: notHolding(atTheGate, all) };
+  /** Waits until every required prerequisite is met at the same moment, and the gate is open. */
+  async atTheGate(gate: Gate): Promise<Waited> {
+    const { ports, orders, done } = this.#context;
+    const heldByStop = this.#passed ? undefined : heedStops(this.#context);
+    const began = Math.max(ports.clock.now(), done.pausedUntil);
+    orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
+    try {
+      for (;;) {
+        const waited = await this.#untilOpen(gate, began + this.#context.config.deadline - this.#spent, heldByStop);
+        if (waited !== 'reloaded') return waited;
       }
-      const isDeadline = clock.now() >= deadlineAt;
-      if (await gate.giveUp(isDeadline)) continue;
-      if (isDeadline) return { is: 'ended', ending: await blockedEnding(blockers, context) };
-    } else tellWait(stillAwaited(awaited, standpoints));
-    await wait(verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt);
+    } finally {
+      orders.accept([]);
+      this.#spent += ports.clock.now() - began;
+    }
+  }
+
+  /** Another attempt of corosync has to pass the gate again. Returns an ending if it must not be made. */
+  async beforeRetry(): Promise<Ending | undefined> {
+    if (!this.#passed) return undefined;
+    this.missing = new Set(this.#passed.missing);
+    const waited = await this.atTheGate(this.#passed.gate);
+    return typeof waited === 'object' ? waited : undefined;
+  }
+
+  async #untilOpen(gate: Gate, deadlineAt: Milliseconds, heldByStop?: HeldByStop): Promise<Waited | 'reloaded'> {
+    const context = this.#context;
+    const { config, ports, board, done, emit } = context;
+    const isFirst = !this.#passed;
+    const behind = behindTheGate(config);
+    const ofTheGate = config.prerequisites.filter(({ name }) => !behind.has(name));
+    const all = new Set(ofTheGate.map(({ name }) => name));
+    // A retry is late already, so it does not wait for an optional prerequisite that was lost meanwhile.
+    const awaited = isFirst ? all : new Set(ofTheGate.filter(({ required }) => required).map(({ name }) => name));
+    // Only the first wait is staggered.
+    let startAt = isFirst ? undefined : 0;
+    let wokenAt = ports.clock.now();
+    let toldJobs = '';
+    this.#told = '';
+    for (;;) {
+      if (this.#obeyOrders()) return 'reloaded';
+      const stack = stackOf(context);
+      if (stack !== 'down') return stack;
+      const hopeless = unusableService(config, board) ?? heldByStop?.();
+      if (hopeless) return hopeless;
+
+      const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
+      if (isUnmet(verdict)) return { ...this.#unmetEnding(verdict, standpoints), mayGoOn: done.isUntouched };
+      if (verdict.is === 'waiting' && !isFirst) this.#tellWait(corosync, awaited, standpoints);
+      if (verdict.is === 'waiting' || ports.clock.now() < done.pausedUntil) {
+        wokenAt = await this.#sleep(verdict.is === 'waiting' ? verdict.wakeAt : done.pausedUntil);
+        continue;
+      }
+
+      const jobs = gate.blockers();
+      if (jobs.length > 0 && jobs.join() !== toldJobs) emit({ type: 'gate-blocked', jobs });
+      toldJobs = jobs.join();
+      if (jobs.length > 0) {
+        const isDeadline = ports.clock.now() >= deadlineAt;
+        if (await gate.giveUp(isDeadline)) continue;
+        if (isDeadline) return blockedEnding(context, jobs);
+        wokenAt = await this.#sleep(deadlineAt);
+        continue;
+      }
+
+      startAt ??= ports.clock.now() + stagger(context);
+      if (ports.clock.now() < startAt) wokenAt = await this.#sleep(startAt);
+      else if (!(await this.watchlist.refresh(wokenAt, awaited)) && context.orders.queue.length === 0) {
+        if (isFirst) emit({ type: 'gate-passed' });
+        // After a retry, this reports what became of the optional ones.
+        const missing = notHolding(all, isFirst ? standpoints : this.watchlist.judge(deadlineAt, all).standpoints);
+        this.missing = new Set(missing);
+        this.#passed ??= { gate, missing };
+        this.watchlist.hush(all);
+        return 'go';
+      }
+    }
+  }
+
+  /** True if the service waits for prerequisites of its own when its turn comes. */
+  waitsFor(service: Service): boolean {
+    const { config, board } = this.#context;
+    const isBehind = servicesBehindTheCluster(config).includes(service);
+    return isBehind && service.requires.length > 0 && !isUp(board.get(service.unit));
+  }
+
+  /** Waits, with a new deadline, until all that the service requires is met. Returns an ending if it must not start. */
+  async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
+    if (!this.waitsFor(service)) return undefined;
+    const { unit, requires } = service;
+    const { config, ports, board, orders, done, emit } = this.#context;
+    const awaited = new Set(requires);
+    let wokenAt = ports.clock.now();
+    const deadlineAt = wokenAt + config.deadline;
+    this.#told = '';
+    orders.accept(['skip']);
+    try {
+      for (;;) {
+        this.#obeyOrders();
+        // Somebody else has started it.
+        if (isUp(board.get(unit))) return undefined;
+        const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
+        if (isUnmet(verdict)) {
+          const ending = this.#unmetEnding(verdict, standpoints);
+          const reason = `${unit} was not started: ${ending.reason}`;
+          done.handled.add(unit);
+          emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
+          return { ...ending, reason, culprit: unit };
+        }
+        if (verdict.is === 'holds') {
+          if ((await this.watchlist.refresh(wokenAt, awaited)) || orders.queue.length > 0) continue;
+          for (const name of notHolding(awaited, standpoints)) this.missing.add(name);
+          return undefined;
+        }
+        if (await earlier.hasFailed())
+          return failedBy(unit, `${unit} was not started: a service before it does not work`);
+        this.#tellWait(unit, awaited, standpoints);
+        wokenAt = await this.#sleep(verdict.wakeAt);
+      }
+    } finally {
+      orders.accept([]);
+    }
+  }
+
+  /** Call this when a service is up. After corosync, only prerequisites of later services are still watched. */
+  afterStart(service: Service): void {
+    const { services } = this.#context.config;
+    const later = services.slice(services.indexOf(service) + 1);
+    if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.awaitedBy(later));
+  }
+
+  /** The prerequisites that these services will wait for, and all that those come after. */
+  awaitedBy(services: readonly Service[]): ReadonlySet<string> {
+    const earlierOf = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
+    const names = new Set(services.flatMap(service => (this.waitsFor(service) ? service.requires : [])));
+    for (const name of names) for (const earlier of earlierOf.get(name) ?? []) names.add(earlier);
+    return names;
+  }
+
+  /** Any change ends the sleep early. Returns the time after it. */
+  async #sleep(until: Milliseconds): Promise<Milliseconds> {
+    const { wakeup, ports, stop } = this.#context;
+    await wakeup.next(ports.clock, until, stop.signal);
+    return ports.clock.now();
+  }
+
+  /** Returns true if the file was read again. The wait has to begin again then. */
+  #obeyOrders(): boolean {
+    const { queue } = this.#context.orders;
+    for (let order = queue.shift(); order; order = queue.shift()) {
+      if (order.is === 'skip') this.watchlist.skip(order.name, order.by);
+      if (order.is !== 'reload') continue;
+      reload(this.#context, this.watchlist, withoutHaste(order.config, this.#context));
+      return true;
+    }
+    return false;
+  }
+
+  #tellWait(unit: string, awaited: ReadonlySet<string>, standpoints: Standpoints): void {
+    const prerequisites = notHolding(awaited, standpoints).filter(name => standpoints.get(name)?.is !== 'skipped');
+    if (prerequisites.join() !== this.#told) this.#context.emit({ type: 'service-waiting', unit, prerequisites });
+    this.#told = prerequisites.join();
+  }
+
+  /** The ending for prerequisites that are broken (exit status 4) or late (124). */
+  #unmetEnding({ is, names }: Unmet, standpoints: Standpoints): Ending {
+    const [first = ''] = names;
+    const { reason, hint, why } = this.watchlist.observationOf(first);
+    const alone = names.length === 1;
+    const shown = names.slice(0, mostNamed);
+    const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
+    const each = shown.map(name => `${name} (${this.watchlist.observationOf(name).reason})`).join('; ') + more;
+    const say = (ofOne: string, ofMany: string) =>
+      alone ? `prerequisite ${first} ${ofOne}: ${reason}` : `${names.length} prerequisites ${ofMany}: ${each}`;
+    const look = `to check it now: muster check ${shown.join(' ')}`;
+    const ending = { outcome: is, culprit: first, why, again: 'muster up' };
+    const others = alone ? '' : ` (and ${names.length - 1} more: muster report)`;
+    if (is === 'broken') return { ...ending, reason: say('is broken', 'are broken'), advice: (hint ?? look) + others };
+
+    const point = standpoints.get(first);
+    const own = alone ? 'within its timeout' : 'in time';
+    const limit =
+      point?.is === 'late' && point.limit === 'timeout' ? own : withinDeadline(this.#context.config.deadline);
+    const advice = alone && hint !== undefined ? `${hint}; ${look}` : look;
+    return { ...ending, reason: say(`was not met ${limit}`, `were not met ${limit}`), advice };
   }
 }
 
-/** When this node's turn to start is: nodes that waited for the same thing are not to start at the same moment. */
-function stagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
-  const now = ports.clock.now();
-  if (dryRun || config.stack.stagger === 0) return now;
-  const delay = Math.round(ports.random() * config.stack.stagger);
-  emit({ type: 'stack-staggered', delay });
-  return now + delay;
-}
+export const withinDeadline = (deadline: Milliseconds): string => `within the deadline of ${formatDuration(deadline)}`;
 
-/** Of what was waited for, when all required ones hold: the optional ones that were given up. */
-function notHolding(awaited: ReadonlySet<string>, standpoints: Judgement['standpoints']): string[] {
-  return [...awaited].filter(name => standpoints.get(name)?.is !== 'holds');
-}
-
-/** Without those that are left out. */
-function stillAwaited(awaited: ReadonlySet<string>, standpoints: Judgement['standpoints']): string[] {
-  return notHolding(awaited, standpoints).filter(name => standpoints.get(name)?.is !== 'skipped');
-}
-
-/** Obeys what was ordered meanwhile; a file that was read again is for the caller. */
-function takeOrders({ orders }: RunContext, watchlist: Watchlist): Config | undefined {
-  for (let order = orders.take(); order; order = orders.take()) {
-    if (order.is === 'reload') return order.config;
-    if (order.is !== 'skip') continue;
-    const { name, by } = order;
-    watchlist.leaveOut(name, { reason: `muster skip was run by ${by}`, by });
+/** The ending (exit status 4) for a required service that systemd would refuse to start, now or later. */
+export function unusableService({ services }: Config, states: Pick<RunContext['board'], 'get'>): Ending | undefined {
+  for (const { unit, required } of services) {
+    const state = states.get(unit);
+    const why = required && state && whyNotLoaded(unit, state);
+    if (why) return { ...failedBy(unit, `${unit} ${why.fact}`), outcome: 'broken', advice: why.remedy };
   }
   return undefined;
 }
 
-/** Tells what a service waits for, when that changes. */
-function createWaitTeller({ emit }: RunContext, unit: string | undefined): (names: readonly string[]) => void {
-  let told = '';
-  return names => {
-    const text = names.join(' ');
-    if (unit !== undefined && text !== told) emit({ type: 'service-waiting', unit, prerequisites: names });
-    told = text;
-  };
+/** Draws a delay. It follows the prerequisites, because nodes that waited for the same thing would start together. */
+function stagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
+  if (dryRun || config.stack.stagger === 0) return 0;
+  const delay = Math.round(ports.random() * config.stack.stagger);
+  emit({ type: 'stack-staggered', delay });
+  return delay;
 }
 
-function createBlockerTeller({ emit }: RunContext): (jobs: readonly string[]) => void {
-  let told = '';
-  return jobs => {
-    const text = jobs.join(' ');
-    if (text !== '' && text !== told) emit({ type: 'gate-blocked', jobs });
-    told = text;
-  };
+function notHolding(names: ReadonlySet<string>, standpoints: Standpoints): string[] {
+  return [...names].filter(name => standpoints.get(name)?.is !== 'holds');
 }
 
-// What services wait for by themselves, once the gate has been passed.
-
-export type Turn =
-  /** `missing`: what it requires, is optional and was given up. */
-  | { readonly is: 'go'; readonly missing: readonly string[] }
-  /** What it requires is broken or late. */
-  | { readonly is: 'unmet'; readonly ending: Ending }
-  /** A service before it does not work. */
-  | { readonly is: 'given-up' };
-
-export interface ServiceWaits {
-  /** Whether a service waits for prerequisites of its own, when its turn comes. */
-  readonly waitsFor: (service: Service) => boolean;
-  /**
-   * Waits until everything that a service requires is met at the same moment. The deadline starts again here.
-   * `hasFailed` ends the wait, too. Rejects with `Stopped` when the run is stopped.
-   */
-  beforeStart(service: Service, hasFailed: () => Promise<boolean>): Promise<Turn>;
-  /** Likewise for all that the gate waits for, before another attempt of corosync. */
-  readonly beforeRetry: (() => Promise<Turn>) | undefined;
-  /** Call this when a service is up. After corosync, only prerequisites of later services are still watched. */
-  passed(service: Service): void;
-}
-
-export function createServiceWaits(
-  context: RunContext,
-  watchlist: Watchlist,
-  beforeRetry: ServiceWaits['beforeRetry'],
-): ServiceWaits {
-  const { config, board } = context;
-  const behind = servicesBehindTheCluster(config);
-  const waitsFor = (service: Service) =>
-    behind.includes(service) && service.requires.length > 0 && !isUp(board.get(service.unit));
-  return {
-    waitsFor,
-    beforeStart: async (service, hasFailed) =>
-      waitsFor(service)
-        ? await awaitRequired(context, watchlist, service, hasFailed).finally(() => context.orders.accept('none'))
-        : { is: 'go', missing: [] },
-    beforeRetry,
-    passed(service) {
-      const left = config.services.slice(config.services.indexOf(service) + 1);
-      if (left.some(({ unit }) => unit === corosync)) return;
-      watchlist.keepOnly(withPredecessors(context, left.filter(waitsFor)));
-    },
-  };
-}
-
-/** What these services require, and what that comes after. */
-export function withPredecessors({ config }: RunContext, services: readonly Service[]): ReadonlySet<string> {
-  const byName = new Map(config.prerequisites.map(each => [each.name, each]));
-  const names = new Set(services.flatMap(({ requires }) => requires));
-  for (const name of names) for (const earlier of byName.get(name)?.after ?? []) names.add(earlier);
-  return names;
-}
-
-async function awaitRequired(
-  context: RunContext,
-  watchlist: Watchlist,
-  { unit, requires }: Service,
-  hasFailed: () => Promise<boolean>,
-): Promise<Turn> {
-  const { config, ports, board, stop, wakeup, orders } = context;
-  const { clock } = ports;
-  const awaited = new Set(requires);
-  const deadlineAt = clock.now() + config.deadline;
-  const tellWait = createWaitTeller(context, unit);
-  let wokenAt = clock.now();
-  orders.accept('skips');
-  for (;;) {
-    takeOrders(context, watchlist);
-    // Somebody else has started it.
-    if (isUp(board.get(unit))) return { is: 'go', missing: [] };
-    const { verdict, standpoints } = watchlist.judge(deadlineAt, config.onUnmet, awaited);
-    if (verdict.is === 'broken' || verdict.is === 'late') {
-      const ending = unmetEnding(verdict, standpoints, watchlist, config.deadline);
-      return { is: 'unmet', ending: { ...ending, reason: `${unit} was not started: ${ending.reason}`, culprit: unit } };
-    }
-    if (verdict.is === 'holds') {
-      if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue;
-      return { is: 'go', missing: notHolding(awaited, standpoints) };
-    }
-    if (await hasFailed()) return { is: 'given-up' };
-    tellWait(stillAwaited(awaited, standpoints));
-    await wakeup.next(clock, verdict.wakeAt, stop.signal);
-    wokenAt = clock.now();
+/** Applies a file that was read again, as a whole or not at all, because nobody intends half of a file. */
+function reload(context: RunContext, watchlist: Watchlist, config: Config): void {
+  const { config: before, emit, done } = context;
+  // When the run began, it asked systemd about the services and what they are ordered after.
+  const keys = (['services', 'stack'] as const).filter(key => !sameContent(before[key], config[key]));
+  if (keys.length > 0) {
+    const reason = `${keys.join(' and ')} changed, which a run in progress cannot apply, so nothing of the file was applied; to apply it: systemctl restart muster`;
+    emit({ type: 'config-kept', reason, problems: [] });
+    return;
   }
-}
-
-/** One look at what a service requires, for one that is started however the run ends: what is missing, or undefined. */
-export async function whatIsMissing(
-  { config, probes, stop, leftOut }: RunContext,
-  { requires }: Service,
-): Promise<string | undefined> {
-  const required = config.prerequisites.filter(
-    ({ name, required }) => required && requires.includes(name) && !leftOut.has(name),
-  );
-  const looks = await Promise.all(
-    required.map(async ({ name, spec, polling }) => {
-      const { status, reason } = await probes.condition(spec, polling).look(stop.signal);
-      return status === 'met' ? [] : [`${name} (${reason})`];
-    }),
-  );
-  const missing = looks.flat();
-  return missing.length > 0 ? missing.join(', ') : undefined;
-}
-
-/** How a wait ends that a broken or late prerequisite decided. */
-function unmetEnding(
-  { is, names }: { is: 'broken' | 'late'; names: readonly string[] },
-  standpoints: Judgement['standpoints'],
-  watchlist: Watchlist,
-  deadline: Milliseconds,
-): Ending {
-  const [first = ''] = names;
-  const { reason, hint, why } = watchlist.observationOf(first);
-  const shown = names.slice(0, mostNamed);
-  const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
-  const observed = shown.map(name => `${name} (${watchlist.observationOf(name).reason})`).join('; ') + more;
-  const look = `to check it now: muster check ${shown.join(' ')}`;
-  const alone = names.length === 1;
-  if (is === 'broken') {
-    const what = alone
-      ? `prerequisite ${first} is broken: ${reason}`
-      : `${names.length} prerequisites are broken: ${observed}`;
-    const others = alone ? '' : ` (and ${names.length - 1} more: muster report)`;
-    return {
-      outcome: 'broken',
-      reason: what,
-      advice: (hint ?? look) + others,
-      culprit: first,
-      why,
-      again: 'muster up',
-    };
+  context.config = config;
+  const old = new Map(before.prerequisites.map(each => [each.name, each]));
+  const now = new Map(config.prerequisites.map(each => [each.name, each]));
+  const added = [...now.keys()].filter(name => !old.has(name));
+  const changed = [...now.keys()].filter(name => old.has(name) && !sameContent(old.get(name), now.get(name)));
+  const removed = [...old.keys()].filter(name => !now.has(name));
+  emit({ type: 'config-reloaded', ...describePlan(config), added, changed, removed });
+  for (const name of removed) {
+    if (!done.leftOut.has(name)) emit({ type: 'prerequisite-skipped', name, reason: 'no longer in the file' });
   }
-  const point = standpoints.get(first);
-  const own = point?.is === 'late' && point.limit === 'timeout';
-  const limit = own ? (alone ? 'within its timeout' : 'in time') : withinDeadline(deadline);
-  const what = alone
-    ? `prerequisite ${first} was not met ${limit}: ${reason}`
-    : `${names.length} prerequisites were not met ${limit}: ${observed}`;
-  const advice = alone && hint !== undefined ? `${hint}; ${look}` : look;
-  return { outcome: 'late', reason: what, advice, culprit: first, why, again: 'muster up' };
+  watchlist.replace(config.prerequisites);
 }
 
-export function withinDeadline(deadline: Milliseconds): string {
-  return `within the deadline of ${formatDuration(deadline)}`;
+export function describePlan(config: Config): Plan {
+  const behind = behindTheGate(config);
+  const prerequisites = config.prerequisites.map(({ name, spec, required, timeout, after }) => {
+    const requiredBy = behind.get(name) ?? [];
+    return { name, kind: spec.kind, text: describeSpec(spec), required, timeout, after, requiredBy };
+  });
+  return { sources: config.sources, deadline: config.deadline, prerequisites };
 }
 
-/** The run must also end while the bus is away. */
-const answerWithin: Milliseconds = 1000;
+/** On a busy node, a check may take longer than a short deadline. Without this minimum, the node would never start. */
+const leastDeadline: Milliseconds = 600_000;
 
-/** How a wait ends that only systemd held up. */
-async function blockedEnding(blockers: readonly string[], context: RunContext): Promise<Ending> {
-  const { config, ports, stop } = context;
-  const asked = Promise.all(blockers.map(job => withJobsAhead(job, context)));
-  const answer = await within(asked, answerWithin, ports.clock, stop.signal);
-  const jobs = answer === timedOut ? blockers : answer;
-  return {
-    outcome: 'late',
-    reason: `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`,
-    advice: 'see what they wait for: systemctl list-jobs --before',
-    again: 'muster up',
-  };
-}
-
-/** A target does nothing itself, so the administrator needs the service that it waits for. */
-async function withJobsAhead(job: string, { board, ports }: RunContext): Promise<string> {
-  const id = board.get(job.split('/')[0] ?? '')?.job?.id;
-  const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);
-  return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
+/** A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline. */
+export function withoutHaste(config: Config, run: RunSettings): Config {
+  if (!isRestarted(run)) return config;
+  const behind = behindTheGate(config);
+  const prerequisites = config.prerequisites.map(each =>
+    each.required && !behind.has(each.name) ? { ...each, timeout: undefined } : each,
+  );
+  return { ...config, deadline: Math.max(config.deadline, leastDeadline), prerequisites };
 }

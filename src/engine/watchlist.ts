@@ -1,415 +1,285 @@
-/** The latest observation of each prerequisite, for the judge. */
-import type { Config, Prerequisite } from '../config/config.ts';
-import { withHint, type Condition, type Observation, type UnitToStart } from '../kinds/condition.ts';
+/** Watches the prerequisites, keeps their latest observations for the judge, and reports changes as events. */
+import type { Prerequisite } from '../config/config.ts';
+import { withHint, type Condition, type Observation } from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Clock } from '../ports.ts';
-import type { Emit, LeftOut } from './context.ts';
-import { isSettled, judge, type Judgement, type Standing, type Standpoint } from './judge.ts';
-import type { Started } from './start-prerequisite.ts';
-
-/** Watches the prerequisites and keeps their latest observations, for the judge. */
-export interface Watchlist {
-  /** Judges now, of what is waited for (default: all); begins the watch of those whose turn has come; tells what changed as events. */
-  judge(deadlineAt: Milliseconds, onUnmet: 'first' | 'all', awaited?: ReadonlySet<string>): Judgement;
-  /**
-   * The last look before a start: looks again, all at once, at met ones whose observation is older than its `freshFor`, and lets those
-   * with a `catchUp` catch up. A check after `since` counts as fresh, because slow checks would otherwise repeat endlessly. Returns true if any was
-   * checked; then judge again.
-   */
-  refresh(signal: AbortSignal, since: Milliseconds, awaited?: ReadonlySet<string>): Promise<boolean>;
-  /**
-   * One look at each that is not watched yet, without waiting, and the end of its watch; for a stack that is up already. Those
-   * that are still waited for are left alone. Returns the names of those that are not met.
-   */
-  lookOnce(signal: AbortSignal, awaited?: ReadonlySet<string>): Promise<string[]>;
-  /** Goes on watching these, but tells nothing of them until they are judged as awaited again. */
-  hush(names: ReadonlySet<string>): void;
-  /** Ends all other watches. A reported prerequisite that is still open counts as skipped. */
-  keepOnly(names: ReadonlySet<string>): void;
-  /** Waits for one no longer and tells so, unless it holds at this moment, is left out already, or is none of these. */
-  leaveOut(name: string, leftOut: LeftOut): void;
-  /** Another list: those that are the same keep their watch and their times, the watches of the rest end. */
-  replace(prerequisites: readonly Prerequisite[]): void;
-  /** Ends all watches; nothing more is told. */
-  abandon(): void;
-  /** The latest observation of one. */
-  observationOf(name: string): Observation;
-}
-
-export interface WatchlistOptions {
-  readonly prerequisites: readonly Prerequisite[];
-  readonly conditionOf: (prerequisite: Prerequisite) => Condition;
-  readonly clock: Clock;
-  readonly emit: Emit;
-  /** Starts a unit that a prerequisite wants started; `note` says why it did not come of it. Never rejects. */
-  readonly start: (unit: UnitToStart, note: (text: string) => void, signal: AbortSignal) => Promise<Started>;
-  /** What is left out; `leaveOut` adds to it. What is in it from the beginning has been told. */
-  readonly leftOut: Map<string, LeftOut>;
-  /** Called if `judge` has to run again. */
-  readonly onChange: () => void;
-  /** Ends all watches. */
-  readonly signal: AbortSignal;
-}
-
-const detailsEvery: Milliseconds = 60_000;
-
-export function createWatchlist(options: WatchlistOptions): Watchlist {
-  const { clock, emit, signal, leftOut } = options;
-  const create = (prerequisite: Prerequisite) => createItem(prerequisite, options.conditionOf(prerequisite));
-  const isLeftOut = ({ prerequisite }: WatchedItem) => leftOut.has(prerequisite.name);
-  let items = options.prerequisites.map(create);
-  /** Of a dry run: what would only come by a start. */
-  const wouldStart = new Set<string>();
-  // One listener: a signal made of two for each of a thousand takes its time and room.
-  const endAll = () => endWatches(items, signal.reason);
-  signal.addEventListener('abort', endAll, { once: true });
-  if (signal.aborted) endAll();
-
-  const tellObservation = (item: WatchedItem) => {
-    const { observation, toldObservation: last } = item;
-    if (item.hushed || sameObservation(observation, last)) return;
-    // An offset or a count that changes while it holds is no news each time, and a wait may last for hours.
-    if (observation.status === 'met' && last.status === 'met' && clock.now() - item.toldAt < detailsEvery) return;
-    item.toldAt = clock.now();
-    item.toldObservation = observation;
-    const { status, reason, hint } = observation;
-    emit({ type: 'prerequisite-observed', name: item.prerequisite.name, status, reason, ...withHint(hint) });
-  };
-
-  const observe = (item: WatchedItem, seen: Observation, lookedAt: Milliseconds = clock.now()) => {
-    const observation = withNotes(seen, item.notes);
-    const isNews = observation.status !== item.observation.status || item.lookedAt === -Infinity;
-    item.lookedAt = lookedAt;
-    item.seen = seen;
-    if (observation.status === 'met') {
-      item.metSince ??= clock.now();
-      item.firstMetAt ??= item.metSince;
-    } else {
-      item.metSince = undefined;
-      item.lostBy = observation.reason;
-    }
-    item.observation = observation;
-    tellObservation(item);
-    // Of another reason for the same the judge makes nothing, and with many polled ones there is one all the time.
-    if (isNews) options.onChange();
-  };
-
-  const leaveOut = (item: WatchedItem, left: LeftOut) => {
-    const { name } = item.prerequisite;
-    leftOut.set(name, left);
-    endWatches([item]);
-    emit({ type: 'prerequisite-skipped', name, ...left });
-  };
-
-  const begin = (item: WatchedItem) => {
-    const ended = item.end.signal;
-    item.watchedAt = clock.now();
-    emit({ type: 'prerequisite-watched', name: item.prerequisite.name });
-    const watch = () => item.condition.watch((observation, lookedAt) => observe(item, observation, lookedAt), ended);
-    const { starts = [] } = item.condition;
-    const startedFirst = item.prerequisite.after.find(name => wouldStart.has(name));
-    if (starts.length === 0 && startedFirst === undefined) {
-      watch();
-      return;
-    }
-    const note = (text: string) => {
-      item.notes.push(text);
-      if (item.observation.status !== 'met' && !ended.aborted) observe(item, item.seen, item.lookedAt);
-    };
-    // Watched once systemd has the job: a failure from before is no reason to give up.
-    const begun = Promise.all(starts.map(unit => options.start(unit, note, ended))).then(async started => {
-      const unproved = started.includes('would-start')
-        ? 'would be started by muster, so it is not waited for'
-        : startedFirst !== undefined && `comes after ${startedFirst}, so it is not waited for either`;
-      if (unproved !== false && (await leaveUnproved(item, unproved, ended))) return;
-      if (!ended.aborted) watch();
-    });
-    begun.catch(ignoreAbort(ended));
-  };
-
-  /** In a dry run what a start would bring is looked at once and not waited for, unless it is there, or broken whatever is started. */
-  const leaveUnproved = async (item: WatchedItem, why: string, ended: AbortSignal): Promise<boolean> => {
-    const { name } = item.prerequisite;
-    const { status, reason } = await item.condition.look(ended);
-    if (ended.aborted || status === 'met' || status === 'broken') return false;
-    wouldStart.add(name);
-    leaveOut(item, { reason: `${why}: ${reason}` });
-    options.onChange();
-    return true;
-  };
-
-  const judgeNow = (deadlineAt: Milliseconds, onUnmet: 'first' | 'all', awaited?: ReadonlySet<string>) => {
-    const standings = items.map(item => ({
-      ...standingOf(item),
-      leftOut: isLeftOut(item),
-      awaited: awaited?.has(item.prerequisite.name) ?? true,
-    }));
-    return judge(standings, clock.now(), deadlineAt, onUnmet);
-  };
-
-  const beginThoseWhoseTurnHasCome = (judgeThem: () => Judgement) => {
-    const open = items.filter(item => item.watchedAt === undefined && !item.end.signal.aborted && !isLeftOut(item));
-    if (open.length === 0) return;
-    const { standpoints } = judgeThem();
-    const standings = items.map(item => standingOf(item));
-    const byName = new Map(standings.map(standing => [standing.name, standing]));
-    for (const item of open) {
-      const settled = item.prerequisite.after.every(name => {
-        const standing = byName.get(name);
-        return standing !== undefined && isSettled(standing, standpoints.get(name));
-      });
-      if (settled) begin(item);
-    }
-  };
-
-  return {
-    judge(deadlineAt, onUnmet, awaited) {
-      for (const item of items) {
-        if (!item.hushed || awaited?.has(item.prerequisite.name) === false) continue;
-        item.hushed = false;
-        tellObservation(item);
-      }
-      beginThoseWhoseTurnHasCome(() => judgeNow(deadlineAt, onUnmet, awaited));
-      const judgement = judgeNow(deadlineAt, onUnmet, awaited);
-      for (const item of items) {
-        const point = judgement.standpoints.get(item.prerequisite.name);
-        if (!item.hushed && !item.end.signal.aborted) tellChange(item, point, emit);
-      }
-      return judgement;
-    },
-
-    async refresh(lookSignal, since, awaited) {
-      const isOld = ({ condition: { freshFor }, prerequisite: { stable }, lookedAt, metSince = 0 }: WatchedItem) => {
-        if (freshFor === undefined) return false;
-        // One look proves nothing of what is to be `stable`.
-        return clock.now() - lookedAt > freshFor || (stable > 0 && lookedAt <= metSince);
-      };
-      const again = items.filter(item => {
-        const { name } = item.prerequisite;
-        if (awaited?.has(name) === false || leftOut.has(name)) return false;
-        if (item.observation.status !== 'met') return false;
-        if (item.condition.catchUp !== undefined && item.caughtUpAt < since) return true;
-        return isOld(item) && item.lookedAt < since;
-      });
-      await Promise.all(
-        again.map(async item => {
-          const { catchUp } = item.condition;
-          item.caughtUpAt = clock.now();
-          if (catchUp) await untilAborted(catchUp(), lookSignal);
-          if (isOld(item)) observe(item, await item.condition.look(lookSignal));
-        }),
-      );
-      return again.length > 0;
-    },
-
-    async lookOnce(lookSignal, awaited) {
-      const others = items.filter(item => awaited?.has(item.prerequisite.name) !== true && !isLeftOut(item));
-      endWatches(others);
-      // Behind what must not wait, or takes longest: the start of what is down, and the proof of the services.
-      const behind = clock.sleep(0, lookSignal);
-      await Promise.all([
-        behind,
-        ...others.map(async item => {
-          const { name } = item.prerequisite;
-          if (item.watchedAt === undefined) emit({ type: 'prerequisite-watched', name });
-          // Also where the first look of its watch, which has just ended, did not come to its end.
-          if (item.lookedAt === -Infinity) {
-            await behind;
-            observe(item, await item.condition.look(lookSignal));
-          }
-          if (item.observation.status === 'met') item.told = item.told === 'holds' ? 'holds' : tellMet(name, emit);
-          else
-            emit({
-              type: 'prerequisite-skipped',
-              name,
-              reason: 'not waited for, because the cluster is already running',
-            });
-        }),
-      ]);
-      return others.filter(item => item.observation.status !== 'met').map(item => item.prerequisite.name);
-    },
-
-    hush(names) {
-      for (const item of items) item.hushed ||= names.has(item.prerequisite.name);
-    },
-
-    keepOnly(names) {
-      const others = items.filter(
-        ({ prerequisite: { name }, end }) => !names.has(name) && !end.signal.aborted && !leftOut.has(name),
-      );
-      endWatches(others);
-      for (const { prerequisite, hushed, told } of others) {
-        const { name } = prerequisite;
-        const open = told === undefined || told === 'pending' || told === 'waiting' || told === 'settling';
-        if (!hushed && open)
-          emit({
-            type: 'prerequisite-skipped',
-            name,
-            reason: 'not waited for, because the service that requires it is already running',
-          });
-      }
-    },
-
-    leaveOut(name, left) {
-      const item = items.find(({ prerequisite }) => prerequisite.name === name);
-      if (item && !isLeftOut(item) && item.told !== 'holds') leaveOut(item, left);
-    },
-
-    replace(prerequisites) {
-      const before = new Map(items.map(item => [item.prerequisite.name, item]));
-      items = prerequisites.map(prerequisite => {
-        const item = before.get(prerequisite.name);
-        if (item && sameContent(item.prerequisite, prerequisite)) return item;
-        const left = leftOut.get(prerequisite.name);
-        if (left) emit({ type: 'prerequisite-skipped', name: prerequisite.name, ...left });
-        return create(prerequisite);
-      });
-      endWatches([...before.values()].filter(item => !items.includes(item)));
-    },
-
-    abandon() {
-      signal.removeEventListener('abort', endAll);
-      endWatches(items);
-    },
-
-    observationOf(name) {
-      const item = items.find(({ prerequisite }) => prerequisite.name === name);
-      return item?.observation ?? { status: 'unknown', reason: 'no such prerequisite' };
-    },
-  };
-}
-
-// One prerequisite that is watched: what was seen of it, and what of that has been told.
-
-interface WatchedItem {
-  readonly prerequisite: Prerequisite;
-  readonly condition: Condition;
-  watchedAt: Milliseconds | undefined;
-  lookedAt: Milliseconds;
-  caughtUpAt: Milliseconds;
-  observation: Observation;
-  /** What the condition told last, before the notes. */
-  seen: Observation;
-  /** Why starting its units came to nothing. */
-  readonly notes: string[];
-  metSince: Milliseconds | undefined;
-  /** The last reason why it was not met. */
-  lostBy: string;
-  firstMetAt: Milliseconds | undefined;
-  /** The standpoint told last. */
-  told: Standpoint['is'] | undefined;
-  /** The observation told last. */
-  toldObservation: Observation;
-  toldAt: Milliseconds;
-  hushed: boolean;
-  /** Aborts at the end of its watch. */
-  readonly end: AbortController;
-}
-
-function endWatches(items: readonly WatchedItem[], reason: unknown = new Error('nothing waits for it')): void {
-  for (const { end } of items) end.abort(reason);
-}
+import { isRestarted, type RunContext } from './context.ts';
+import { startPrerequisite } from './job.ts';
+import { isOpen, isSettled, judge, type Judgement, type Standing, type Standpoint } from './judge.ts';
 
 const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
+/** A met prerequisite may show a new offset or count at each check, and a wait may last for hours. */
+const detailsEvery: Milliseconds = 60_000;
 
-function sameObservation(one: Observation, other: Observation): boolean {
-  return one.status === other.status && one.reason === other.reason && one.hint === other.hint;
-}
+/** One prerequisite: what was seen of it, and what of that has been reported. */
+class Watch {
+  readonly name: string;
+  readonly prerequisite: Prerequisite;
+  /** The latest observation, with the notes. */
+  observation = notYet;
+  watchedAt: Milliseconds | undefined;
+  /** The standpoint that was reported last. */
+  told: Standpoint['is'] = 'pending';
+  /** A hushed prerequisite is still watched, but not reported. */
+  hushed = false;
+  /** A dry run has skipped it, because only a start would meet it. */
+  needsStart = false;
+  readonly #context: RunContext;
+  readonly #condition: Condition;
+  readonly #end = new AbortController();
+  /** Why the start of its units failed. */
+  readonly #notes: string[] = [];
+  #seen = { observation: notYet, at: -Infinity };
+  #reported = { observation: notYet, at: -Infinity };
+  #caughtUpAt = -Infinity;
+  #metSince: Milliseconds | undefined;
+  #firstMetAt: Milliseconds | undefined;
+  /** The last reason why it was not met. */
+  #lostBy = '';
 
-function withNotes(seen: Observation, notes: readonly string[]): Observation {
-  return seen.status === 'met' ? seen : { ...seen, reason: [seen.reason, ...notes].join('; ') };
-}
-
-function createItem(prerequisite: Prerequisite, condition: Condition): WatchedItem {
-  return {
-    prerequisite,
-    condition,
-    watchedAt: undefined,
-    lookedAt: -Infinity,
-    caughtUpAt: -Infinity,
-    observation: notYet,
-    seen: notYet,
-    notes: [],
-    metSince: undefined,
-    lostBy: '',
-    firstMetAt: undefined,
-    told: undefined,
-    toldObservation: notYet,
-    toldAt: -Infinity,
-    hushed: false,
-    end: new AbortController(),
-  };
-}
-
-function standingOf({
-  prerequisite,
-  observation: { status },
-  watchedAt,
-  lookedAt,
-  metSince,
-  firstMetAt,
-}: WatchedItem): Standing {
-  const { name, required, after, timeout, stable } = prerequisite;
-  const looked = lookedAt !== -Infinity;
-  return { name, required, after, timeout, stable, watchedAt, status, looked, metSince, firstMetAt };
-}
-
-function tellChange(item: WatchedItem, point: Standpoint | undefined, emit: Emit): void {
-  if (point === undefined) return;
-  const { name } = item.prerequisite;
-  const before = item.told;
-  item.told = point.is;
-  // A skipped prerequisite is reported when it is skipped.
-  if (point.is === before || point.is === 'skipped') return;
-  if (point.is === 'holds') {
-    emit({ type: 'prerequisite-met', name });
-  } else if (before === 'holds') {
-    // With `stable`, it may be back already, but must stay met for that time again.
-    const { status, reason } = item.observation;
-    emit({ type: 'prerequisite-lost', name, reason: status === 'met' ? `for a moment: ${item.lostBy}` : reason });
+  constructor(context: RunContext, prerequisite: Prerequisite) {
+    this.name = prerequisite.name;
+    this.prerequisite = prerequisite;
+    this.#context = context;
+    this.#condition = context.probes.condition(prerequisite.spec, prerequisite.polling);
   }
-  if (point.is === 'broken') emit({ type: 'prerequisite-broken', name, reason: item.observation.reason });
-  if (point.is === 'late') emit({ type: 'prerequisite-late', name, limit: point.limit });
+
+  get isLeftOut(): boolean {
+    return this.#context.done.leftOut.has(this.name);
+  }
+
+  get isOver(): boolean {
+    return this.#end.signal.aborted || this.isLeftOut;
+  }
+
+  standing(awaited: boolean): Standing {
+    const { name, required, after, timeout, stable } = this.prerequisite;
+    const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
+    const { status } = this.observation;
+    const looked = this.#seen.at !== -Infinity;
+    return { name, required, after, timeout, stable, status, looked, awaited, leftOut: this.isLeftOut, ...times };
+  }
+
+  /** Starts its units, if it has any, and watches it. `unproved` is an earlier prerequisite with `needsStart`. */
+  begin(unproved: string | undefined): void {
+    const { signal } = this.#end;
+    const watch = () => signal.aborted || this.#condition.watch((seen, at) => this.#observe(seen, at), signal);
+    this.watchedAt = this.#context.ports.clock.now();
+    this.#context.emit({ type: 'prerequisite-watched', name: this.name });
+    if (!this.#condition.starts?.length && unproved === undefined) watch();
+    // Watch only once systemd has the job, because an earlier failure of the unit is no reason to give up.
+    else this.#start(unproved, signal).then(watch).catch(ignoreAbort(signal));
+  }
+
+  async #start(unproved: string | undefined, signal: AbortSignal): Promise<void> {
+    const note = (text: string) => {
+      this.#notes.push(text);
+      if (this.observation.status !== 'met' && !signal.aborted) this.#observe(this.#seen.observation, this.#seen.at);
+    };
+    const { starts = [] } = this.#condition;
+    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, note, signal)));
+    const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
+    const why = started.includes('would-start') ? 'would be started by muster, so it is not waited for' : follows;
+    if (why === undefined) return;
+    // A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway.
+    const { status, reason } = await this.#condition.look(signal);
+    if (signal.aborted || status === 'met' || status === 'broken') return;
+    this.needsStart = true;
+    this.leaveOut({ reason: `${why}: ${reason}` });
+    this.#context.wakeup.poke();
+  }
+
+  #observe(seen: Observation, at = this.#context.ports.clock.now()): void {
+    const { ports, done, wakeup } = this.#context;
+    // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
+    const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && done.isUntouched;
+    const status = seen.status === 'broken' && mayBeMended ? 'unmet' : seen.status;
+    const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
+    this.#seen = { observation: { ...seen, status }, at };
+    if (status === 'met') {
+      this.#metSince ??= ports.clock.now();
+      this.#firstMetAt ??= this.#metSince;
+      this.observation = seen;
+    } else {
+      this.#metSince = undefined;
+      this.#lostBy = [seen.reason, ...this.#notes].join('; ');
+      this.observation = { ...seen, status, reason: this.#lostBy };
+    }
+    this.tellObservation();
+    // A new reason alone does not matter to the judge, and many polled prerequisites bring one all the time.
+    if (isNews) wakeup.poke();
+  }
+
+  tellObservation(): void {
+    const { status, reason, hint } = this.observation;
+    const { observation: last, at } = this.#reported;
+    const now = this.#context.ports.clock.now();
+    if (this.hushed || (status === last.status && reason === last.reason && hint === last.hint)) return;
+    if (status === 'met' && last.status === 'met' && now - at < detailsEvery) return;
+    this.#reported = { observation: this.observation, at: now };
+    this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
+  }
+
+  tellStandpoint(point: Standpoint | undefined): void {
+    const { name, told: before } = this;
+    if (!point || point.is === before) return;
+    const { emit } = this.#context;
+    const { status, reason } = this.observation;
+    this.told = point.is;
+    // With `stable`, a lost prerequisite may be back already, but it must stay met for that time again.
+    const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
+    if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
+    if (point.is === 'holds') emit({ type: 'prerequisite-met', name });
+    if (point.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
+    if (point.is === 'late') emit({ type: 'prerequisite-late', name, limit: point.limit });
+  }
+
+  /** A check after `since` counts as fresh, because slow checks would otherwise repeat endlessly. */
+  needsRefresh(since: Milliseconds): boolean {
+    if (this.isLeftOut || this.observation.status !== 'met') return false;
+    if (this.#condition.catchUp && this.#caughtUpAt < since) return true;
+    return this.#isOld() && this.#seen.at < since;
+  }
+
+  async refresh(): Promise<void> {
+    const { ports, stop } = this.#context;
+    const { catchUp } = this.#condition;
+    this.#caughtUpAt = ports.clock.now();
+    if (catchUp) await untilAborted(catchUp(), stop.signal);
+    if (this.#isOld()) this.#observe(await this.#condition.look(stop.signal));
+  }
+
+  #isOld(): boolean {
+    const { freshFor } = this.#condition;
+    // A single check cannot prove that something is `stable`.
+    const isSingle = this.prerequisite.stable > 0 && this.#seen.at <= (this.#metSince ?? 0);
+    return freshFor !== undefined && (this.#context.ports.clock.now() - this.#seen.at > freshFor || isSingle);
+  }
+
+  async lookOnce(turn: Promise<void>): Promise<void> {
+    const { emit, stop } = this.#context;
+    if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
+    // This includes a prerequisite whose watch has ended during its first check.
+    if (this.#seen.at === -Infinity) {
+      await turn;
+      this.#observe(await this.#condition.look(stop.signal));
+    }
+    const reason = 'not waited for, because the cluster is already running';
+    if (this.observation.status === 'met') this.tellStandpoint({ is: 'holds' });
+    else emit({ type: 'prerequisite-skipped', name: this.name, reason });
+  }
+
+  leaveOut(left: { readonly reason: string; readonly by?: string }): void {
+    this.#context.done.leftOut.set(this.name, left);
+    Watch.end([this]);
+    this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });
+  }
+
+  /** All share one reason, because a thousand errors take time to make. */
+  static end(watches: Iterable<Watch>): void {
+    const reason = new Error('nothing waits for it');
+    for (const watch of watches) watch.#end.abort(reason);
+  }
 }
 
-function tellMet(name: string, emit: Emit): 'holds' {
-  emit({ type: 'prerequisite-met', name });
-  return 'holds';
+export class Watchlist {
+  readonly #context: RunContext;
+  #watches: ReadonlyMap<string, Watch>;
+
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#watches = new Map(context.config.prerequisites.map(each => [each.name, new Watch(context, each)]));
+  }
+
+  /** Begins the watches whose turn has come, judges the `awaited` prerequisites, and reports what has changed. */
+  judge(deadlineAt: Milliseconds, awaited: ReadonlySet<string>): Judgement {
+    const { ports, config } = this.#context;
+    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.standing(awaited.has(name)));
+    const judgeNow = () => judge(standings(), ports.clock.now(), deadlineAt, config.onUnmet);
+    for (const watch of this.#where(({ name, hushed }) => hushed && awaited.has(name))) {
+      watch.hushed = false;
+      watch.tellObservation();
+    }
+    let judgement = judgeNow();
+    const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, judgement.standpoints.get(name));
+    const due = this.#where(one => one.watchedAt === undefined && !one.isOver && one.prerequisite.after.every(isPast));
+    for (const watch of due) watch.begin(watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart));
+    if (due.length > 0) judgement = judgeNow();
+    for (const [name, watch] of this.#watches) {
+      if (!watch.hushed && !watch.isOver) watch.tellStandpoint(judgement.standpoints.get(name));
+    }
+    return judgement;
+  }
+
+  /**
+   * The last check before a start, in parallel: repeats observations that are older than their `freshFor`, and lets
+   * conditions with a `catchUp` catch up. Returns true if there were any. The caller must judge again then.
+   */
+  async refresh(since: Milliseconds, awaited: ReadonlySet<string>): Promise<boolean> {
+    const again = this.#where(watch => awaited.has(watch.name) && watch.needsRefresh(since));
+    await Promise.all(again.map(watch => watch.refresh()));
+    return again.length > 0;
+  }
+
+  /** For a stack that is up already: ends all watches but the `awaited` ones with one check. Returns the unmet ones. */
+  async lookOnce(awaited: ReadonlySet<string>): Promise<string[]> {
+    const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
+    Watch.end(others);
+    // The services go first, because their start must not wait and their verification takes longest.
+    const turn = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
+    await Promise.all([turn, ...others.map(watch => watch.lookOnce(turn))]);
+    return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
+  }
+
+  /** Reports nothing of these until they are awaited again. */
+  hush(names: ReadonlySet<string>): void {
+    for (const [name, watch] of this.#watches) watch.hushed ||= names.has(name);
+  }
+
+  /** Ends all other watches. A reported prerequisite that is still open counts as skipped. */
+  keepOnly(names: ReadonlySet<string>): void {
+    const others = this.#where(watch => !names.has(watch.name) && !watch.isOver);
+    Watch.end(others);
+    const reason = 'not waited for, because the service that requires it is already running';
+    for (const { name, hushed, told } of others) {
+      if (!hushed && isOpen(told)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
+    }
+  }
+
+  /** Obeys `muster skip`, unless the prerequisite is unknown, left out already, or met at this moment. */
+  skip(name: string, by: string): void {
+    const watch = this.#watches.get(name);
+    if (watch?.isLeftOut === false && watch.told !== 'holds')
+      watch.leaveOut({ reason: `muster skip was run by ${by}`, by });
+  }
+
+  /** Unchanged prerequisites keep their watch and their times. The other watches end. */
+  replace(prerequisites: readonly Prerequisite[]): void {
+    const watches = new Map<string, Watch>();
+    for (const each of prerequisites) {
+      const old = this.#watches.get(each.name);
+      const watch = old && sameContent(old.prerequisite, each) ? old : new Watch(this.#context, each);
+      const left = this.#context.done.leftOut.get(each.name);
+      if (left && watch !== old) watch.leaveOut(left);
+      watches.set(each.name, watch);
+    }
+    Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
+    this.#watches = watches;
+  }
+
+  /** Ends all watches without reporting anything. */
+  abandon(): void {
+    Watch.end(this.#watches.values());
+  }
+
+  observationOf(name: string): Observation {
+    return this.#watches.get(name)?.observation ?? notYet;
+  }
+
+  #where(test: (watch: Watch) => boolean): Watch[] {
+    return [...this.#watches.values()].filter(test);
+  }
 }
 
-// Pure: what a file that was read again means for a run that waits.
-
-export interface Changes {
-  readonly added: readonly string[];
-  readonly changed: readonly string[];
-  readonly removed: readonly string[];
-}
-
-export function changesBetween(before: readonly Prerequisite[], after: readonly Prerequisite[]): Changes {
-  const old = new Map(before.map(each => [each.name, each]));
-  const names = new Set(after.map(({ name }) => name));
-  return {
-    added: after.filter(({ name }) => !old.has(name)).map(({ name }) => name),
-    changed: after.filter(each => isAnother(old.get(each.name), each)).map(({ name }) => name),
-    removed: before.map(({ name }) => name).filter(name => !names.has(name)),
-  };
-}
-
-/**
- * The keys that a run in progress cannot take over: what follows the gate was looked at and asked for when the run began.
- * With any of them changed the file is not taken over at all, never half of it.
- */
-export function needsNewRun(before: Config, after: Config): readonly string[] {
-  const keys = ['services', 'stack'] as const;
-  return keys.filter(key => JSON.stringify(before[key]) !== JSON.stringify(after[key]));
-}
-
-function sameContent(one: Prerequisite, other: Prerequisite): boolean {
-  // Both come from the same reader: plain data, its keys in the same order.
-  return JSON.stringify(one) === JSON.stringify(other);
-}
-
-function isAnother(before: Prerequisite | undefined, after: Prerequisite): boolean {
-  return before !== undefined && !sameContent(before, after);
-}
+/** Compares parts of two files. Both come from the same reader, so they are plain data with keys in the same order. */
+export const sameContent = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/engine/context.ts';
-import { stackOf, type Stack } from '../../src/engine/preflight.ts';
+import { stackOf, type RunContext, type Stack } from '../../src/engine/context.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';
 

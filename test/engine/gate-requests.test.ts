@@ -3,7 +3,7 @@ import { Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { openGate } from '../../src/engine/gate.ts';
 import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import type { JobEnd, UnitDetails } from '../../src/systemd/systemd.ts';
+import type { JobEnd } from '../../src/systemd/systemd.ts';
 
 test('a target that was asked for counts as queued before systemd has told of its job, until the job has ended', async () => {
   const target = 'resource-agents-deps.target';
@@ -15,7 +15,10 @@ test('a target that was asked for counts as queued before systemd has told of it
   };
   const clock = createVirtualClock();
   const wakeup = new Wakeup();
+  const pacemaker = { after: ['corosync.service', target], requires: [], bindsTo: [] };
   const context = {
+    identity: { trigger: 'manual' },
+    done: { facts: new Map([['pacemaker.service', pacemaker]]) },
     board,
     config: { services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }], stopAfterPacemaker: [] },
     ports: { systemd: { start: () => Promise.resolve({ job: { id: 7, ended } }) } },
@@ -24,9 +27,8 @@ test('a target that was asked for counts as queued before systemd has told of it
     emit: () => undefined,
     dryRun: false,
   } as unknown as RunContext;
-  const pacemaker = { after: ['corosync.service', target] } as unknown as UnitDetails;
 
-  const gate = await openGate(context, new Map([['pacemaker.service', pacemaker]]));
+  const gate = await openGate(context);
   expect(gate.blockers()).toEqual([`${target}/start`]);
   end({} as JobEnd);
   await ended;

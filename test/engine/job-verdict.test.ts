@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { judgeJobEnd, judgeRefusal } from '../../src/engine/job.ts';
-import { describeFall, hasFallen } from '../../src/engine/verify-service.ts';
+import { describeFall, hasFallen } from '../../src/engine/verify.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 import type { ServiceDetails, UnitCondition, UnitDetails } from '../../src/systemd/systemd.ts';

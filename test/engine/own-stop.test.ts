@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/engine/context.ts';
-import { outlastStops } from '../../src/engine/job.ts';
+import { defaultService } from '../../src/config/read-entries.ts';
+import { Progress, type RunContext } from '../../src/engine/context.ts';
+import { Start } from '../../src/engine/start-service.ts';
 import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
-import type { Job, JobRequest } from '../../src/systemd/systemd.ts';
 
 const message =
   "Transaction for pacemaker.service/start is destructive (corosync.service has 'stop' job queued, but 'start' is included in transaction).";
@@ -14,25 +14,25 @@ test.each([
   ['of before this run: it is over once that has stopped', [], 'asked for again'],
 ])('a start that stands against the stop of a corosync %s', async (_, started, what) => {
   const clock = createVirtualClock();
+  const ended = Promise.resolve({ result: 'done', unit: { activeState: 'active' } });
+  const answers = [{ refused: { error: 'TransactionIsDestructive', message } }, { job: { id: 7, ended } }];
+  const done = new Progress();
+  for (const unit of started) done.started.add(unit);
   const systemd = {
+    start: () => Promise.resolve(answers.shift()),
     systemState: () => Promise.resolve('running'),
     settings: () => Promise.resolve(undefined),
     list: () => Promise.resolve([{ job: undefined }]),
   };
   const context = {
-    done: { requested: new Set(), started: new Set(started) },
+    done,
+    config: { deadline: 60_000 },
     ports: { systemd, clock, files: createVirtualFiles() },
-    board: { onChange: () => undefined, follow: () => Promise.resolve() },
+    board: { get: () => undefined, when: () => undefined, onChange: () => undefined, follow: () => Promise.resolve() },
     stop: new Stop(),
     over: new AbortController().signal,
     emit: () => undefined,
   } as unknown as RunContext;
-  const refused: JobRequest = { refused: { error: 'TransactionIsDestructive', message } };
-  const asking = {
-    ask: () => Promise.resolve({ job: {} as Job }),
-    queue: { left: 60_000 },
-    whyNotAgain: () => Promise.resolve(undefined),
-  };
-  const end = await clock.run(outlastStops(context, 'pacemaker.service', refused, asking));
-  expect('job' in end ? 'asked for again' : 'given up').toBe(what);
+  const end = await clock.run(new Start(context, defaultService('pacemaker.service')).run());
+  expect(end === 'active' ? 'asked for again' : 'given up').toBe(what);
 });

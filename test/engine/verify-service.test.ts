@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Service } from '../../src/config/config.ts';
 import type { RunContext } from '../../src/engine/context.ts';
-import { verifyService } from '../../src/engine/verify-service.ts';
+import { Stop } from '../../src/engine/stop.ts';
+import { Verification } from '../../src/engine/verify.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { plainUnit } from '../support/unit-details.ts';
 
@@ -14,13 +15,19 @@ test('a daemon that has answered and is down since is ready only once it is up a
     ports: { clock },
     board: {
       get: () => (clock.now() < 1000 ? restarts : { ...restarts, activeState: 'active' }),
-      onChange: () => undefined,
+      when: () => undefined,
     },
+    probes: { readiness: () => undefined },
+    examiner: { findObstacles: () => Promise.resolve([]) },
+    stop: new Stop(),
+    over: new AbortController().signal,
     emit: () => undefined,
   } as unknown as RunContext;
   // Muster knows nothing of it, so that each look finds it ready.
   const service = { unit: 'site.service', readyTimeout: 60_000 } as Service;
-  const proof = verifyService(context, { service, giveUpAt: 60_000 }, new AbortController().signal, () => undefined);
-  expect(await clock.run(proof)).toEqual({ is: 'ready' });
+  const verification = new Verification(context, context.over);
+  verification.begin(service);
+  expect(await clock.run(verification.finish(0))).toEqual({ failed: [], obstacles: [] });
+  expect([...context.done.ready]).toEqual(['site.service']);
   expect(clock.now()).toBe(1000);
 });

@@ -12,7 +12,7 @@ describe('a loop that sleeps till something changes', () => {
     const clock = createVirtualClock();
     const wakeup = new Wakeup();
     const stop = new AbortController();
-    const next = (at?: number) => wakeup.next(clock, at, stop.signal).then(() => clock.now());
+    const next = (at = Infinity) => wakeup.next(clock, at, stop.signal).then(() => clock.now());
     return { clock, wakeup, stop, next };
   }
 

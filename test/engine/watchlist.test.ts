@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { Progress, type RunContext } from '../../src/engine/context.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
-import { createWatchlist } from '../../src/engine/watchlist.ts';
+import { Stop } from '../../src/engine/stop.ts';
+import { Watchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { event, prerequisiteOf, type NeedOptions } from './support/needs.ts';
@@ -11,14 +13,15 @@ const unmet: Observation = { status: 'unmet', reason: 'not there' };
 /** Conditions that tell what the test says, when it says it. */
 function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: number; readonly look?: Observation }>) {
   const clock = createVirtualClock();
-  const over = new AbortController();
+  const all = new Set(Object.keys(declared));
   const told: RunEventBody[] = [];
   const tellers = new Map<string, (observation: Observation) => void>();
   const looks: string[] = [];
   let changes = 0;
-  const watchlist = createWatchlist({
-    prerequisites: Object.entries(declared).map(([name, options]) => prerequisiteOf(name, event('lost', options))),
-    conditionOf({ name }): Condition {
+  const prerequisites = Object.entries(declared).map(([name, options]) => prerequisiteOf(name, event('lost', options)));
+  const probes = {
+    condition({ settings }: { settings: { path: string } }): Condition {
+      const name = settings.path.replace('/needs/', '');
       const { freshFor, look = met } = declared[name] ?? {};
       return {
         freshFor,
@@ -32,15 +35,19 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
         },
       };
     },
-    clock,
-    emit: body => told.push(body),
-    leftOut: new Map(),
-    start: () => Promise.resolve('done'),
-    onChange: () => (changes += 1),
-    signal: over.signal,
-  });
+  };
+  const watchlist = new Watchlist({
+    config: { prerequisites, onUnmet: 'first' },
+    identity: { trigger: 'manual' },
+    probes,
+    ports: { clock },
+    emit: (body: RunEventBody) => told.push(body),
+    done: new Progress(),
+    wakeup: { poke: () => (changes += 1) },
+    stop: new Stop(),
+  } as unknown as RunContext);
   const tell = (name: string, observation: Observation) => tellers.get(name)?.(observation);
-  const judge = () => watchlist.judge(60_000, 'first').verdict.is;
+  const judge = () => watchlist.judge(60_000, all).verdict.is;
   const lines = () =>
     told
       .splice(0)
@@ -52,7 +59,7 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
     judge,
     lines,
     looks,
-    over,
+    all,
     changes: () => changes,
     watched: () => [...tellers.keys()],
   };
@@ -127,7 +134,7 @@ describe('what is told', () => {
 
 describe('old looks', () => {
   test('only polled ones that are met and old are looked at again, all at the same time', async () => {
-    const { clock, watchlist, judge, tell, looks, over } = listOf({
+    const { clock, watchlist, judge, tell, looks, all } = listOf({
       event: {},
       fresh: { freshFor: 5000 },
       old: { freshFor: 2000 },
@@ -137,20 +144,20 @@ describe('old looks', () => {
     for (const name of ['event', 'fresh', 'old']) tell(name, met);
     tell('unmet', unmet);
     await clock.advance(2000);
-    expect(await watchlist.refresh(over.signal, clock.now())).toBe(false);
+    expect(await watchlist.refresh(clock.now(), all)).toBe(false);
     await clock.advance(1);
-    expect(await watchlist.refresh(over.signal, clock.now())).toBe(true);
+    expect(await watchlist.refresh(clock.now(), all)).toBe(true);
     expect(looks).toEqual(['old']);
-    expect(await watchlist.refresh(over.signal, clock.now())).toBe(false);
+    expect(await watchlist.refresh(clock.now(), all)).toBe(false);
   });
 
   test('what they say now counts', async () => {
-    const { clock, watchlist, judge, tell, over } = listOf({ a: { freshFor: 2000, look: unmet } });
+    const { clock, watchlist, judge, tell, all } = listOf({ a: { freshFor: 2000, look: unmet } });
     judge();
     tell('a', met);
     expect(judge()).toBe('holds');
     await clock.advance(2001);
-    await watchlist.refresh(over.signal, clock.now());
+    await watchlist.refresh(clock.now(), all);
     expect(judge()).toBe('waiting');
   });
 });
@@ -172,8 +179,8 @@ describe('another list', () => {
 
 describe('a single look, for a stack that runs already', () => {
   test('at all that are not watched; met ones are told as met, the others as not waited for', async () => {
-    const { clock, watchlist, lines, looks, over } = listOf({ a: {}, b: { look: unmet } });
-    expect(await clock.run(watchlist.lookOnce(over.signal))).toEqual(['b']);
+    const { clock, watchlist, lines, looks } = listOf({ a: {}, b: { look: unmet } });
+    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual(['b']);
     expect(looks).toEqual(['a', 'b']);
     expect(lines()).toEqual(
       expect.arrayContaining([
@@ -184,13 +191,13 @@ describe('a single look, for a stack that runs already', () => {
   });
 
   test('what is watched is not looked at again, and one met since the last judgement is met', async () => {
-    const { clock, watchlist, judge, tell, lines, looks, over } = listOf({ a: {}, b: {}, c: {} });
+    const { clock, watchlist, judge, tell, lines, looks } = listOf({ a: {}, b: {}, c: {} });
     judge();
     tell('a', met);
     judge();
     tell('b', met);
     tell('c', unmet);
-    expect(await clock.run(watchlist.lookOnce(over.signal))).toEqual(['c']);
+    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual(['c']);
     expect(looks).toEqual([]);
     expect(lines().filter(line => line.startsWith('prerequisite-met'))).toEqual([
       'prerequisite-met a',
@@ -200,9 +207,9 @@ describe('a single look, for a stack that runs already', () => {
   });
 
   test('what is watched and has told nothing yet is looked at: that nobody has seen it does not mean that it is missing', async () => {
-    const { clock, watchlist, judge, lines, looks, over } = listOf({ a: {} });
+    const { clock, watchlist, judge, lines, looks } = listOf({ a: {} });
     judge();
-    expect(await clock.run(watchlist.lookOnce(over.signal))).toEqual([]);
+    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual([]);
     expect(looks).toEqual(['a']);
     expect(lines().map(line => line.split(':')[0])).toEqual([
       'prerequisite-watched a',

@@ -11,6 +11,7 @@ import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
 import type { Cluster, Daemon } from '../../../src/rehearsal/virtual/cluster.ts';
 import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import { defectsOf } from './defects.ts';
 import { isMetAt, prerequisiteOf, type Need } from './needs.ts';
 import { ms, seconds } from './times.ts';
 import { watchPorts, type Request, type WatchfulPorts } from './watchful-ports.ts';
@@ -93,6 +94,7 @@ export async function play(schedule: Schedule): Promise<Played> {
   const world = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: 'quiet', ...schedule });
   const { clock } = world.host;
   let state = initialState;
+  const events: RunEvent[] = [];
   const told: string[] = [];
   const wrongs: string[] = [];
   const watchful: WatchfulPorts = watchPorts(
@@ -114,6 +116,7 @@ export async function play(schedule: Schedule): Promise<Played> {
       sinks: [
         event => {
           state = apply(state, event);
+          events.push(event);
           told.push(lineOf(event));
           if (event.type === 'service-requested') watchful.tellRequested(event.unit);
           schedule.onEvent?.(event, world);
@@ -136,7 +139,7 @@ export async function play(schedule: Schedule): Promise<Played> {
   world.systemd.restoreBus();
   await clock.advance(0);
   expect(wrongs).toEqual([]);
-  expect(state.defects).toEqual([]);
+  expect(defectsOf(events)).toEqual([]);
   expect(state.end).toMatchObject({ outcome: result.outcome, exitCode: result.exitCode });
   expect(watchful.leftOpen()).toEqual([]);
   expect(world.host.files.watches).toBe(0);

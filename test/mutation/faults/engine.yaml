@@ -15,59 +15,42 @@ src/engine/job.ts:
   queue-time-per-attempt:
     test: test/engine/starting.test.ts
     means: each attempt may be queued for the whole deadline, so the run outlasts it by as many times
-    code: queue.left -= waited;
+    code: start.queueTime -= waited;
     becomes: ''
   no-start-grace:
     test: test/engine/starting.test.ts
     means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
-    code: limit + startGrace
-    becomes: limit
+    code: ?? Infinity) + startGrace
+    becomes: ?? Infinity)
   cancelled-job-counts-as-requested:
     means: the report of a stopped run names a service as started whose job was taken back
-    code: |-
-      done.requested.delete(unit);
-      emit({ type: 'service-skipped', unit, cause: 'stopped'
-    becomes: "emit({ type: 'service-skipped', unit, cause: 'stopped'"
+    code: done.requested.delete(unit);
+    becomes: ''
   running-job-not-noticed:
     test: test/engine/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
-    code: look(board.get(unit));
-    becomes: ''
+    code: board.when(unit, state => !isInactive(state), runs, listening.signal);
+    becomes: board.onChange(unit, state => isInactive(state) || runs(), listening.signal);
   done-counts-as-active:
     test: test/engine/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
-    code: (end.result === 'done' && finished(end.unit))
+    code: (end.result === 'done' && activeState === 'inactive' && hasRun)
     becomes: end.result === 'done'
   cancelled-is-tried-again:
     test: test/engine/job-verdict.test.ts
     means: muster starts again what an administrator has just stopped
-    code: "  'start-cancelled',\n"
+    code: "'start-cancelled',"
     becomes: ''
   fatal-exit-is-tried-again:
     test: test/engine/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
-    code: "  'ended-for-good',\n"
-    becomes: ''
+    code: ", 'ended-for-good']"
+    becomes: ']'
   rival-outlasted:
     test: test/engine/hopeless.test.ts
     means: muster waits until somebody's other service is up, to stop it for ours
     code: "return job?.type === 'stop' ? job.unit : undefined;"
     becomes: return job?.unit;
-  own-stop-overridden:
-    test: test/engine/own-stop.test.ts
-    means: what an administrator stops while the run starts it comes up again
-    code: if (done.started.has(other))
-    becomes: if (false)
-  outlasted-without-end:
-    test: test/engine/outlast-stops.test.ts
-    means: systemd's refusal is waited for without a limit
-    code: queue.left -= ports.clock.now() - began;
-    becomes: queue.left += 3_600_000;
-  asked-again-unseen:
-    test: test/engine/outlast-stops.test.ts
-    means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const why = await whyNotAgain();
-    becomes: const why = undefined as string | undefined;
   no-stop-check:
     test: test/engine/request-start.test.ts
     means: a daemon is started after the order to stop
@@ -76,63 +59,92 @@ src/engine/job.ts:
   shutdown-missed:
     test: test/engine/shutdown.test.ts
     means: a run by hand goes on starting services while the system goes down
-    code: "if (goesDown && !stop.shuttingDown) stop.request('shutdown');"
+    code: if (activeState === 'inactive' && job) stop.request('shutdown');
     becomes: ''
   shutdown-not-asked-for:
     test: test/engine/shutdown.test.ts
     means: the SIGTERM of a shutdown reads as one of an administrator
-    code: "if (goesDown && !over.aborted) stop.request('shutdown');"
+    code: if (goesDown && !over.aborted) stop.request('shutdown');
     becomes: ''
+  cluster-through-the-back-door:
+    test: test/engine/starts.test.ts
+    means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
+    code: if (cluster !== undefined)
+    becomes: if (false)
+  dry-run-starts-unit:
+    test: test/engine/starts.test.ts
+    means: a dry run starts a unit
+    code: else if (context.dryRun) return 'would-start';
+    becomes: ''
+  queued-job-fails-the-run:
+    test: test/engine/starting.test.ts
+    means: a node whose sbd sleeps longer than the deadline never tries again
+    code: hopeless(detail, 'late')
+    becomes: hopeless(detail, 'failed')
 
 src/engine/wait.ts:
   test: test/engine/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; if (isFirstWait)
-    becomes: if (orders.pending) continue; if (isFirstWait)
+    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
+    becomes: ''
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; if (isFirstWait)
-    becomes: await watchlist.refresh(stop.signal, wokenAt, awaited); if (orders.pending) continue; if (isFirstWait)
+    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
+    becomes: (await this.watchlist.refresh(wokenAt, awaited), true) &&
   blocked-beyond-deadline:
     test: test/engine/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
-    code: "if (isDeadline) return { is: 'ended', ending: await blockedEnding(blockers, context) };"
+    code: if (isDeadline) return blockedEnding(context, jobs);
     becomes: ''
   gate-ignored:
     test: test/engine/gate.test.ts
     means: corosync is started while pacemaker's job would still be queued, and votes alone meanwhile
-    code: if (blockers.length === 0) {
-    becomes: if (true) {
+    code: if (jobs.length > 0) {
+    becomes: if (false) {
   stack-found-up-ignored:
     test: test/engine/found-up.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
-    code: "if (stack !== 'down') return { is: 'found', stack };"
+    code: if (stack !== 'down') return stack;
     becomes: ''
   masked-meanwhile-ignored:
     test: test/engine/stopped.test.ts
     means: a unit that is masked while muster waits is waited for in vain up to the deadline
-    code: "if (hopeless) return { is: 'ended', ending: hopeless };"
+    code: if (hopeless) return hopeless;
     becomes: ''
   wakes-too-late:
     means: a timeout or a `stable` that ends is noticed only at the deadline
-    code: "verdict.is === 'waiting' ? verdict.wakeAt : deadlineAt"
-    becomes: deadlineAt
+    code: verdict.is === 'waiting' ? verdict.wakeAt
+    becomes: verdict.is === 'waiting' ? deadlineAt
   own-wait-skipped:
     test: test/engine/requires.test.ts
     means: a service is started without what it requires
-    code: "await awaitRequired(context, watchlist, service, hasFailed).finally(() => context.orders.accept('none'))"
-    becomes: "({ is: 'go', missing: [] })"
+    code: if (!this.waitsFor(service)) return undefined;
+    becomes: return undefined;
   own-wait-without-fresh-look:
     test: test/engine/requires.test.ts
     means: a service is started on the word of an old poll
-    code: if ((await watchlist.refresh(stop.signal, wokenAt, awaited)) || orders.pending) continue; return
-    becomes: if (orders.pending) continue; return
+    code: (await this.watchlist.refresh(wokenAt, awaited)) ||
+    becomes: ''
   waits-on-after-failure:
     test: test/engine/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
-    code: "if (await hasFailed()) return { is: 'given-up' };"
+    code: if (await earlier.hasFailed())
+    becomes: if (false)
+  deadline-per-wait:
+    test: test/engine/starting.test.ts
+    means: each wait before another attempt of corosync has the whole deadline anew
+    code: this.#spent += ports.clock.now() - began;
     becomes: ''
+  not-hushed:
+    means: what happens to a prerequisite after corosync was requested reads as if the run still waited
+    code: this.watchlist.hush(all);
+    becomes: ''
+  half-a-file:
+    test: test/engine/reload.test.ts
+    means: a reload takes over the prerequisites of a file whose services it cannot take over
+    code: if (keys.length > 0) {
+    becomes: if (false) {
 
 src/engine/context.ts:
   test: test/engine/ending.test.ts
@@ -143,29 +155,23 @@ src/engine/context.ts:
   order-kept-for-later:
     test: test/engine/reload.test.ts
     means: an order that came too late takes effect in another wait, of which nobody spoke
-    code: |-
-      if (!this.#accepts(order)) {
-        this.#refused(order);
-        return;
-      }
-    becomes: ''
+    code: if (this.#accepted.includes(order.is)) {
+    becomes: if (true) {
   order-wakes-nobody:
     test: test/engine/reload.test.ts
     means: muster skip is obeyed when something else happens
-    code: |-
-      this.#queue.push(order);
-      this.#given();
-    becomes: this.#queue.push(order);
+    code: this.#run.wakeup.poke();
+    becomes: ''
   changes-not-told:
     test: test/engine/proved-again.test.ts
     means: a fall is noticed at the next look instead of at once
-    code: for (const listener of listeners) listener(state);
+    code: for (const [listener, its] of listeners) if (its === unit) listener(state);
     becomes: ''
   known-before-state:
     test: test/engine/unit-board.test.ts
     means: a unit counts as known before its first state has come
-    code: const { promise, resolve, reject } = Promise.withResolvers<undefined>(); signal.addEventListener('abort', () => reject(
-    becomes: const { promise, resolve, reject } = Promise.withResolvers<undefined>(); resolve(undefined); signal.addEventListener('abort', () => reject(
+    code: known.set(unit, promise);
+    becomes: known.set(unit, promise); resolve({} as UnitState);
   change-lost:
     test: test/engine/waits.test.ts
     means: what changes while the judge works is not seen until something else changes
@@ -174,45 +180,25 @@ src/engine/context.ts:
   wakeup-timer-not-cleared:
     test: test/engine/waits.test.ts
     means: each wait leaves a timer behind
-    code: timer.abort(new Error('woken'));
-    becomes: ''
+    code: using sleeping = scope();
+    becomes: const sleeping = scope();
+  corosync-alone-missed:
+    test: test/engine/found-stack.test.ts
+    means: a corosync that votes alone is let wait for prerequisites
+    code: "return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';"
+    becomes: return 'down';
+  queued-pacemaker-missed:
+    test: test/engine/found-stack.test.ts
+    means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
+    code: if (manager?.job &&
+    becomes: if (false &&
 
 src/engine/ending.ts:
   test: test/engine/waits.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
-    code: |-
-      held: 3,
-      broken: 4,
-    becomes: |-
-      held: 4,
-      broken: 3,
-
-src/engine/verify-service.ts:
-  test: test/engine/fall.test.ts
-  restart-counts-as-fall:
-    means: a daemon that systemd is about to start again counts as lost
-    code: if (state === undefined || restartIsDue(state)) return false;
-    becomes: if (state === undefined) return false;
-  queued-start-counts-as-fall:
-    means: a daemon between its end and its new start counts as lost
-    code: state.activeState === 'inactive' && state.job === undefined
-    becomes: state.activeState === 'inactive'
-  ready-though-down:
-    test: test/engine/verify-service.test.ts
-    means: a daemon that answered and is gone counts as working
-    code: looked.status === 'met' && isUp(board.get(unit))
-    becomes: looked.status === 'met'
-  looks-on-after-fall:
-    test: test/engine/lone-corosync.test.ts
-    means: a daemon that went down is looked at until its time is up
-    code: "if (hasFallen(details)) return { is: 'failed', ...describeFall(details) };"
-    becomes: ''
-  ready-timeout-ignored:
-    test: test/engine/diagnosing.test.ts
-    means: a pacemaker that never joins is waited for without end
-    code: if (clock.now() >= giveUpAt) {
-    becomes: if (false) {
+    code: 'held: 3, broken: 4,'
+    becomes: 'held: 4, broken: 3,'
 
 src/engine/gate.ts:
   test: test/engine/gate.test.ts
@@ -240,11 +226,10 @@ src/engine/gate.ts:
     means: a dry run changes the system
     code: if (dryRun || isUp(state)
     becomes: if (isUp(state)
-
   what-stops-is-not-seen:
     test: test/engine/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
-    code: '...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),'
+    code: ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
     becomes: ''
 
 src/engine/judge.ts:
@@ -267,21 +252,21 @@ src/engine/judge.ts:
     becomes: timeoutAt
   optional-counts-as-required:
     means: a node stays down for what it does not need
-    code: const required = [...counted].filter(standing => standing.required);
-    becomes: const required = [...counted];
+    code: const required = counted.filter(standing => standing.required);
+    becomes: const required = counted;
   optional-not-waited-for:
     means: an optional prerequisite is not given its time
-    code: const open = [...counted].filter(standing => {
-    becomes: const open = required.filter(standing => {
+    code: const anyOpen = counted.some(
+    becomes: const anyOpen = required.some(
   all-as-first:
     means: '`onUnmet: all` tells only the first that is unmet'
-    code: (open.length === 0 || (onUnmet === 'first' && firstLooksUntil === undefined))
+    code: (!anyOpen || (onUnmet === 'first' && firstLooksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
     test: test/engine/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
-    code: return !standing.required && (point?.is === 'broken' || point?.is === 'late');
-    becomes: return false;
+    code: '|| (!one?.required && isGivenUp(point?.is))'
+    becomes: ''
   left-out-holds-back:
     test: test/engine/left-out.test.ts
     means: what an administrator left out is waited for all the same
@@ -298,8 +283,8 @@ src/engine/judge.ts:
   unawaited-decide:
     test: test/engine/requires.test.ts
     means: what only pcsd requires holds up corosync
-    code: standings.filter(({ awaited }) => awaited !== false)
-    becomes: standings
+    code: all.filter(({ awaited }) => awaited !== false)
+    becomes: all
 
 src/engine/stop-in-order.ts:
   test: test/engine/lone-corosync.test.ts
@@ -324,12 +309,12 @@ src/engine/stop-in-order.ts:
   restart-not-awaited:
     test: test/engine/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
-    code: const onItsWay = mayRun(states[1]) && !isUp(states[1]) && states[1]?.activeState !== 'inactive';
+    code: const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
     becomes: const onItsWay = false;
   own-start-not-cancelled:
     test: test/engine/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
-    code: "if (own?.job?.type === 'start') await ports.systemd.cancel(own.job.id);"
+    code: if (job?.type === 'start') await ports.systemd.cancel(job.id);
     becomes: ''
   setting-ignored:
     test: test/engine/verifying.test.ts
@@ -337,77 +322,77 @@ src/engine/stop-in-order.ts:
     code: const leftAlone = config.stack.stopLoneCorosync
     becomes: const leftAlone = true
 
-src/engine/preflight.ts:
-  test: test/engine/found-stack.test.ts
+src/engine/proceed.ts:
+  test: test/engine/waiting.test.ts
   kernel-condition-not-read:
     test: test/engine/hopeless.test.ts
     means: a node booted with `nocluster` waits half an hour to hear that it may not join
-    code: '?? (await heldByKernel(details, context))'
-    becomes: ''
-  corosync-alone-missed:
-    means: a corosync that votes alone is let wait for prerequisites
-    code: "return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';"
-    becomes: return 'down';
-  queued-pacemaker-missed:
-    means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
-    code: if (isOnItsWay(manager)) return 'starting';
-    becomes: ''
-
-src/engine/proceed.ts:
-  test: test/engine/waiting.test.ts
-  deadline-per-wait:
-    test: test/engine/starting.test.ts
-    means: each wait before another attempt of corosync has the whole deadline anew
-    code: spent += ports.clock.now() - began;
-    becomes: ''
-  not-hushed:
-    means: what happens to a prerequisite after corosync was requested reads as if the run still waited
-    code: if (waited.is === 'go') watchlist.hush(atTheGate);
-    becomes: ''
+    code: const why = condition && whyKeptByKernel(condition);
+    becomes: const why = undefined;
   watches-outlive-the-wait:
     means: every poll goes on while the run ends
-    code: watchlist.abandon();
+    code: waits.watchlist.abandon();
     becomes: ''
-  half-a-file:
-    test: test/engine/reload.test.ts
-    means: a reload takes over the prerequisites of a file whose services it cannot take over
-    code: if (keys.length > 0) {
-    becomes: if (false) {
 
 src/engine/verify.ts:
   test: test/engine/proved-again.test.ts
+  restart-counts-as-fall:
+    test: test/engine/fall.test.ts
+    means: a daemon that systemd is about to start again counts as lost
+    code: if (state === undefined || restartIsDue(state)) return false;
+    becomes: if (state === undefined) return false;
+  queued-start-counts-as-fall:
+    test: test/engine/fall.test.ts
+    means: a daemon between its end and its new start counts as lost
+    code: state.activeState === 'inactive' && state.job === undefined
+    becomes: state.activeState === 'inactive'
+  ready-though-down:
+    test: test/engine/verify-service.test.ts
+    means: a daemon that answered and is gone counts as working
+    code: status === 'met' && isUp(board.get(unit))
+    becomes: status === 'met'
+  looks-on-after-fall:
+    test: test/engine/lone-corosync.test.ts
+    means: a daemon that went down is looked at until its time is up
+    code: if (hasFallen(details)) return describeFall(details);
+    becomes: ''
+  ready-timeout-ignored:
+    test: test/engine/diagnosing.test.ts
+    means: a pacemaker that never joins is waited for without end
+    code: if (clock.now() >= giveUpAt) break;
+    becomes: ''
   proof-outlives-restart:
     means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
-    code: "proof.is === 'ready' && !hasFallen(board.get(unit)) && falls.has(unit)"
+    code: isReady(check) && check.wentDown && !hasFallen(board.get(check.unit))
     becomes: 'false'
   fall-not-told:
     means: a service that systemd starts again is told as ready all the while
-    code: "emit({ type: 'service-observed', unit, status: 'unmet', reason });"
+    code: "this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });"
     becomes: ''
   proved-once-more-only:
     means: what goes down while another one is proved again counts as ready
-    code: if (again.size === 0) return all;
-    becomes: if (again.size === 0 || all !== proved) return all;
+    code: while (checks.some(restarts))
+    becomes: if (checks.some(restarts))
   optional-ends-waits:
     test: test/engine/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
-    code: if (is === 'ready' || !service.required) return;
-    becomes: if (is === 'ready') return;
+    code: check.required && check.result !== undefined
+    becomes: check.result !== undefined
   fall-after-ready-ignored:
     test: test/engine/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
-    code: const result = await recheck(context, service.unit, proof);
-    becomes: const result = proof;
+    code: const fall = isReady(check) && (await this.#fallOf(check));
+    becomes: const fall = false;
   lost-corosync-unheard:
     test: test/engine/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
-    code: '[abandoned.signal, corosyncLost.signal]'
-    becomes: '[abandoned.signal]'
+    code: 'unit === pacemaker ? [lost.signal] : []'
+    becomes: '[]'
   verification-not-abandoned:
     test: test/engine/verifying.test.ts
     means: looks at the daemons go on after the verdict
-    code: "abandon: () => abandoned.abort(new Error('abandoned')),"
-    becomes: 'abandon: () => undefined,'
+    code: this.#abandoned = abandoned;
+    becomes: this.#abandoned = context.over;
 
 src/engine/run.ts:
   test: test/engine/outlast-stops.test.ts
@@ -428,67 +413,61 @@ src/engine/run.ts:
   findings-not-awaited:
     test: test/engine/ending.test.ts
     means: the report comes without its findings
-    code: await Promise.all([told.begin(), publisher.end(context, ending)]);
-    becomes: await publisher.end(context, ending);
+    code: Promise.all([inquiry.findings(),
+    becomes: Promise.all([[],
 
 src/engine/start-in-order.ts:
   test: test/engine/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: |-
-      : failedStart(unit, result);
-      break;
-    becomes: ': failedStart(unit, result);'
+    code: else lacking.push(result); if (failure) break;
+    becomes: else lacking.push(result);
   retry-without-gate:
     test: test/engine/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: 'unit === corosync ? beforeRetry : undefined'
-    becomes: undefined
+    code: new Start(context, service, waits, together)
+    becomes: new Start(context, service, undefined, together)
   last-service-not-verified:
     test: test/engine/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
-    code: |-
-      verifyPrevious();
-      return verdict(
-    becomes: return verdict(
+    code: return failure; verifyPrevious();
+    becomes: return failure;
   below-pacemaker-started:
     means: muster starts a corosync below a pacemaker that runs without it
     code: if (downBelow) return downBelow;
     becomes: ''
 
-src/engine/start-prerequisite.ts:
-  test: test/engine/starts.test.ts
-  cluster-through-the-back-door:
-    means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
-    code: if (cluster !== undefined) {
-    becomes: if (false) {
-  dry-run-starts-unit:
-    means: a dry run starts a unit
-    code: if (context.dryRun) return 'would-start';
-    becomes: ''
-
 src/engine/start-service.ts:
   test: test/engine/starting.test.ts
+  own-stop-overridden:
+    test: test/engine/own-stop.test.ts
+    means: what an administrator stops while the run starts it comes up again
+    code: if (done.started.has(other))
+    becomes: if (false)
+  outlasted-without-end:
+    test: test/engine/outlast-stops.test.ts
+    means: systemd's refusal is waited for without a limit
+    code: this.queueTime -= ports.clock.now() - began;
+    becomes: this.queueTime += 3_600_000;
+  asked-again-unseen:
+    test: test/engine/outlast-stops.test.ts
+    means: corosync is asked for again though a prerequisite was lost while something stopped
+    code: const why = await this.#whyNotAgain();
+    becomes: const why = undefined as string | undefined;
   asked-for-apart:
     test: test/engine/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
-    code: both?.request() ?? requestStart(context, unit)
-    becomes: requestStart(context, unit)
-  queued-job-fails-the-run:
-    means: a node whose sbd sleeps longer than the deadline never tries again
-    code: "if (result === 'queue-timeout') return { is: 'hopeless', outcome: 'late', detail };"
-    becomes: "if (result === 'queue-timeout') return { is: 'hopeless', outcome: 'failed', detail };"
+    code: both?.request() ?? requestStart(
+    becomes: requestStart(
   stack-of-others-stopped:
     test: test/engine/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
-    code: |-
-      done.attempts.delete(unit);
-          return { is: 'active'
-    becomes: "return { is: 'active'"
+    code: done.attempts.delete(unit); return 'active';
+    becomes: return 'active';
   retry-not-awaited:
     means: another attempt does not wait for the gate
-    code: unmet = (await beforeRetry?.())?.ending;
-    becomes: void beforeRetry?.();
+    code: this.#unmet = await this.#waits?.beforeRetry();
+    becomes: void this.#waits?.beforeRetry();
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(unit);
@@ -509,22 +488,22 @@ src/engine/start-service.ts:
     becomes: ''
   one-attempt-more:
     means: more starts than the file allows
-    code: service.attempts - 1
-    becomes: service.attempts
+    code: 'retries: attempts - 1'
+    becomes: 'retries: attempts'
   hopeless-tried-again:
     test: test/engine/hopeless.test.ts
     means: a masked unit is asked for again and again
-    code: "|| error.verdict.is === 'hopeless'"
-    becomes: ''
+    code: new AbortError(new AttemptFailed(failure))
+    becomes: new AttemptFailed(failure)
   pacemaker-pulls-corosync-in:
     test: test/engine/hopeless.test.ts
     means: another attempt of pacemaker brings up a corosync that nobody has looked at
-    code: unit !== corosync && !service.evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync))
+    code: unit !== corosync && !evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync))
     becomes: 'false'
   found-active-started:
     test: test/engine/found-up.test.ts
     means: what is up already is asked for, and told as started by this run
-    code: if (isUp(board.get(unit)) && together?.holds(unit) !== true) {
+    code: if (isUp(board.get(unit)) && !this.#together?.holds(unit)) {
     becomes: if (false) {
   pacemaker-without-corosync:
     test: test/engine/hopeless.test.ts
@@ -534,7 +513,7 @@ src/engine/start-service.ts:
   condition-of-the-site-ignored:
     test: test/engine/start-together.test.ts
     means: pacemaker is started though a condition may skip corosync
-    code: '&& own.conditions.every(isChecked)'
+    code: '&& isNeverSkipped'
     becomes: ''
 
 src/engine/state.ts:
@@ -591,53 +570,49 @@ src/engine/watchlist.ts:
   late-news-believed:
     test: test/engine/gate.test.ts
     means: corosync starts although a mount has just hidden what was waited for
-    code: if (catchUp) await untilAborted(catchUp(), lookSignal);
+    code: if (catchUp) await untilAborted(catchUp(), stop.signal);
     becomes: ''
   looks-for-ever:
     test: test/engine/gate.test.ts
     means: two slow looks make each other old, and the start never comes
-    code: ' && item.lookedAt < since'
+    code: '&& this.#seen.at < since'
     becomes: ''
   met-since-kept-on-loss:
     means: what flaps counts as stable
-    code: |-
-      item.metSince = undefined;
-      item.lostBy
-    becomes: item.lostBy
+    code: this.#metSince = undefined;
+    becomes: ''
   stable-begins-anew:
     test: test/engine/waiting.test.ts
     means: each poll that finds it met starts `stable` again, so that it never holds
-    code: item.metSince ??= clock.now();
-    becomes: item.metSince = clock.now();
+    code: this.#metSince ??=
+    becomes: this.#metSince =
   freshness-turned-round:
     means: fresh observations are looked at again, old ones are believed
-    code: clock.now() - lookedAt > freshFor
-    becomes: clock.now() - lookedAt < freshFor
+    code: this.#seen.at > freshFor
+    becomes: this.#seen.at < freshFor
   change-wakes-nobody:
     means: what is met is noticed at the deadline
-    code: if (isNews) options.onChange();
+    code: if (isNews) wakeup.poke();
     becomes: ''
   after-ignored:
     means: a mount is tried before its server answers
-    code: if (settled) begin(item);
-    becomes: begin(item);
+    code: '&& one.prerequisite.after.every(isPast)'
+    becomes: ''
   watched-before-started:
     test: test/engine/starts.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
-    code: const begun = Promise.all(starts.map(unit => options.start(unit, note, ended))).then(async started => {
-    becomes: watch(); const begun = Promise.all(starts.map(unit => options.start(unit, note, ended))).then(async started => {
+    code: else this.#start(
+    becomes: else watch(), this.#start(
   watched-for-ever:
     test: test/engine/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends
-    code: |-
-      endWatches(others);
-      for (const { prerequisite, hushed, told } of others) {
-    becomes: for (const { prerequisite, hushed, told } of others) {
+    code: Watch.end(others); const reason
+    becomes: const reason
   reload-begins-anew:
     means: a reload of the file forgets since when the unchanged ones have been met, and their timeouts begin again
-    code: if (item && sameContent(item.prerequisite, prerequisite)) return item;
-    becomes: ''
+    code: old && sameContent(old.prerequisite, each)
+    becomes: 'false'
   removed-is-watched-on:
     means: what is not in the file any more is polled until the run ends
-    code: endWatches([...before.values()].filter(item => !items.includes(item)));
+    code: Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
     becomes: ''

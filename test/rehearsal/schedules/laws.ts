@@ -6,6 +6,7 @@ import type { Rehearsal } from '../../../src/rehearsal/rehearse.ts';
 import { metAtOnce, type Course, type Scenario } from '../../../src/rehearsal/scenario.ts';
 import type { VirtualRequest } from '../../../src/rehearsal/virtual/systemd.ts';
 import { criticalChain } from '../../../src/report/critical-chain.ts';
+import { defectsOf } from '../../engine/support/defects.ts';
 
 export interface Evidence extends Rehearsal {
   readonly config: Config;
@@ -18,7 +19,7 @@ const corosync = 'corosync.service';
 const pacemaker = 'pacemaker.service';
 
 export const laws: Readonly<Record<string, Law>> = {
-  'every event is legal in the state it comes in': ({ report }) => report.defects[0],
+  'every event is legal in the state it comes in': ({ report }) => defectsOf(report.events)[0],
 
   'the critical chain covers the run without gap or overlap': ({ report }) => {
     let until = 0;
