@@ -1,92 +1,107 @@
+/** The only importer of dbus-next. That name is an alias of `@jellybrick/dbus-next`, since upstream is unmaintained. */
+import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { Message, MessageType, sessionBus } from 'dbus-next';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
+import { SystemdError, type Patience, type Refusal } from './systemd.ts';
 
-export interface BusCall {
-  readonly destination: string;
-  readonly path: string;
-  readonly interface: string;
-  readonly member: string;
-  readonly signature?: string;
-  readonly body?: readonly unknown[];
-}
+export type BusCall = Pick<Message, 'destination' | 'path' | 'interface' | 'member' | 'signature' | 'body'>;
+export type BusSignal = Pick<Message, 'sender' | 'path' | 'interface' | 'member' | 'body'>;
+type MessageBus = ReturnType<typeof sessionBus>;
 
-export interface BusSignal {
-  readonly sender: string;
-  readonly path: string;
-  readonly interface: string;
-  readonly member: string;
-  readonly body: readonly unknown[];
-}
-
-export type BusAnswer =
+/** `lost`: the connection or systemd went away before the answer. The call may have been carried out or not. */
+export type CallEnd =
   | { readonly kind: 'reply'; readonly sender: string; readonly body: readonly unknown[] }
-  | { readonly kind: 'error'; readonly sender: string; readonly name: string; readonly message: string };
+  | { readonly kind: 'error'; readonly sender: string; readonly refused: Refusal }
+  | { readonly kind: 'lost' | 'timeout' | 'closed' | 'withdrawn'; readonly error: Error };
 
-export interface BusEvents {
-  signal(signal: BusSignal): void;
-  /** The connection failed or was ended by the other side: told once, after which nothing more comes from it. */
-  closed(reason: string): void;
+export interface SendOptions {
+  /** It goes before all that waits, and past the limit of calls in flight. Other calls are repeated when `lost`. */
+  readonly isUrgent?: boolean;
+  /** The call is not sent once this has fired. */
+  readonly signal?: AbortSignal | undefined;
+  /** The answer costs systemd seconds on a busy machine. */
+  readonly isCostly?: boolean;
 }
+
+interface Pending extends SendOptions {
+  readonly call: BusCall;
+  readonly settle: (end: CallEnd) => void;
+  readonly expiry: NodeJS.Timeout;
+  resend?: NodeJS.Timeout;
+}
+
+export const systemBusSocket = '/run/dbus/system_bus_socket';
+/** dbus-daemon drops us at 128 replies outstanding. */
+const maxInFlight = 64;
+const reconnectDelay = { first: 10, longest: 500 };
+/** How soon to repeat a call if systemd was not on the bus, because it was re-executing itself. */
+const absentDelay: Milliseconds = 20;
+/** The bus works, but systemd is not on it, or left it with our call unanswered. */
+const absence = /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
 
 /**
- * One connection to one bus, on the low level of dbus-next: no introspection, no proxies (they lose signals when systemd
- * re-executes). Replies and signals arrive in the order in which they were sent, so a reply is
- * handled before any later signal. Calls may be sent at once: they are written as soon as the bus has
- * authenticated us.
+ * A connection to the bus that comes back. Calls made while it is away wait for it, up to their timeout. It uses no
+ * introspection and no proxies, which lose signals when systemd re-executes. Replies and signals are handled in the
+ * order of the wire.
  */
-export class BusConnection {
-  readonly #bus: ReturnType<typeof sessionBus>;
-  readonly #events: BusEvents;
-  readonly #pending = new Map<number, (answer: BusAnswer) => void>();
-  readonly #inbox: Message[] = [];
+export abstract class BusConnection {
+  readonly #socket: string;
+  readonly #patience: Patience;
+  readonly #pending = new Set<Pending>();
+  /** By serial. */
+  readonly #sent = new Map<number, Pending>();
+  #queue: Pending[] = [];
+  #bus: MessageBus | undefined;
   #stream: Duplex | undefined;
-  #draining = false;
+  #reconnect: NodeJS.Timeout | undefined;
+  #delay: Milliseconds = 0;
+  /** On this connection, and on any so far. */
+  #answered = false;
+  #everAnswered = false;
+  #lastFailure = 'no answer yet';
   #closed = false;
 
-  constructor(socketPath: string, events: BusEvents) {
-    this.#events = events;
-    this.#bus = sessionBus({ busAddress: `unix:path=${socketPath}`, authMethods: ['EXTERNAL'] });
-    this.#bus.on('error' as 'connect', ((error: unknown) => this.#down(messageOf(error))) as () => void);
-    this.#bus.on('message', message => {
-      this.#inbox.push(message);
-      this.#drain();
-    });
-    void this.#watchStream();
+  constructor(socket: string, patience: Patience) {
+    this.#socket = socket;
+    this.#patience = patience;
   }
 
-  /** Calls that have no answer yet. */
-  get inFlight(): number {
-    return this.#pending.size;
+  /** Urgent calls made in here are the first of a new connection. They leave once the bus has authenticated us. */
+  protected abstract opened(): void;
+  protected abstract signalled(signal: BusSignal): void;
+
+  get isConnected(): boolean {
+    return this.#bus !== undefined;
   }
 
-  /**
-   * Sends in this very tick when the connection is up. `settle` gets the answer, or nothing at all when the connection
-   * closes first. Returns the serial, for `forget`.
-   */
-  send(call: BusCall, settle: (answer: BusAnswer) => void): number {
-    const serial = this.#bus.newSerial();
-    const message = new Message({
-      serial,
-      destination: call.destination,
-      path: call.path,
-      interface: call.interface,
-      member: call.member,
-      signature: call.signature ?? '',
-      body: [...(call.body ?? [])],
-    });
-    this.#pending.set(serial, settle);
-    // MessageBus.call() would settle a promise later than the signals of the same chunk: hence send() and our own table.
-    if (this.#stream === undefined || this.#stream.writable) this.#bus.send(message);
-    return serial;
+  open(): void {
+    const bus = sessionBus({ busAddress: `unix:path=${this.#socket}`, authMethods: ['EXTERNAL'] });
+    this.#bus = bus;
+    this.#answered = false;
+    bus.on('error' as 'connect', (error?: unknown) => this.#lost(bus, messageOf(error)));
+    bus.on('message', message => contain(() => this.#receive(bus, message)));
+    void this.#watchStream(bus);
+    this.opened();
+    this.#flush();
   }
 
-  /** Ignores the answer to this call. */
-  forget(serial: number): void {
-    this.#pending.delete(serial);
+  /** Writes to the socket in this very tick if the connection is up and nothing is ahead. Calls `settle` once. */
+  submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
+    const timeout = this.#patience[this.#everAnswered ? 'later' : 'first'] * (options.isCostly ? 4 : 1);
+    const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
+    const pending: Pending = { ...options, call, settle, expiry };
+    this.#pending.add(pending);
+    if (this.#closed) this.#abandon(pending, 'closed');
+    else if (options.isUrgent && this.#bus) this.#transmit(this.#bus, pending);
+    else {
+      this.#queue.push(pending);
+      this.#flush();
+    }
   }
 
-  /** Everything that is sent by `work` leaves in one write. */
+  /** Everything that `work` sends leaves in one write. */
   batch<T>(work: () => T): T {
     const stream = this.#stream;
     stream?.cork();
@@ -97,60 +112,127 @@ export class BusConnection {
     }
   }
 
-  /** Closes without telling `closed`. */
   close(): void {
     this.#closed = true;
-    this.#pending.clear();
-    this.#inbox.length = 0;
-    this.#stream?.destroy();
+    clearTimeout(this.#reconnect);
+    this.#hangUp();
+    for (const pending of this.#pending) this.#abandon(pending, 'closed');
   }
 
-  /**
-   * dbus-next tells nothing of a connection that the other side ends: only the stream does, and only by `close`. The
-   * stream is created a few microtasks after the bus object.
-   */
-  async #watchStream(): Promise<void> {
-    const holder = (this.#bus as unknown as { _connection: { stream?: Duplex } })._connection;
+  /** If the other side ends the connection, only the stream says so. dbus-next creates it a few microtasks late. */
+  async #watchStream(bus: MessageBus): Promise<void> {
+    const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
     for (let turn = 0; turn < 10 && !holder.stream; turn++) await Promise.resolve();
-    this.#stream = holder.stream;
-    if (this.#closed) this.#stream?.destroy();
-    this.#stream?.once('close', () => this.#down('the bus closed the connection'));
+    holder.stream?.once('close', () => this.#lost(bus, 'the bus closed the connection'));
+    if (bus === this.#bus) this.#stream = holder.stream;
+    else holder.stream?.destroy();
   }
 
-  #down(reason: string): void {
-    if (this.#closed) return;
-    this.close();
-    this.#events.closed(reason);
-  }
-
-  #drain(): void {
-    if (this.#draining) return;
-    this.#draining = true;
-    for (let message = this.#inbox.shift(); message; message = this.#inbox.shift()) {
-      const next = message;
-      contain(() => this.#handle(next));
+  #flush(): void {
+    while (this.#bus && this.#sent.size < maxInFlight) {
+      const pending = this.#queue.shift();
+      if (!pending) return;
+      this.#transmit(this.#bus, pending);
     }
-    this.#draining = false;
   }
 
-  #handle(message: Message): void {
-    if (this.#closed) return;
-    if (message.type === MessageType.SIGNAL) {
-      this.#events.signal(message);
+  #transmit(bus: MessageBus, pending: Pending): void {
+    if (pending.signal?.aborted) {
+      this.#finish(pending, { kind: 'withdrawn', error: pending.signal.reason as Error });
       return;
     }
-    if (message.replySerial === undefined) return;
-    const settle = this.#pending.get(message.replySerial);
-    this.#pending.delete(message.replySerial);
-    settle?.(answerOf(message));
+    const serial = bus.newSerial();
+    this.#sent.set(serial, pending);
+    // Not bus.call(): its promise settles after the signals of the same chunk, so JobRemoved would overtake the reply.
+    if (this.#stream?.writable !== false)
+      bus.send(new Message({ ...pending.call, body: [...pending.call.body], serial }));
+  }
+
+  #receive(bus: MessageBus, message: Message): void {
+    if (bus !== this.#bus) return;
+    if (message.type === MessageType.SIGNAL) this.signalled(message);
+    else if (message.replySerial !== undefined) this.#answer(message.replySerial, message);
+  }
+
+  #answer(serial: number, { type, sender, body, errorName }: Message): void {
+    const pending = this.#sent.get(serial);
+    if (!pending) return;
+    this.#sent.delete(serial);
+    this.#answered = true;
+    this.#everAnswered = true;
+    // If this connection is lost, try again at once: a restarted bus takes connections before it runs.
+    this.#delay = 0;
+    if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
+    else if (absence.test(errorName)) this.#absent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
+    else {
+      const refused = { error: errorWord(errorName), message: typeof body[0] === 'string' ? body[0] : errorName };
+      this.#finish(pending, { kind: 'error', sender, refused });
+    }
+    this.#flush();
+  }
+
+  #absent(pending: Pending, mayBeCarriedOut: boolean): void {
+    const again = () => {
+      this.#queue.unshift(pending);
+      this.#flush();
+    };
+    if (pending.isUrgent && mayBeCarriedOut) this.#abandon(pending, 'lost');
+    else pending.resend = setTimeout(again, absentDelay);
+  }
+
+  #lost(bus: MessageBus, reason: string): void {
+    if (bus !== this.#bus) return;
+    const sent = [...this.#sent.values()];
+    this.#hangUp();
+    this.#lastFailure = reason;
+    this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent));
+    this.#reconnect = setTimeout(() => this.open(), this.#delay);
+    this.#delay = Math.min(Math.max(this.#delay * 2, reconnectDelay.first), reconnectDelay.longest);
+    for (const pending of sent) if (pending.isUrgent) this.#abandon(pending, 'lost');
+  }
+
+  #hangUp(): void {
+    this.#stream?.destroy();
+    this.#stream = undefined;
+    this.#bus = undefined;
+    this.#sent.clear();
+  }
+
+  #expire(pending: Pending, timeout: Milliseconds): void {
+    for (const [serial, sent] of this.#sent) if (sent === pending) this.#sent.delete(serial);
+    this.#queue = this.#queue.filter(queued => queued !== pending);
+    this.#finish(pending, { kind: 'timeout', error: this.#explain(pending.call.member, formatDuration(timeout)) });
+    this.#flush();
+  }
+
+  #explain(call: string, waited: string): SystemdError {
+    const socket = this.#socket;
+    if (this.#answered) return new SystemdError('systemd-silent', { call, socket, waited });
+    if (lacksSystemd(socket)) return new SystemdError('not-booted');
+    const reason = this.#bus ? 'it takes connections but does not answer' : this.#lastFailure;
+    return new SystemdError('bus-silent', { call, socket, waited, reason });
+  }
+
+  #abandon(pending: Pending, kind: 'lost' | 'closed'): void {
+    this.#finish(pending, { kind, error: new SystemdError(kind === 'lost' ? 'bus-lost' : 'bus-closed') });
+  }
+
+  #finish(pending: Pending, end: CallEnd): void {
+    clearTimeout(pending.expiry);
+    clearTimeout(pending.resend);
+    if (this.#pending.delete(pending)) pending.settle(end);
   }
 }
 
-function answerOf(message: Message): BusAnswer {
-  const { sender, body } = message;
-  if (message.type !== MessageType.ERROR) return { kind: 'reply', sender, body };
-  const text = typeof body[0] === 'string' ? body[0] : message.errorName;
-  return { kind: 'error', sender, name: message.errorName, message: text };
+/** The test of sd_booted(3). systemd does not run in a chroot, in most containers and in a rescue shell. */
+export function lacksSystemd(socket: string): boolean {
+  return socket === systemBusSocket && !existsSync('/run/systemd/system');
+}
+
+/** `NoSuchUnit` of `org.freedesktop.systemd1.NoSuchUnit`. */
+export function errorWord(name: string): string {
+  const word = name.slice(name.lastIndexOf('.') + 1);
+  return word === 'InteractiveAuthorizationRequired' ? 'AccessDenied' : word;
 }
 
 /**

@@ -22,17 +22,15 @@ const assignment =
   /^[ \t]*(?![#;])([^=\s]+)[ \t]*=[ \t]*((?:(?:"(?:\\[^]|[^"\\])*"|'[^']*')[ \t]*)*)((?:\\[^]|[^\r\n\\])*)/gm;
 
 function variables(text: string): ReadonlyMap<string, string> {
-  const found = text.replaceAll('\r', '\n').matchAll(assignment);
-  const all = Array.from(found, ([, name = '', quoted = '', rest = '']): [string, string] => [
-    name,
-    unquoted(quoted) + unescaped(rest).trimEnd(),
-  ]);
+  const found = [...text.replaceAll('\r', '\n').matchAll(assignment)];
+  const all = found.map(([, name = '', quoted = '', rest = '']) => [name, valueOf(quoted, rest)] as const);
   return new Map(all.filter(([, value]) => value !== ''));
 }
 
-function unquoted(text: string): string {
-  const parts = Array.from(text.matchAll(/"((?:\\[^]|[^"\\])*)"|'([^']*)'/g));
-  return parts.map(([, double, single = '']) => (double === undefined ? single : unescaped(double, '$`"\\'))).join('');
+function valueOf(quoted: string, rest: string): string {
+  const parts = Array.from(quoted.matchAll(/"((?:\\[^]|[^"\\])*)"|'([^']*)'/g));
+  const unquoted = parts.map(([, double, single = '']) => (double === undefined ? single : unescaped(double, '$`"\\')));
+  return unquoted.join('') + unescaped(rest).trimEnd();
 }
 
 /** A backslash before a line end continues the line. In double quotes it stays before all but the `special` characters. */

@@ -1,114 +1,15 @@
+/** The one interface to systemd. test/systemd/contract.ts keeps the real one and the virtual one in step. */
+import type { Milliseconds } from '../lib/duration.ts';
 import { ToldError } from '../messages/catalogue.ts';
+import type { ServiceSettings, UnitDetails, UnitFacts, UnitState } from './properties.ts';
 
-/**
- * The one interface to systemd: real over D-Bus (dbus-systemd.ts), virtual in rehearsal/virtual/. One contract suite keeps the
- * two in step.
- */
+export type * from './properties.ts';
 
-export type LoadState = 'loaded' | 'not-found' | 'masked' | 'bad-setting' | 'error' | 'stub' | 'merged';
-export type ActiveState =
-  'active' | 'reloading' | 'inactive' | 'failed' | 'activating' | 'deactivating' | 'maintenance' | 'refreshing';
-
-/** A job in systemd's queue. `type` is undefined if only a signal has reported the job. */
-export interface QueuedJob {
-  readonly id: number;
-  readonly type: string | undefined;
-}
-
-/** A unit as ListUnitsByNames and PropertiesChanged tell it: cheap, for any number of units at once. */
-export interface UnitState {
-  /** The name that was asked for; `id` is the real one (they differ for an alias). */
-  readonly name: string;
-  readonly id: string;
-  readonly loadState: LoadState;
-  readonly activeState: ActiveState;
-  readonly subState: string;
-  readonly job: QueuedJob | undefined;
-}
-
-/** One Condition…= or Assert…= line and how it last evaluated. */
-export interface UnitCondition {
-  /** `ConditionPathExists` and the like. */
-  readonly type: string;
-  readonly triggering: boolean;
-  readonly negated: boolean;
-  readonly parameter: string;
-  readonly result: 'met' | 'unmet' | 'untested';
-}
-
-/** What there is to know of any unit. Times are milliseconds on the monotonic clock since boot, 0 for never. */
-export interface UnitFacts extends UnitState {
-  readonly description: string;
-  readonly unitFileState: string;
-  readonly fragmentPath: string;
-  readonly invocationId: string;
-  readonly loadError: string;
-  readonly conditionResult: boolean;
-  readonly conditionAt: number;
-  readonly conditions: readonly UnitCondition[];
-  readonly asserts: readonly UnitCondition[];
-  readonly assertResult: boolean;
-  readonly after: readonly string[];
-  readonly before: readonly string[];
-  readonly requires: readonly string[];
-  readonly requisite: readonly string[];
-  readonly wants: readonly string[];
-  readonly bindsTo: readonly string[];
-  readonly wantedBy: readonly string[];
-  readonly requiredBy: readonly string[];
-  readonly boundBy: readonly string[];
-  /** Loaded units with `Conflicts=` of this one. */
-  readonly conflictedBy: readonly string[];
-  readonly upheldBy: readonly string[];
-  readonly triggeredBy: readonly string[];
-  readonly dropInPaths: readonly string[];
-  readonly refuseManualStart: boolean;
-  readonly inactiveExitAt: number;
-  readonly activeEnterAt: number;
-  readonly activeExitAt: number;
-  readonly inactiveEnterAt: number;
-  /** Later than all of these where a failure was reset: that makes it inactive, and its Result a success. */
-  readonly stateChangeAt: number;
-}
-
-export interface UnitDetails extends UnitFacts {
-  /** Undefined for units that are not services. */
-  readonly service: ServiceDetails | undefined;
-}
-
-/** What stands in the unit file of a service, or is systemd's default: no run of it changes that. */
-export interface ServiceSettings {
-  readonly type: string;
-  readonly timeoutStartMs: number;
-  readonly timeoutStopMs: number;
-  /** Whose sd_notify(3) systemd listens to: `none`, `main`, `exec` or `all`. */
-  readonly notifyAccess: string;
-  readonly execStartPre: readonly (readonly string[])[];
-  /** Those of `execStartPre` without the prefix `-`: if one fails, the service does not start. */
-  readonly mustSucceed: readonly (readonly string[])[];
-}
-
-export interface ServiceDetails extends ServiceSettings {
-  /** systemd's Result: `success`, `exit-code`, `signal`, `timeout`, `exec-condition`, … */
-  readonly result: string;
-  readonly remainAfterExit: boolean;
-  readonly restart: string;
-  readonly restarts: number;
-  readonly mainPid: number;
-  /** The main process that was last, also once it has ended and `mainPid` is 0; 0 for none yet. */
-  readonly lastPid: number;
-  /** CLD_* code of the last main process: 1 exited, 2 killed, 3 dumped; 0 for none yet. */
-  readonly mainExitCode: number;
-  /** Exit status, or signal number when killed. */
-  readonly mainExitStatus: number;
-  /** The ExecStartPre= or ExecStartPost= line that exited with an error in the last start. */
-  readonly failedCommand?: FailedCommand | undefined;
-}
-
-export interface FailedCommand {
-  /** As in the unit file, but without secrets. */
-  readonly line: string;
-  readonly exitStatus: number;
+/** How long a call may take, a reconnect included. */
+export interface Patience {
+  /** As long as nobody has ever answered: there may be nobody. */
+  readonly first: Milliseconds;
+  readonly later: Milliseconds;
 }
 
 /** How a job ended, judged by systemd's result and by the unit's state right after it. */
@@ -154,13 +55,11 @@ export interface NameState {
 export class SystemdError extends ToldError {
   override readonly name = 'SystemdError';
 
-  /** It had no time to answer, as when a reload holds it up: asked later it may. Any other error would be the same again. */
+  /** systemd had no time to answer, as in a reload, and may answer later. Any other error would come again. */
   get mayPass(): boolean {
-    return passing.has(this.code);
+    return ['systemd-silent', 'systemd-late', 'bus-silent', 'bus-lost'].includes(this.code);
   }
 }
-
-const passing: ReadonlySet<string> = new Set(['systemd-silent', 'systemd-late', 'bus-silent', 'bus-lost']);
 
 export interface Systemd {
   /**
@@ -176,7 +75,10 @@ export interface Systemd {
   name(name: string): Promise<NameState>;
   /** The states of many units in one round trip, in the order asked. Unknown units come as `not-found`. */
   list(units: readonly string[]): Promise<UnitState[]>;
-  /** All of one unit. Never fails for a valid name: `loadState` tells. Of a service systemd tells 300 things: take one of the next where it does. */
+  /**
+   * All of one unit. Never fails for a valid name: `loadState` tells. A service has 300 properties, which take 10 to
+   * 20 ms to decode, so prefer one of the next three.
+   */
   details(unit: string): Promise<UnitDetails>;
   unit(unit: string): Promise<UnitFacts>;
   /** Undefined for units that are not services. */
@@ -184,8 +86,9 @@ export interface Systemd {
   /** What it is ordered after, or before. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /**
-   * These may be started, maybe in a hurry, and are asked about before: what can be done for it is done now. systemd keeps them in memory until
-   * close(). Changes nothing of what a start or a stop does; for a few units, not for hundreds.
+   * Prepares quick starts of a few units, not of hundreds. It does not change what a start or a stop does. systemd
+   * keeps them in memory until close(). Otherwise it loads and drops a unit that is down at each question (10 ms), and
+   * forgets how a pacemaker ended whose exit status 100 is a success.
    */
   expectStarts(units: readonly string[]): void;
   /**

@@ -31,12 +31,8 @@ export function completeUnitName(name: string): string {
 /** Whether a complete name can be that of a unit: one bad name makes ListUnitsByNames fail for all. */
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
-  return (
-    unitType(name) !== undefined &&
-    name.length <= longest &&
-    /^[A-Za-z0-9:_.\\-][A-Za-z0-9:_.\\@-]*$/.test(prefix) &&
-    !prefix.endsWith('@')
-  );
+  const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
+  return hasValidPrefix && unitType(name) !== undefined && name.length <= longest;
 }
 
 /** Removes doubled and trailing slashes and `.` parts; undefined for a path that is not absolute or has `..` in it. */
@@ -59,31 +55,14 @@ export function deviceUnitName(path: string): string | undefined {
 /** The path that a .device or .mount unit stands for. */
 export function pathOfUnit(name: string): string {
   const prefix = name.slice(0, name.lastIndexOf('.'));
-  return `/${prefix === '-' ? '' : unescape(prefix.replaceAll('-', '/'))}`;
-}
-
-function unescape(text: string): string {
-  return text.replaceAll(/(\\x[0-9a-f]{2})+/g, run => {
-    const bytes = run.split('\\x').slice(1);
-    return new TextDecoder().decode(Uint8Array.from(bytes, byte => Number.parseInt(byte, 16)));
-  });
+  const path = prefix === '-' ? '/' : `/${prefix.replaceAll('-', '/')}`;
+  return path.replaceAll(/(\\x[0-9a-f]{2})+/g, run => Buffer.from(run.replaceAll('\\x', ''), 'hex').toString());
 }
 
 function nameFromPath(path: string, type: UnitType): string | undefined {
-  const name = path === '/' ? `-.${type}` : `${escape(path.slice(1))}.${type}`;
+  const escaped = path.slice(1).replace(/^\.|[^\w:./]/gu, character => inHex(character, '\\x'));
+  const name = `${path === '/' ? '-' : escaped.replaceAll('/', '-')}.${type}`;
   return name.length <= longest ? name : undefined;
-}
-
-function escape(text: string): string {
-  const bytes = [...new TextEncoder().encode(text)];
-  return bytes
-    .map((byte, i) => {
-      const character = String.fromCharCode(byte);
-      if (character === '/') return '-';
-      const plain = /[A-Za-z0-9:_.]/.test(character) && !(i === 0 && character === '.');
-      return plain ? character : `\\x${byte.toString(16).padStart(2, '0')}`;
-    })
-    .join('');
 }
 
 /** For a command that somebody is to type: `'srv-my\x2ddata.mount'`, of which a shell would take the backslash away. */
@@ -91,13 +70,12 @@ export function typed(unit: string): string {
   return /^[\w@.:-]+$/.test(unit) ? unit : `'${unit}'`;
 }
 
-const root = '/org/freedesktop/systemd1/unit/';
-
-/** The object path of a unit, as sd_bus_path_encode() makes it: anything but letters and digits becomes `_` and two hex digits. */
+/** The object path of a unit, as sd_bus_path_encode() makes it. */
 export function unitPath(name: string): string {
-  return root + name.replace(/^\d|[^A-Za-z0-9]/gu, encode);
+  return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => inHex(character, '_'))}`;
 }
 
-function encode(character: string): string {
-  return Array.from(new TextEncoder().encode(character), byte => `_${byte.toString(16).padStart(2, '0')}`).join('');
+/** Each byte becomes `prefix` and two hex digits. */
+function inHex(character: string, prefix: string): string {
+  return Buffer.from(character).toString('hex').replace(/../g, `${prefix}$&`);
 }

@@ -2,15 +2,8 @@
  * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere else. Pure.
  * A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
  */
-import {
-  isUp,
-  type FailedCommand,
-  type JobEnd,
-  type Refusal,
-  type UnitCondition,
-  type UnitDetails,
-  type UnitFacts,
-} from './systemd.ts';
+import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
+import { isUp, type JobEnd, type Refusal } from './systemd.ts';
 import { typed } from './unit-name.ts';
 
 export interface WhyDown<Code = DownCode> {
@@ -125,17 +118,9 @@ export function whyNotLoaded(
   name: string,
   { loadState, loadError = '' }: { readonly loadState: string; readonly loadError?: string },
 ): WhyDown<'unit-masked' | 'unit-missing' | 'unit-bad'> | undefined {
-  switch (loadState) {
-    case 'masked':
-      return down('unit-masked', name);
-    case 'not-found':
-      return down('unit-missing', name);
-    case 'bad-setting':
-    case 'error':
-      return withWords(down('unit-bad', name), loadError);
-    default:
-      return undefined;
-  }
+  if (loadState === 'masked') return down('unit-masked', name);
+  if (loadState === 'not-found') return down('unit-missing', name);
+  return ['bad-setting', 'error'].includes(loadState) ? withWords(down('unit-bad', name), loadError) : undefined;
 }
 
 /** What is to be said of a unit, up or down, as it was collected for a diagnosis. */
@@ -145,29 +130,15 @@ export function factOf(unit: UnitEnd & { readonly unit: string; readonly loadSta
   return (whyNotLoaded(unit.unit, unit) ?? whyDown(unit.unit, unit)).fact;
 }
 
-/** How a unit ended that is not up. */
-export function whyDown(name: string, end: UnitEnd): WhyDown {
-  const { code, detail = '' } = judgeEnd(end);
-  if (code === 'unit-down') return { ...down(code, name), fact: `is ${stateOf(end)}` };
-  const why = down(code, name);
-  return detail === '' ? why : { ...why, fact: `${why.fact} (${detail})` };
-}
-
 export function whyServiceDown(unit: UnitDetails): WhyDown {
   return whyForGood(unit) ?? whyDown(unit.name, endOf(unit));
 }
 
 /** CLD_* codes: 1 is an exit, higher ones are a death by signal. */
 export function endOf({ activeState, subState, service }: UnitDetails): UnitEnd {
-  const { result = '', mainExitCode = 0, mainExitStatus = 0 } = service ?? {};
-  return {
-    activeState,
-    subState,
-    result,
-    exitStatus: mainExitCode === 1 ? mainExitStatus : null,
-    signal: mainExitCode > 1 ? mainExitStatus : null,
-    failedCommand: service?.failedCommand,
-  };
+  const { result = '', mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
+  const exitStatus = mainExitCode === 1 ? mainExitStatus : null;
+  return { activeState, subState, result, exitStatus, signal: mainExitCode > 1 ? mainExitStatus : null, failedCommand };
 }
 
 /** `active (running)`, `inactive`. */
@@ -194,30 +165,30 @@ const exitStatuses: Readonly<Record<number, string>> = {
   217: ', its user does not exist',
 };
 
-/** The order counts: the first that fits explains most. */
-function judgeEnd(end: UnitEnd): { readonly code: DownCode; readonly detail?: string } {
+/** How a unit ended that is not up. The order counts: the first that fits explains most. */
+export function whyDown(name: string, end: UnitEnd): WhyDown {
   const { activeState, result, exitStatus, signal, failedCommand } = end;
   const bySignal = signal === null ? '' : `signal ${signal}`;
   const status = exitStatus === null ? bySignal : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
   if (result === '' || result === 'success') {
-    if (activeState === 'failed') return { code: 'unit-failed' };
-    return { code: status === '' || activeState !== 'inactive' ? 'unit-down' : 'unit-ended', detail: status };
+    if (activeState === 'failed') return down('unit-failed', name);
+    if (status !== '' && activeState === 'inactive') return down('unit-ended', name, status);
+    return { ...down('unit-down', name), fact: `is ${stateOf(end)}` };
   }
-  if (result === 'oom-kill') return { code: 'out-of-memory' };
-  if (exitStatus === 203) return { code: 'program-missing', detail: status };
-  if (result === 'resources') return { code: 'environment-file-missing' };
-  if (exitStatus !== null && exitStatus >= 200 && exitStatus <= 245)
-    return { code: 'unit-set-up-failed', detail: status };
-  if (result === 'start-limit-hit') return { code: 'start-limit' };
-  if (result === 'timeout') return { code: 'start-timeout' };
-  if (result === 'core-dump' || (signal !== null && crashes.has(signal))) return { code: 'crashed', detail: bySignal };
-  if (result === 'signal') return { code: 'killed', detail: bySignal };
-  if (result === 'watchdog') return { code: 'killed', detail: 'watchdog' };
-  if (result === 'exec-condition') return { code: 'exec-condition' };
-  if (result !== 'exit-code') return { code: 'unit-failed', detail: result };
-  if (exitStatus !== null && exitStatus !== 0) return { code: 'unit-exited', detail: `status ${exitStatus}` };
-  if (!failedCommand) return { code: 'unit-failed', detail: 'in another process than its main one' };
-  return { code: 'start-command-failed', detail: `${failedCommand.line}, exit status ${failedCommand.exitStatus}` };
+  if (result === 'oom-kill') return down('out-of-memory', name);
+  if (exitStatus === 203) return down('program-missing', name, status);
+  if (result === 'resources') return down('environment-file-missing', name);
+  if (exitStatus !== null && exitStatus >= 200 && exitStatus <= 245) return down('unit-set-up-failed', name, status);
+  if (result === 'start-limit-hit') return down('start-limit', name);
+  if (result === 'timeout') return down('start-timeout', name);
+  if (result === 'core-dump' || (signal !== null && crashes.has(signal))) return down('crashed', name, bySignal);
+  if (result === 'signal') return down('killed', name, bySignal);
+  if (result === 'watchdog') return down('killed', name, 'watchdog');
+  if (result === 'exec-condition') return down('exec-condition', name);
+  if (result !== 'exit-code') return down('unit-failed', name, result);
+  if (exitStatus !== null && exitStatus !== 0) return down('unit-exited', name, `status ${exitStatus}`);
+  if (!failedCommand) return down('unit-failed', name, 'in another process than its main one');
+  return down('start-command-failed', name, `${failedCommand.line}, exit status ${failedCommand.exitStatus}`);
 }
 
 /** Why a start did not bring the unit up, by the result of its job and by the unit right after it. */
@@ -228,10 +199,8 @@ export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
   const tested = (result === 'done' || result === 'lost') && activeState === 'inactive' && unit.conditionAt > 0;
   if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return whySkipped(unit);
   if (unit.service?.result === 'exec-condition') return down('exec-condition', name);
-  const forGood = whyForGood(unit);
-  if (forGood) return forGood;
-  if (result === 'dependency') return down('dependency-down', name);
-  if (result === 'timeout') return down('queue-timeout', name);
+  if (result === 'dependency') return whyForGood(unit) ?? down('dependency-down', name);
+  if (result === 'timeout') return whyForGood(unit) ?? down('queue-timeout', name);
   return whyServiceDown(unit);
 }
 
@@ -255,9 +224,7 @@ export function whyRefused(name: string, { error, message }: Refusal): WhyDown {
 export function whySkipped(unit: UnitFacts): WhyDown {
   const kernel = unit.conditions.find(({ type, result }) => type === kernelCondition && result === 'unmet');
   if (kernel && !unit.conditionResult) return whyKeptByKernel(kernel);
-  const which = unmetConditions(unit);
-  const why = down('condition-unmet', unit.name);
-  return which === '' ? why : { ...why, fact: `${why.fact} (${which})` };
+  return down('condition-unmet', unit.name, unmetConditions(unit));
 }
 
 export const kernelCondition = 'ConditionKernelCommandLine';
@@ -291,9 +258,9 @@ function written({ type, triggering, negated, parameter }: UnitCondition): strin
   return `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`;
 }
 
-function down<Code extends DownCode>(code: Code, unit: string): WhyDown<Code> {
+function down<Code extends DownCode>(code: Code, unit: string, detail = ''): WhyDown<Code> {
   const { fact, remedy } = downs[code];
-  return { code, fact, remedy: remedy.replaceAll('{unit}', typed(unit)) };
+  return { code, fact: detail === '' ? fact : `${fact} (${detail})`, remedy: remedy.replaceAll('{unit}', typed(unit)) };
 }
 
 /** Adds what systemd itself says. */

@@ -4,8 +4,9 @@ import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connectSystemd } from '../../src/systemd/dbus-systemd.ts';
+import { ManagerClient } from '../../src/systemd/manager.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { run } from '../lab/run.ts';
 import { openRealWorld } from '../systemd/real-world.ts';
@@ -14,6 +15,18 @@ import { ended, jobOf, watch } from '../systemd/steps.ts';
 
 /** In /proc/PID/stat; one that is dead and not yet waited for is a `Z`. */
 const isAliveBus = /\(dbus-daemon\) [^Z]/;
+
+/** How often it has called each method. Match rules do not count. */
+function callsOfFirstClient({
+  calls,
+  contexts,
+}: {
+  calls: Parameters<ManagerClient['submit']>[];
+  contexts: unknown[];
+}) {
+  const own = calls.filter(([{ member }], i) => contexts[i] === contexts[0] && !member.endsWith('Match'));
+  return new Map([...Map.groupBy(own, ([{ member }]) => member)].map(([member, { length }]) => [member, length]));
+}
 
 describe('muster on the bus of a real systemd', () => {
   let world: RealWorld;
@@ -75,17 +88,20 @@ describe('muster on the bus of a real systemd', () => {
 
   it('reads 1,000 watched units in one round trip, as it does 10, and still hears of each', async () => {
     const callsFor = async (count: number) => {
+      using submit = vi.spyOn(ManagerClient.prototype, 'submit');
       const systemd = connectSystemd(address());
       const all = Array.from({ length: count }, (_, i) => watch({ ...world, systemd }, `prerequisite-${i}.service`));
       await Promise.all(all.map(told => told.until(() => true)));
       const told = watch({ ...world, systemd }, 'counted-0.service');
       await told.until(() => true);
-      const calls = Object.fromEntries([...systemd.calls].filter(([method]) => method !== 'ListUnitsByPatterns'));
+      const calls = Object.fromEntries(
+        [...callsOfFirstClient(submit.mock)].filter(([method]) => method !== 'ListUnitsByPatterns'),
+      );
       await ended(world, 'counted-0.service');
       await told.until(({ activeState }) => activeState === 'active');
       await world.manager.systemctlChecked('stop', 'counted-0.service');
       await sleep(200);
-      const later = systemd.calls.get('ListUnitsByPatterns') ?? 0;
+      const later = callsOfFirstClient(submit.mock).get('ListUnitsByPatterns') ?? 0;
       systemd.close();
       return { calls, later };
     };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { busSocket, type Bus } from '../../src/systemd/bus-link.ts';
+import { busSocket, type Bus } from '../../src/systemd/dbus-systemd.ts';
 import type { SystemdError } from '../../src/systemd/systemd.ts';
 
 type Environment = Readonly<Record<string, string>>;

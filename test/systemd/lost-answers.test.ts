@@ -1,12 +1,13 @@
 /** What becomes of a request while answers and signals get lost, by what is sent to systemd and what it tells afterwards. */
+import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
-import type { CallEnd } from '../../src/systemd/bus-link.ts';
+import type { BusCall, CallEnd } from '../../src/systemd/dbus-connection.ts';
 import { Jobs } from '../../src/systemd/jobs.ts';
 import type { ManagerClient } from '../../src/systemd/manager.ts';
 
 const unit = 'store.service';
 const accepted: CallEnd = { kind: 'reply', sender: ':1.0', body: ['/org/freedesktop/systemd1/job/7'] };
-const lost: CallEnd = { kind: 'lost' };
+const lost: CallEnd = { kind: 'lost', error: new Error('lost') };
 
 /** `answers`: of systemd to one request after the other. */
 function createManager(answers: CallEnd[]) {
@@ -15,22 +16,22 @@ function createManager(answers: CallEnd[]) {
   let meanwhile = (): void => undefined;
   const manager = {
     isConnected: true,
+    events: new EventEmitter(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
-    send({ member, body }: { member: string; body?: readonly unknown[] }, _: unknown, settle: (end: CallEnd) => void) {
+    send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
       if (member === 'StartUnit') {
         requests.push(body);
         meanwhile();
         settle(answers.shift() ?? lost);
       } else settle({ kind: 'reply', sender: ':1.0', body: [{ value: properties['Job'] }] });
     },
-    ask: () =>
-      Promise.resolve([Object.fromEntries(Object.entries(properties).map(([name, value]) => [name, { value }]))]),
+    readUnit: () => Promise.resolve([properties, properties]),
   };
   const jobs = new Jobs(manager as unknown as ManagerClient);
   return {
-    jobs,
+    events: manager.events,
     requests,
     /** From now on; what it does not name systemd does not know. */
     tell: (told: Readonly<Record<string, unknown>>) => (properties = told),
@@ -70,15 +71,15 @@ test('one that systemd never got is asked for again, and one that is queued is f
 });
 
 test('a job that ended while the bus was away is told as lost, not as done', async () => {
-  const { jobs, tell, start } = createManager([accepted]);
+  const { events, tell, start } = createManager([accepted]);
   const { ended } = await start();
   tell({ ActiveState: 'failed', Job: [0, '/'] });
-  jobs.renewed(true);
+  events.emit('renewed', true);
   expect(await ended).toMatchObject({ result: 'lost', unit: { activeState: 'failed' } });
 });
 
 test('a job that ends before its request is answered has ended', async () => {
-  const { jobs, meanwhile, start } = createManager([accepted]);
-  meanwhile(() => jobs.jobRemoved(7, 'done'));
+  const { events, meanwhile, start } = createManager([accepted]);
+  meanwhile(() => events.emit('jobRemoved', 7, 'done'));
   expect(await (await start()).ended).toMatchObject({ result: 'done' });
 });

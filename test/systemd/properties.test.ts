@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { applyChange, decodeDetails, decodeRow, errorWord, impossibleUnit, time } from '../../src/systemd/manager.ts';
+import { errorWord } from '../../src/systemd/dbus-connection.ts';
+import { applyChange, decodeDetails, decodeRow, impossibleUnit, time } from '../../src/systemd/properties.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { unitPath } from '../../src/systemd/unit-name.ts';
 import { whyServiceDown } from '../../src/systemd/why.ts';
@@ -13,7 +14,7 @@ describe('what systemd sends', () => {
     [90_000_000n, 90_000],
     [0xffff_ffff_ffff_ffffn, Infinity],
   ])('a time of %s microseconds is %s ms', (microseconds, milliseconds) => {
-    expect(time({ TimeoutStartUSec: microseconds }, 'TimeoutStartUSec')).toBe(milliseconds);
+    expect(time('TimeoutStartUSec')({ TimeoutStartUSec: microseconds })).toBe(milliseconds);
   });
 
   it('a row of a list keeps the name that was asked for beside the real one', () => {

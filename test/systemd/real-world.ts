@@ -1,8 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BusConnection } from '../../src/systemd/dbus-connection.ts';
+import { sessionBus } from 'dbus-next';
 import { connectSystemd } from '../../src/systemd/dbus-systemd.ts';
-import type { DbusSystemd } from '../../src/systemd/dbus-systemd.ts';
 import { defaultSuite, type Suite } from '../lab/debian-tree.ts';
 import { PrivateManager } from '../systemd-tier/support/private-manager.ts';
 import { openSlowBus } from './slow-bus.ts';
@@ -10,7 +9,6 @@ import { unitFile } from './unit-file.ts';
 import type { World } from './world.ts';
 
 export interface RealWorld extends World {
-  readonly systemd: DbusSystemd;
   readonly manager: PrivateManager;
 }
 
@@ -39,7 +37,7 @@ export async function openRealWorld(
   const systemd = connectSystemd({ bus: 'user', address: manager.busAddress });
   // systemd 254 aborts when a process that it cannot see, as this one outside of its pid namespace, asks for a reload.
   if (suite === 'bookworm-backports') systemd.reload = () => manager.daemonReload();
-  const owners = new Map<string, BusConnection>();
+  const owners = new Map<string, ReturnType<typeof sessionBus>>();
   return {
     manager,
     systemd,
@@ -76,12 +74,14 @@ export async function openRealWorld(
       await manager.exec(['umount', `/mnt/${name}`]);
     },
     async takeName(name) {
-      const { connection, granted } = await requestName(manager, name);
-      if (!granted) throw new Error(`the bus does not give the name ${name}`);
+      // On a connection of its own, which owns the name as long as it lasts.
+      const connection = sessionBus({ busAddress: manager.busAddress, authMethods: ['EXTERNAL'] });
+      connection.on('error' as 'connect', () => undefined);
+      if ((await connection.requestName(name, 0)) !== 1) throw new Error(`the bus does not give the name ${name}`);
       owners.set(name, connection);
     },
     async dropName(name) {
-      owners.get(name)?.close();
+      owners.get(name)?.disconnect();
       owners.delete(name);
       await Promise.resolve();
     },
@@ -105,24 +105,9 @@ export async function openRealWorld(
     loseBus: () => manager.stopBus(),
     restoreBus: () => manager.startBus(),
     async close() {
-      for (const connection of owners.values()) connection.close();
+      for (const connection of owners.values()) connection.disconnect();
       systemd.close();
       await manager.stop();
     },
   };
-}
-
-/** On a connection of its own, which owns the name as long as it lasts. */
-function requestName(manager: PrivateManager, name: string) {
-  return new Promise<{ readonly connection: BusConnection; readonly granted: boolean }>(resolve => {
-    const connection = new BusConnection(manager.busAddress.replace(/^unix:path=/, ''), {
-      signal: () => undefined,
-      closed: () => resolve({ connection, granted: false }),
-    });
-    const bus = 'org.freedesktop.DBus';
-    const call = { destination: bus, path: '/org/freedesktop/DBus', interface: bus };
-    connection.send({ ...call, member: 'RequestName', signature: 'su', body: [name, 0] }, answer => {
-      resolve({ connection, granted: answer.kind === 'reply' && answer.body[0] === 1 });
-    });
-  });
 }

@@ -1,6 +1,7 @@
 /** Before version 251 systemd spins for ever once somebody has two references of one unit: here it is asked as that one would be. */
+import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
-import type { CallEnd } from '../../src/systemd/bus-link.ts';
+import type { BusCall, CallEnd } from '../../src/systemd/dbus-connection.ts';
 import { Jobs } from '../../src/systemd/jobs.ts';
 import type { ManagerClient } from '../../src/systemd/manager.ts';
 
@@ -23,13 +24,14 @@ function createManager() {
   };
   const manager = {
     isConnected: true,
+    events: new EventEmitter(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
-    send({ member, body }: { member: string; body?: readonly unknown[] }, _: unknown, settle: (end: CallEnd) => void) {
-      settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body?.[0])) ?? [] });
+    send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
+      settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
     },
-    ask: () => Promise.resolve([{}]),
+    readUnit: () => Promise.resolve([{}, {}]),
   };
   const jobs = new Jobs(manager as unknown as ManagerClient);
   return {
@@ -40,7 +42,7 @@ function createManager() {
       if (!('job' in request)) throw new Error('refused');
       const { id, ended } = request.job;
       return async () => {
-        jobs.jobRemoved(id, 'done');
+        manager.events.emit('jobRemoved', id, 'done');
         await ended;
         // The reference goes right after.
         await new Promise(resolve => process.nextTick(resolve));
@@ -52,7 +54,7 @@ function createManager() {
     },
     connect: () => {
       manager.isConnected = true;
-      jobs.renewed(true);
+      manager.events.emit('renewed', true);
     },
   };
 }

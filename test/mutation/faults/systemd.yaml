@@ -9,22 +9,22 @@ src/systemd/jobs.ts:
   test: test/systemd/lost-answers.test.ts
   lost-end-counts-as-done:
     means: a start that ended while the bus was away is taken for one that succeeded
-    code: if (job?.id !== tracked.jobId) this.#end(tracked, 'lost');
-    becomes: if (job?.id !== tracked.jobId) this.#end(tracked, 'done');
+    code: jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
+    becomes: jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'done');
   started-twice:
     means: a start whose answer was lost is asked for again, also where the service has started and an administrator has stopped it since
-    code: else if (changedSince(unit, tracked.requestedAt)) {
-    becomes: else if (false) {
+    code: job || hasChanged
+    becomes: job
   jobs-of-others-replaced:
     means: a start by muster takes back the stop that an administrator has just asked for
-    code: "body: [unit, 'fail']"
-    becomes: "body: [unit, 'replace']"
+    code: "tracked.unit, 'fail'"
+    becomes: "tracked.unit, 'replace'"
   early-end-missed:
     means: a start that ends before systemd has answered the request is waited for without end
     code: else if (tracked.jobId === undefined) this.#removed.set(id, result);
     becomes: ''
 
-src/systemd/manager.ts:
+src/systemd/properties.ts:
   test: test/systemd/properties.test.ts
   unmet-condition-not-seen:
     means: a service that systemd skipped for a condition is told without the condition that has to be made true
