@@ -1,16 +1,23 @@
 /** Running other programs. The only importer of execa, loaded at the first command: it takes 35 ms. */
-import type { ChildProcess } from 'node:child_process';
 import { access, constants } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
+import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandOptions, CommandResult, Commands } from '../ports.ts';
-import { nodeView, seenPath } from './node-view.ts';
+import { longestTimer, systemClock } from './clock.ts';
+import { codeOf, isAbsence, nodeView, seenPath } from './node-view.ts';
 
 const defaultMaxOutput = 1024 * 1024;
-/** After its end, what a command wrote is still in the pipes; who keeps them open for longer is a daemon it left behind. */
-const drainFor = 200;
+/** How long a killed command may take to die, and an ended one to empty its pipes. */
+const grace: Milliseconds = 200;
+const noEnd = { exitCode: undefined, signal: undefined, timedOut: false, spawnError: undefined };
+const empty: CommandResult = { ...noEnd, stdout: '', stderr: '' };
+const killed = { signal: 'SIGKILL', timedOut: true };
+
+type Tell = (text: string) => void;
 
 /** What a program may rely on. Nothing of the caller's: a check must give the same answer by hand and at boot. */
 const environment = () => ({
@@ -24,34 +31,109 @@ export const hostCommands: Commands = {
     options.outside === true && nodeView() !== '' ? runOutside(argv, options) : runHere(argv, options),
 
   async follow(argv, line, signal) {
-    const spawned = await spawn(argv, signal).catch(() => ({ error: 'ABORTED' }));
-    if ('error' in spawned) return signal.aborted ? 'aborted' : `could not be started (${spawned.error})`;
-    const { child } = spawned;
-    child.stdout?.setEncoding('utf8').on('data', createLineSplitter(line));
-    const complaint = createLineSplitter(line);
-    child.stderr?.on('data', (chunk: Buffer) => complaint(chunk.toString()));
-    const stderr = collect(child.stderr, 4096);
-    const aborted = Promise.withResolvers<undefined>();
-    const onAbort = (): void => aborted.resolve(undefined);
-    signal.addEventListener('abort', onAbort, { once: true });
-    const ending = await Promise.race([ended(child), aborted.promise]);
-    signal.removeEventListener('abort', onAbort);
-    if (!ending) killGroup(child);
-    letGo(child);
-    return ending ? describeEnd(ending, stderr()) : 'aborted';
+    const notRun = (): CommandResult => ({ ...empty, spawnError: 'ABORTED' });
+    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096 }, line).catch(notRun);
+    if (signal.aborted) return 'aborted';
+    if (end.spawnError !== undefined) return `could not be started (${end.spawnError})`;
+    const how = end.signal === undefined ? `exit ${end.exitCode ?? '?'}` : `killed by ${end.signal}`;
+    return lastLine(end.stderr) === '' ? how : `${how}: ${lastLine(end.stderr)}`;
   },
 };
 
+async function runHere(argv: readonly string[], options: CommandOptions, line?: Tell): Promise<CommandResult> {
+  const { timeout, signal, maxOutput = defaultMaxOutput } = options;
+  const { execa } = await import('execa');
+  signal.throwIfAborted();
+  const subprocess = execa(argv[0] ?? '', argv.slice(1), {
+    cwd: '/',
+    env: environment(),
+    extendEnv: false,
+    stdin: 'ignore',
+    // execa takes whole numbers only, and 0 for no limit.
+    timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
+    cancelSignal: signal,
+    killSignal: 'SIGKILL',
+    killDescendants: true,
+    // It would install signal handlers beside those of muster.
+    cleanup: false,
+    // At `maxBuffer` execa kills the command. Here the command goes on, and the rest of its output is dropped.
+    buffer: false,
+    reject: false,
+  });
+  if (subprocess.pid === undefined) return { ...empty, spawnError: (await subprocess).code ?? 'UNKNOWN' };
+  const stdout = collect(subprocess.stdout, maxOutput, line);
+  const stderr = collect(subprocess.stderr, maxOutput, line);
+  let draining: NodeJS.Timeout | undefined;
+  const letGo = (): void => {
+    clearTimeout(draining);
+    subprocess.stdout.destroy();
+    subprocess.stderr.destroy();
+    subprocess.nodeChildProcess.unref();
+  };
+  // execa waits for the pipes, which a daemon that the command left behind may keep open.
+  subprocess.nodeChildProcess.once('exit', () => (draining = setTimeout(letGo, grace).unref()));
+  // It also waits for the exit, which never comes if the process is stuck in the kernel.
+  const end = await within(subprocess, timeout + grace, systemClock, signal).finally(letGo);
+  const how = end === timedOut || end.timedOut ? killed : { exitCode: end.exitCode, signal: end.signal };
+  return { ...noEnd, ...how, stdout: stdout(), stderr: stderr() };
+}
+
+/** Keeps the first `limit` bytes, and tells all lines. */
+function collect(stream: Readable, limit: number, line: Tell | undefined): () => string {
+  const split = line && createLineSplitter(line);
+  const decoder = new StringDecoder();
+  const kept: Buffer[] = [];
+  let size = 0;
+  stream.on('data', (chunk: Buffer) => {
+    if (size < limit) kept.push(chunk.subarray(0, limit - size));
+    size += chunk.length;
+    split?.(decoder.write(chunk));
+  });
+  return () => Buffer.concat(kept).toString();
+}
+
+/** A longer line is told in parts. With execa's `lines`, a program that never ends its line would fill the memory. */
+const longestLine = 64 * 1024;
+
+/** Takes text in any portions and tells whole lines; the last one without its end is not told. */
+export function createLineSplitter(tell: Tell): Tell {
+  let rest = '';
+  return text => {
+    const lines = (rest + text).split('\n');
+    rest = lines.pop() ?? '';
+    lines.forEach(line => tell(line));
+    if (rest.length <= longestLine) return;
+    tell(rest);
+    rest = '';
+  };
+}
+
+function lastLine(text: string): string {
+  return text.trim().split('\n').at(-1) ?? '';
+}
+
 /** systemd-run gets more time than the program, so that it can report a timeout. It hangs only if systemd does. */
 const patienceForSystemd = 2000;
+let units = 0;
 
+/**
+ * Runs a program as a unit of its own, outside of the sandbox of muster's boot unit: what an administrator tried by
+ * hand must see and do the same at boot. systemd-run hands on the pipes and tells how the program ended. Each try is a
+ * start for systemd, so frequent looks such as crm_mon stay inside.
+ */
 async function runOutside(argv: readonly string[], options: CommandOptions): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
   const problem = await startProblem(argv[0] ?? '', environment().PATH);
   signal.throwIfAborted();
   if (problem !== undefined) return { ...empty, spawnError: problem };
-  const unit = nextUnit();
-  const kill = (): void => void killUnit(unit);
+  units += 1;
+  // No unit of an earlier process can have this name.
+  const unit = `muster-look-${process.pid}-${units}.service`;
+  const kill = (): void => {
+    const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };
+    // Nobody waits for it.
+    runHere(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(() => undefined);
+  };
   signal.addEventListener('abort', kill, { once: true });
   try {
     const asked = outsideArgv(argv, { unit, timeout, environment: environment() });
@@ -61,149 +143,12 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
   }
 }
 
-/** Nobody waits for it. */
-async function killUnit(unit: string): Promise<void> {
-  const signal = AbortSignal.timeout(patienceForSystemd);
-  const argv = ['systemctl', 'kill', '--signal=KILL', unit];
-  await runHere(argv, { timeout: patienceForSystemd, signal }).catch(() => undefined);
-}
-
-async function runHere(
-  argv: readonly string[],
-  { timeout, signal, maxOutput = defaultMaxOutput }: CommandOptions,
-): Promise<CommandResult> {
-  const spawned = await spawn(argv, signal);
-  if ('error' in spawned) return { ...empty, spawnError: spawned.error };
-  const { child } = spawned;
-  const stdout = collect(child.stdout, maxOutput);
-  const stderr = collect(child.stderr, maxOutput);
-  return new Promise((resolve, reject) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', onAbort);
-      letGo(child);
-    };
-    const onAbort = (): void => {
-      killGroup(child);
-      end();
-      reject(signal.reason as Error);
-    };
-    const finish = (ending: Partial<CommandResult>): void => {
-      end();
-      resolve({ ...empty, stdout: stdout(), stderr: stderr(), ...ending });
-    };
-    const timer = setTimeout(() => {
-      killGroup(child);
-      finish({ signal: 'SIGKILL', timedOut: true });
-    }, timeout);
-    signal.addEventListener('abort', onAbort, { once: true });
-    void ended(child).then(finish);
-  });
-}
-
-const empty: CommandResult = {
-  exitCode: undefined,
-  signal: undefined,
-  timedOut: false,
-  spawnError: undefined,
-  stdout: '',
-  stderr: '',
-};
-
-/** The child once it runs, or why it could not be started. */
-async function spawn(
-  [program = '', ...args]: readonly string[],
-  signal: AbortSignal,
-): Promise<{ readonly child: ChildProcess } | { readonly error: string }> {
-  const { execa } = await import('execa');
-  signal.throwIfAborted();
-  const subprocess = execa(program, args, {
-    cwd: '/',
-    env: environment(),
-    extendEnv: false,
-    detached: true,
-    cleanup: false,
-    stdin: 'ignore',
-    buffer: false,
-    reject: false,
-  });
-  // Use this only for a failed start, because execa's result waits for the pipes, and a daemon may keep them open.
-  const result = subprocess.then(({ code }) => code ?? 'UNKNOWN');
-  return subprocess.pid === undefined ? { error: await result } : { child: subprocess.nodeChildProcess };
-}
-
-/** How it ended, with its pipes drained. A child that cannot be reaped (hung in the kernel) ends never. */
-function ended(child: ChildProcess): Promise<Partial<CommandResult>> {
-  return new Promise(resolve => {
-    child.once('exit', (code: number | null, signal: string | null) => {
-      const ending = { exitCode: code ?? undefined, signal: signal ?? undefined };
-      const timer = setTimeout(() => resolve(ending), drainFor);
-      child.once('close', () => {
-        clearTimeout(timer);
-        resolve(ending);
-      });
-    });
-  });
-}
-
-function collect(stream: Readable | null, limit: number): () => string {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  stream?.on('data', (chunk: Buffer) => {
-    const part = chunk.subarray(0, Math.max(0, limit - size));
-    size += part.length;
-    if (part.length > 0) chunks.push(part);
-  });
-  return () => Buffer.concat(chunks).toString();
-}
-
-function killGroup(child: ChildProcess): void {
-  try {
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-  } catch {
-    // It is gone already.
-  }
-}
-
-/** Releases the pipes and the event loop, even if the process is stuck in the kernel. */
-function letGo(child: ChildProcess): void {
-  child.stdout?.destroy();
-  child.stderr?.destroy();
-  child.unref();
-}
-
-function describeEnd(ending: Partial<CommandResult>, stderr: string): string {
-  const how = ending.signal === undefined ? `exit ${ending.exitCode ?? '?'}` : `killed by ${ending.signal}`;
-  const said = stderr.trim().split('\n').at(-1) ?? '';
-  return said === '' ? how : `${how}: ${said}`;
-}
-
-// Running a program as a unit of its own, outside of the sandbox of muster's boot unit: what an administrator tried by hand must see
-// and do at boot what it saw and did then. systemd-run (systemd) hands on the pipes and tells how the program ended.
-
-let units = 0;
-
-/** Of this process only: no unit of an earlier one can have it. */
-function nextUnit(): string {
-  units += 1;
-  return `muster-look-${process.pid}-${units}.service`;
-}
-
-export interface Outside {
-  readonly unit: string;
-  readonly timeout: Milliseconds;
-  readonly environment: Readonly<Record<string, string>>;
-}
+type Outside = Readonly<{ unit: string; timeout: Milliseconds; environment: Record<string, string> }>;
 
 /** All that it starts ends with it, at the latest at the timeout, which holds even where muster is gone. */
 export function outsideArgv(argv: readonly string[], { unit, timeout, environment }: Outside): string[] {
-  const properties = [
-    `RuntimeMaxSec=${timeout}ms`,
-    'KillSignal=SIGKILL',
-    // Each try would leave three lines in the journal.
-    'LogLevelMax=emerg',
-    'WorkingDirectory=/',
-  ];
+  // Without LogLevelMax= each try would leave three lines in the journal.
+  const properties = [`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'LogLevelMax=emerg', 'WorkingDirectory=/'];
   return [
     ...['systemd-run', `--unit=${unit}`, '--collect', '--pipe', '--wait'],
     ...Object.entries(environment).map(([name, value]) => `--setenv=${name}=${value}`),
@@ -214,31 +159,27 @@ export function outsideArgv(argv: readonly string[], { unit, timeout, environmen
   ];
 }
 
-const begin = 'Finished with result: ';
 const ending = /^Finished with result: (\S+)\nMain processes terminated with: code=(\w+)(?:\/|, )status=(\S+)\n/;
 
 /** What the program itself would have answered; what systemd-run says of it is in its stderr, after the program's own. */
 export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
   const own = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
   // The last that is said, so that no program makes up its own end.
-  const end = own.lastIndexOf(begin);
+  const end = own.lastIndexOf('Finished with result: ');
   const [, how, code, status = ''] = ending.exec(own.slice(end)) ?? [];
   if (result.spawnError !== undefined) return { ...result, stderr: own };
+  const refusal = lastLine(own) || 'systemd does not answer';
   // The program may never have run: its exit status would be that of systemd-run, and `not` would take it for a no.
   if (how === undefined && (result.timedOut || Buffer.byteLength(own) < maxOutput))
-    return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusalIn(own) };
+    return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusal };
   if (how === undefined) return { ...result, stderr: own };
   const ended = { ...result, stderr: own.slice(0, end), exitCode: undefined };
-  if (how === 'timeout') return { ...ended, signal: 'SIGKILL', timedOut: true };
+  if (how === 'timeout') return { ...ended, ...killed };
   // 252 says `KILL`, 257 `9/KILL`.
   if (code !== 'exited') return { ...ended, signal: `SIG${status.split('/').at(-1) ?? ''}` };
   const exitCode = parseInt(status, 10);
   // What systemd answers for a program that cannot be executed (a wrong interpreter); a program of its own seldom does.
   return exitCode === 203 ? { ...ended, spawnError: 'ENOEXEC' } : { ...ended, exitCode };
-}
-
-function refusalIn(stderr: string): string {
-  return stderr.trim().split('\n').at(-1) || 'systemd does not answer';
 }
 
 /** Why a program could not be started, before systemd is asked to: its answer for all reasons is 203. */
@@ -250,25 +191,8 @@ export async function startProblem(program: string, path: string): Promise<strin
       await access(await seenPath(place), constants.X_OK);
       return undefined;
     } catch (error) {
-      const { code = 'UNKNOWN' } = error as NodeJS.ErrnoException;
-      if (code !== 'ENOENT' && code !== 'ENOTDIR') problem = code;
+      if (!isAbsence(error)) problem = codeOf(error) || 'UNKNOWN';
     }
   }
   return problem;
-}
-
-/** A line longer than this is told in parts: a program that never ends its line must not fill the memory. */
-const longestLine = 64 * 1024;
-
-/** Takes text in any portions and tells whole lines; the last one without its end is not told. */
-export function createLineSplitter(tell: (line: string) => void): (text: string) => void {
-  let rest = '';
-  return text => {
-    const lines = (rest + text).split('\n');
-    rest = lines.pop() ?? '';
-    lines.forEach(line => tell(line));
-    if (rest.length <= longestLine) return;
-    tell(rest);
-    rest = '';
-  };
 }

@@ -19,26 +19,28 @@ export async function acquireLock(path: string, holder: string): Promise<Lock> {
   // Through a link it would empty and write what somebody else pointed it at.
   const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
   const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, 0o644);
+  let isHeld = false;
   try {
-    if (await tryLock(descriptor, path)) {
-      note(descriptor, holder);
-      return { acquired: true, release: releaser(descriptor) };
-    }
-  } catch (error) {
-    closeSync(descriptor);
-    throw error;
+    isHeld = await tryLock(descriptor, path);
+  } finally {
+    if (!isHeld) closeSync(descriptor);
   }
-  closeSync(descriptor);
-  return { acquired: false, holder: readFileSync(path, 'utf8') };
+  if (!isHeld) return { acquired: false, holder: readFileSync(path, 'utf8') };
+  note(descriptor, holder);
+  const release = (): void => {
+    if (!isHeld) return;
+    isHeld = false;
+    note(descriptor, '');
+    closeSync(descriptor);
+  };
+  return { acquired: true, release };
 }
 
 /** `flock -n 3`: 0 for taken, 1 for held by another. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
   const flock = spawn('flock', ['-n', '3'], { cwd: '/', stdio: ['ignore', 'ignore', 'ignore', descriptor] });
-  const [code] = (await once(flock, 'exit').catch((error: unknown) => {
-    throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, {
-      cause: error,
-    });
+  const [code] = (await once(flock, 'exit').catch((cause: unknown) => {
+    throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, { cause });
   })) as [number | null];
   if (code === 0 || code === 1) return code === 0;
   throw new Error(`the lock ${path} cannot be tried: flock ended with ${code ?? 'a signal'}`);
@@ -52,14 +54,4 @@ function note(descriptor: number, holder: string): void {
   } catch {
     // Others then see the lock without its holder.
   }
-}
-
-function releaser(descriptor: number): () => void {
-  let held = true;
-  return () => {
-    if (!held) return;
-    held = false;
-    note(descriptor, '');
-    closeSync(descriptor);
-  };
 }

@@ -2,7 +2,7 @@
  * The machine as it is, for muster in the sandbox of its boot unit. There /tmp, /home, /dev and /proc are others than outside, so
  * the unit shows the whole tree once more, read-only, below one folder (BindReadOnlyPaths=), and tells where by $MUSTER_VIEW.
  */
-import { lstat, readlink } from 'node:fs/promises';
+import { readlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
 /**
@@ -21,46 +21,46 @@ const mostLinks = 40;
  */
 export async function seenPath(path: string, followLast = true, view = nodeView()): Promise<string> {
   if (view === '') return path;
-  const names = partsOf(resolve(path));
+  const targetOf = async (next: string, isLast: boolean) =>
+    isLast && !followLast ? '' : readlink(view + next).catch(() => '');
+  return view + (await followPath(path, targetOf));
+}
+
+/** Where a link points; empty if it is no link. */
+type TargetOf = (path: string, isLast: boolean) => Promise<string>;
+
+/** Walks a path name by name, through its links. Returns where the walk has ended. */
+export async function followPath(path: string, targetOf: TargetOf): Promise<string> {
+  const namesIn = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
+  const names: string[] = namesIn(path);
   let way = '/';
   let links = 0;
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
-    const next = join(way, name);
-    const target = names.length > 0 || followLast ? await readlink(view + next).catch(() => undefined) : undefined;
-    if (target === undefined || links === mostLinks) {
-      way = next;
-      continue;
+    const target = await targetOf(join(way, name), names.length === 0);
+    if (target === '' || links === mostLinks) way = join(way, name);
+    else {
+      links += 1;
+      names.unshift(...namesIn(way, target));
+      way = '/';
     }
-    links += 1;
-    names.unshift(...partsOf(resolve(way, target)));
-    way = '/';
   }
-  return view + way;
+  return way;
 }
 
-/** Where a link points; empty when it is no link; undefined when nothing is there. Rejects when that cannot be looked at. */
-export async function linkTarget(path: string): Promise<string | undefined> {
-  try {
-    return (await lstat(path)).isSymbolicLink() ? await readlink(path) : '';
-  } catch (error) {
-    if (isAbsence(error)) return undefined;
-    throw error;
-  }
-}
-
-export function partsOf(path: string): string[] {
-  return path.split('/').filter(part => part !== '');
-}
-
-function isBootUnit(): boolean {
+/** systemd sets INVOCATION_ID for what it runs. A shell may inherit one, but then our parent is not systemd. */
+export function isBootUnit(): boolean {
   return process.env['INVOCATION_ID'] !== undefined && process.ppid === 1;
 }
 
-/** Whether an error of the file system says that nothing is there (a part of the path may be missing, or be no folder). */
+/** Whether an error of the file system says that nothing is there: a part of the path is missing, or is no folder. */
 export function isAbsence(error: unknown): boolean {
-  return hasCode(error, 'ENOENT') || hasCode(error, 'ENOTDIR');
+  return ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
+}
+
+export function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : '';
 }
 
 export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
+  return codeOf(error) === code;
 }

@@ -1,27 +1,26 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { constants, readFileSync, realpathSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { isSea } from 'node:sea';
 import type { Stop } from '../engine/stop.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Program } from '../ports.ts';
-import type { Patience } from '../systemd/bus-link.ts';
+import type { Patience } from '../systemd/systemd.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
 import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network.ts';
-import { nodeView } from './node-view.ts';
+import { isBootUnit, nodeView } from './node-view.ts';
 
 /** This machine, for run-process.ts to put in. */
 export function createSystem(version: string) {
   const { env } = process;
-  const userId = process.getuid?.() ?? -1;
   const notify = notifier(env);
-  // systemd sets INVOCATION_ID for what it runs; a shell in a user session may inherit one, but not as our parent.
-  const isService = env['INVOCATION_ID'] !== undefined && process.ppid === 1;
+  const isService = isBootUnit();
   return {
     host: { clock: systemClock, commands: hostCommands, files: hostFiles, network: hostNetwork, random: Math.random },
     // Loaded on use: --help and --version need no D-Bus.
@@ -31,16 +30,17 @@ export function createSystem(version: string) {
     },
     identity: () => ({
       host: hostname(),
-      bootId: readBootId(),
+      // From the view, because in a container the /proc of the sandbox has the boot id of the host.
+      bootId: readFileSync(`${nodeView()}/proc/sys/kernel/random/boot_id`, 'utf8').trim(),
       trigger: isService ? ('boot' as const) : ('manual' as const),
       pid: process.pid,
       version,
     }),
-    userId,
+    userId: process.getuid?.() ?? -1,
     absolute: (path: string) => resolve(path),
     folders: (bus: 'system' | 'user') => folders(bus, env),
     lock: acquireLock,
-    tellConsole: (line: string) => tellConsole(line),
+    tellConsole,
     // Somebody else's service, whose environment a shell has inherited, is not ours to speak for.
     notify: isService ? notify : undefined,
     program: runningProgram,
@@ -57,11 +57,6 @@ export function createSystem(version: string) {
   };
 }
 
-/** From the view, because in a container the /proc of the sandbox has the boot id of the host. */
-function readBootId(): string {
-  return readFileSync(`${nodeView()}/proc/sys/kernel/random/boot_id`, 'utf8').trim();
-}
-
 function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: string; boots: string } {
   if (bus === 'system') return { runtime: '/run/muster', boots: '/var/lib/muster/boots' };
   const state = env['XDG_STATE_HOME'] ?? `${env['HOME'] ?? '/'}/.local/state`;
@@ -70,44 +65,31 @@ function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: str
 }
 
 /** One line on the machine's console, or nothing when there is none, or one that takes nothing. Never waits, never throws. */
-async function tellConsole(line: string, path = `${nodeView()}/dev/console`): Promise<void> {
-  try {
-    // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
-    await using console = await open(path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-    await console.write(`${printable(line)}\r\n`);
-  } catch {
-    return;
-  }
+async function tellConsole(line: string): Promise<void> {
+  // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
+  const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
+  await writeFile(`${nodeView()}/dev/console`, `${printable(line)}\r\n`, { flag }).catch(() => undefined);
 }
 
 /** systemd answers within 10 ms; one that hangs must not hold up muster, too. */
-const limit = 5000;
+const notifyLimit = 5000;
+type Notify = (assignments: readonly string[]) => Promise<void>;
 
 /**
  * sd_notify(3) for the service that this process is the main process of; undefined when systemd does not listen. Resolves when
  * systemd has taken the message, or will not; never rejects. Takes the variable out of `environment`, so that no program
  * that muster runs can speak for it.
  */
-export function notifier(
-  environment: NodeJS.ProcessEnv,
-  program = 'systemd-notify',
-): ((assignments: readonly string[]) => Promise<void>) | undefined {
+export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
   const { NOTIFY_SOCKET } = environment;
   delete environment['NOTIFY_SOCKET'];
   if (NOTIFY_SOCKET === undefined || NOTIFY_SOCKET === '') return undefined;
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', NOTIFY_SOCKET };
-  // Node opens no datagram socket of the unix kind. From version 246 on, this program stays until systemd has looked up whose message it is.
-  return assignments =>
-    new Promise(resolve => {
-      try {
-        const options = { cwd: '/', env, stdio: 'ignore', timeout: limit, killSignal: 'SIGKILL' } as const;
-        spawn(program, assignments, options)
-          .once('error', () => resolve())
-          .once('exit', () => resolve());
-      } catch {
-        resolve();
-      }
-    });
+  const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyLimit, killSignal: 'SIGKILL' } as const;
+  // Node opens no datagram socket of the unix kind, and systemd 252 has no OpenFile= to pass one. From version 246 on,
+  // this program stays until systemd has looked up whose message it is.
+  const notify: Notify = async assignments => void (await once(spawn(program, assignments, options), 'exit'));
+  return assignments => notify(assignments).catch(() => undefined);
 }
 
 /** What this process runs from. */

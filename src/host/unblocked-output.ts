@@ -1,5 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import { codeOf } from './node-view.ts';
 
 /** Half an hour of a live view. What comes after it is dropped, each piece as a whole. */
 const mostHeld = 1024 * 1024;
@@ -21,35 +23,26 @@ export function unblockedOutput(descriptor: number): Output | undefined {
   if (opened === undefined) return undefined;
   const held: Buffer[] = [];
   let bytes = 0;
-  let timer: NodeJS.Timeout | undefined;
-  let waiting: (() => void)[] = [];
+  let flushed = Promise.resolve();
 
-  const flush = (): void => {
-    timer = undefined;
-    while (held[0] !== undefined) {
-      const written = writeSome(opened, held[0]);
-      if (written === 'gone') held.length = 0;
-      else if (written < held[0].length) {
-        held[0] = held[0].subarray(written);
-        timer = setTimeout(flush, lookAgainAfter);
-        break;
-      } else held.shift();
+  const flush = async (): Promise<void> => {
+    for (let piece = held.shift(); piece; piece = held.shift()) {
+      const written = writeSome(opened, piece);
+      bytes -= written;
+      if (written === piece.length) continue;
+      held.unshift(piece.subarray(written));
+      await sleep(lookAgainAfter);
     }
-    bytes = held.reduce((sum, { length }) => sum + length, 0);
-    if (bytes > 0) return;
-    for (const resolve of waiting) resolve();
-    waiting = [];
   };
 
   return {
     write(text) {
       if (text === '' || bytes > mostHeld) return;
-      const piece = Buffer.from(text);
-      held.push(piece);
-      bytes += piece.length;
-      if (timer === undefined) flush();
+      held.push(Buffer.from(text));
+      bytes += Buffer.byteLength(text);
+      if (held.length === 1) flushed = flush();
     },
-    drained: () => new Promise(resolve => (bytes === 0 ? resolve() : waiting.push(resolve))),
+    drained: () => flushed,
   };
 }
 
@@ -57,10 +50,8 @@ export function unblockedOutput(descriptor: number): Output | undefined {
 function openAgain(descriptor: number): number | undefined {
   try {
     if (!isatty(descriptor) && !fstatSync(descriptor).isFIFO()) return undefined;
-    const opened = openSync(
-      `/proc/self/fd/${descriptor}`,
-      constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY,
-    );
+    const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;
+    const opened = openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
     if (isatty(opened) || fstatSync(opened).isFIFO()) return opened;
     closeSync(opened);
   } catch {
@@ -69,10 +60,11 @@ function openAgain(descriptor: number): number | undefined {
   return undefined;
 }
 
-function writeSome(descriptor: number, piece: Buffer): number | 'gone' {
+/** If the reader is gone, everything counts as written. */
+function writeSome(descriptor: number, piece: Buffer): number {
   try {
     return writeSync(descriptor, piece);
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EAGAIN' ? 0 : 'gone';
+    return codeOf(error) === 'EAGAIN' ? 0 : piece.length;
   }
 }

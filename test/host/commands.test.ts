@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createLineSplitter, hostCommands } from '../../src/host/commands.ts';
 import type { CommandOptions, CommandResult } from '../../src/ports.ts';
 import { duringTest } from './support/signals.ts';
@@ -70,6 +70,19 @@ describe('running a command', () => {
     const result = await run(shell(script), { timeout: 200 });
     expect(result).toMatchObject({ signal: 'SIGKILL', timedOut: true });
     await processToEnd(Number(result.stdout));
+  });
+
+  it('does not wait for one that SIGKILL cannot end, as when it is stuck in the kernel', async () => {
+    const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+    const result = await run(['sleep', '30'], { timeout: 50 });
+    const [group] = kill.mock.calls[0]!;
+    kill.mockRestore();
+    process.kill(group, 'SIGKILL');
+    expect(result).toMatchObject({ exitCode: undefined, signal: 'SIGKILL', timedOut: true });
+  });
+
+  it.each([0, -1, 20.5])('takes %s ms as a time limit', async timeout => {
+    expect(await run(['sleep', '30'], { timeout })).toMatchObject({ signal: 'SIGKILL', timedOut: true });
   });
 
   it('lets 1 GB of output pass without keeping it', async () => {
