@@ -1,12 +1,14 @@
-/** Connections and names, with the reason of a failure in words. */
+/** Connections, names and HTTP, with the reason of a failure in words. */
 import { lookup, Resolver } from 'node:dns/promises';
+import { readFileSync } from 'node:fs';
+import type { ClientRequest } from 'node:http';
 import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
+import type * as Tls from 'node:tls';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBlind } from '../lib/why.ts';
-import type { Connection, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
-import { getLocal, getUrl } from './http.ts';
-import { askOnce, failureOf, noAnswer, refused, type Open } from './network-reason.ts';
+import { messageOf } from '../lib/words.ts';
+import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
 import { codeOf, seenPath } from './node-view.ts';
 
 /** A name with more addresses than this is not one host. */
@@ -18,8 +20,22 @@ export const hostNetwork: Network = {
   connect: (to, timeout, signal) =>
     limited(timeout, signal, limit => ('path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit))),
   resolve: (query, timeout, signal) => limited(timeout, signal, limit => resolveName(query, limit)),
-  getLocal,
-  get: getUrl,
+  /** Verifies the certificate as the system's own programs do. Redirects are not followed. */
+  async get({ url, method, headers, ca, wantsBody }, timeout, signal) {
+    const target = new URL(url);
+    // These take 40 ms to load, so only a run that makes a request loads them.
+    const tls = target.protocol === 'http:' ? undefined : await import('node:tls');
+    const { request } = await (tls ? import('node:https') : import('node:http'));
+    const options = { agent: false, method, headers: { 'user-agent': 'muster', accept: '*/*', ...headers } };
+    const begin = () => request(target, { ...options, ...(tls && { secureContext: trusting(tls, ca) }) });
+    return exchange(overHttp(begin, wantsBody), timeout, signal);
+  },
+  async getLocal(target, path, timeout, signal) {
+    const open =
+      'socket' in target ? overSocket(target.socket, path) : await overTls(target.host, target.tlsPort, path);
+    const answer = await exchange(open, timeout, signal);
+    return 'status' in answer ? { status: answer.status } : answer.reason;
+  },
 };
 
 /** `ask` answers for itself when its limit fires. If that was the caller's abort, this throws. */
@@ -137,4 +153,145 @@ async function askSystem(key: string, name: string, family: number): Promise<Nam
   if (at - began < slowFrom) slow.delete(key);
   else slow.set(key, { answer, at });
   return answer;
+}
+
+const mostBody = 1024 * 1024;
+const longestStatusLine = 4096;
+
+/** Never throws but on abort. */
+function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal): Promise<T | HttpFailure> {
+  return askOnce(open, signal, timeout).catch((error: unknown) => {
+    signal.throwIfAborted();
+    return failureOf(error);
+  });
+}
+
+/** Without `wantsBody` the status is the answer, however long the body would take. */
+function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnswer> {
+  return finish => {
+    const request = begin().on('response', response => {
+      let body = '';
+      const answer = (): void => finish({ status: response.statusCode ?? 0, body });
+      if (!wantsBody) answer();
+      response.setEncoding('utf8').on('data', (text: string) => {
+        body = (body + text).slice(0, mostBody);
+        if (body.length === mostBody) answer();
+      });
+      response.on('error', error => finish(failureOf(error)));
+      response.on('end', answer);
+    });
+    return request.end();
+  };
+}
+
+/** The daemon's certificate is self-signed. The question is only whether this machine's own daemon answers. */
+async function overTls(host: string, port: number, path: string): Promise<Open<HttpAnswer>> {
+  const { request } = await import('node:https');
+  return overHttp(() => request({ host, port, path, agent: false, rejectUnauthorized: false }), false);
+}
+
+/** Every run asks pcsd's socket, and loading node:http would take longer than all else that is done for this answer. */
+function overSocket(socket: string, path: string): Open<HttpAnswer> {
+  return finish => {
+    const connection = connect({ path: socket }).setEncoding('latin1');
+    let told = '';
+    const answer = (): void => {
+      const status = /^HTTP\/1\.[01] (\d{3})\b/.exec(told)?.[1];
+      const reason = told === '' ? 'connection closed without an answer' : 'does not speak HTTP';
+      finish(status === undefined ? { reason } : { status: Number(status), body: '' });
+    };
+    connection.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
+    return connection.on('end', answer).on('data', (text: string) => {
+      told += text;
+      if (told.includes('\n') || told.length > longestStatusLine) answer();
+    });
+  };
+}
+
+/** Reading the system's authorities takes 150 ms, so it is done once. */
+let ofSystem: Tls.SecureContext | undefined;
+
+function trusting(tls: typeof Tls, ca: string | undefined): Tls.SecureContext {
+  // As curl and openssl do: an intermediate authority in the file is trusted like a root.
+  if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
+  return (ofSystem ??= tls.createSecureContext({ ca: systemAuthorities(tls) }));
+}
+
+/** The same certificates in one file: Debian and Ubuntu, RHEL, SUSE. */
+const bundles = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
+  '/etc/ssl/ca-bundle.pem',
+];
+
+/** The authorities that the system's own programs trust, not those that Node brings along. */
+export function systemAuthorities(tls: typeof Tls): string[] {
+  // Node has this from 22.15 on.
+  const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
+  if (getCACertificates) return getCACertificates('system');
+  for (const path of [process.env['SSL_CERT_FILE'], ...bundles]) {
+    try {
+      if (path !== undefined) return [readFileSync(path, 'utf8')];
+    } catch {
+      // It is another distribution's.
+    }
+  }
+  return [];
+}
+
+const noAnswer: NetworkFailure = { reason: 'no answer', why: 'silent' };
+const refused: NetworkFailure = { reason: 'connection refused', why: 'refused' };
+const untrusted = { reason: 'its certificate is not signed by a trusted authority', certificate: 'untrusted' } as const;
+
+/** The error codes of the system, of Node and of OpenSSL in words. */
+const known: Readonly<Record<string, HttpFailure>> = {
+  ECONNREFUSED: refused,
+  ECONNRESET: { reason: 'connection reset' },
+  ETIMEDOUT: noAnswer,
+  EHOSTUNREACH: { reason: 'no route to host', why: 'no-route' },
+  ENETUNREACH: { reason: 'network unreachable', why: 'unreachable' },
+  EHOSTDOWN: { reason: 'host is down' },
+  ENETDOWN: { reason: 'network is down', why: 'network-down' },
+  EADDRNOTAVAIL: { reason: 'no local address to connect from', why: 'no-local-address' },
+  EACCES: { reason: 'not permitted' },
+  EPERM: { reason: 'not permitted (a local packet filter?)' },
+  ENOENT: { reason: 'no such socket' },
+  ENOTSOCK: { reason: 'is not a socket' },
+  EPROTOTYPE: { reason: 'is a socket of another type' },
+  ENOTFOUND: { reason: 'name does not resolve', why: 'unknown-name' },
+  EAI_NONAME: { reason: 'name does not resolve', why: 'unknown-name' },
+  EAI_NODATA: { reason: 'name has no address', why: 'unknown-name' },
+  EAI_AGAIN: { reason: 'name does not resolve: the name server does not answer', why: 'name-server-silent' },
+  EAI_FAIL: { reason: 'name does not resolve: the name server failed', why: 'name-server-failed' },
+  DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
+  SELF_SIGNED_CERT_IN_CHAIN: untrusted,
+  UNABLE_TO_GET_ISSUER_CERT: untrusted,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: untrusted,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: untrusted,
+  CERT_SIGNATURE_FAILURE: untrusted,
+  CERT_UNTRUSTED: untrusted,
+  CERT_NOT_YET_VALID: { reason: 'its certificate is not yet valid', certificate: 'not-yet-valid' },
+  CERT_HAS_EXPIRED: { reason: 'its certificate has expired', certificate: 'expired' },
+  ERR_TLS_CERT_ALTNAME_INVALID: { reason: 'its certificate is for another name', certificate: 'other-name' },
+};
+
+export function failureOf(error: unknown): HttpFailure {
+  const code = codeOf(error);
+  if (/^(EPROTO$|ERR_SSL_)/.test(code)) return { reason: 'does not speak TLS, or no version of it that is still safe' };
+  if (code.startsWith('HPE_')) return { reason: 'does not speak HTTP' };
+  return known[code] ?? { reason: messageOf(error) };
+}
+
+type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.EventEmitter & { destroy(): unknown };
+
+/** One connection for one answer. Rejects on abort, and with what `open` throws. Leaves no connection. */
+async function askOnce<T>(open: Open<T>, signal: AbortSignal, limit?: Milliseconds): Promise<T | HttpFailure> {
+  signal.throwIfAborted();
+  const { promise, resolve } = Promise.withResolvers<T | HttpFailure>();
+  const connection = open(resolve).on('error', error => resolve(failureOf(error)));
+  const timer = limit === undefined ? undefined : setTimeout(resolve, limit, noAnswer);
+  return untilAborted(promise, signal).finally(() => {
+    clearTimeout(timer);
+    connection.destroy();
+  });
 }

@@ -1,9 +1,19 @@
+/** This process on its machine: its ports, identity, lock, signals and console, and what it tells systemd. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { constants, readFileSync, realpathSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  writeSync,
+} from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { isSea } from 'node:sea';
 import type { Stop } from '../engine/stop.ts';
 import { printable } from '../lib/terminal-text.ts';
@@ -12,7 +22,6 @@ import type { Patience } from '../systemd/systemd.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
-import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network.ts';
 import { isBootUnit, nodeView } from './node-view.ts';
 
@@ -88,8 +97,10 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyLimit, killSignal: 'SIGKILL' } as const;
   // Node opens no datagram socket of the unix kind, and systemd 252 has no OpenFile= to pass one. From version 246 on,
   // this program stays until systemd has looked up whose message it is.
-  const notify: Notify = async assignments => void (await once(spawn(program, assignments, options), 'exit'));
-  return assignments => notify(assignments).catch(() => undefined);
+  const notify = async (assignments: readonly string[]) => once(spawn(program, assignments, options), 'exit');
+  return async assignments => {
+    await notify(assignments).catch(() => undefined);
+  };
 }
 
 /** What this process runs from. */
@@ -99,4 +110,57 @@ function runningProgram(): Program {
   const [, script] = argv;
   if (script === undefined || script.endsWith('.ts')) return { form: 'source' };
   return { form: 'bundle', bundle: realpathSync(script), runtime: execPath };
+}
+
+export type Lock =
+  | { readonly acquired: true; readonly release: () => void }
+  /** `holder` is what the holder wrote of itself; empty when it has not come to that yet. */
+  | { readonly acquired: false; readonly holder: string };
+
+/**
+ * One run at a time. Node has no flock(2): the program `flock` takes the lock on a descriptor that it shares with us, so
+ * it is still ours when that program has ended, and it dies with this process, however that dies.
+ * `holder` tells others who has the lock and since when. Throws if locking itself fails.
+ */
+export async function acquireLock(path: string, holder: string): Promise<Lock> {
+  mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  // Never removed, not even by its holder: another process may hold the same name's older file.
+  // Through a link it would empty and write what somebody else pointed it at.
+  const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
+  const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, 0o644);
+  let isHeld = false;
+  try {
+    isHeld = await tryLock(descriptor, path);
+  } finally {
+    if (!isHeld) closeSync(descriptor);
+  }
+  if (!isHeld) return { acquired: false, holder: readFileSync(path, 'utf8') };
+  note(descriptor, holder);
+  const release = (): void => {
+    if (!isHeld) return;
+    isHeld = false;
+    note(descriptor, '');
+    closeSync(descriptor);
+  };
+  return { acquired: true, release };
+}
+
+/** `flock -n 3`: 0 for taken, 1 for held by another. */
+async function tryLock(descriptor: number, path: string): Promise<boolean> {
+  const flock = spawn('flock', ['-n', '3'], { cwd: '/', stdio: ['ignore', 'ignore', 'ignore', descriptor] });
+  const [code] = (await once(flock, 'exit').catch((cause: unknown) => {
+    throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, { cause });
+  })) as [number | null];
+  if (code === 0 || code === 1) return code === 0;
+  throw new Error(`the lock ${path} cannot be tried: flock ended with ${code ?? 'a signal'}`);
+}
+
+/** Writes who holds the lock. If that fails, for example on a full /run, the lock still works. */
+function note(descriptor: number, holder: string): void {
+  try {
+    ftruncateSync(descriptor);
+    writeSync(descriptor, holder);
+  } catch {
+    // Others then see the lock without its holder.
+  }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type * as Tls from 'node:tls';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { systemAuthorities } from '../../src/host/http.ts';
+import { systemAuthorities } from '../../src/host/network.ts';
 import { authority } from './support/certificates.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
