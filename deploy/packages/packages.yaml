@@ -28,6 +28,7 @@ deb:
     - iputils-ping
   # The cluster's daemons are never recommended: apt and dnf bring along what is, and once muster is removed take it away again as
   # unused, from under a running cluster. Without them muster runs, rehearses and reports, and `muster plan` says what is missing.
+  # Debian would also enable and start them at once.
   suggests:
     - pacemaker | pacemaker-remote
     - pacemaker-cli-utils

@@ -1,4 +1,4 @@
-/** The .deb, by dpkg-deb. */
+/** The .deb, by dpkg-deb. It needs no debhelper, because nothing is compiled and the .rpm comes from the same table. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

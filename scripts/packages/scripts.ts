@@ -4,7 +4,10 @@ import { root, type Description } from './description.ts';
 
 type Moments = Description['scripts'];
 
-/** https://www.debian.org/doc/debian-policy/ch-maintainerscripts.html */
+/**
+ * https://www.debian.org/doc/debian-policy/ch-maintainerscripts.html
+ * Without deb-systemd-helper: a reinstallation would enable muster again after its removal gave the boot back to the daemons.
+ */
 export function debScripts(moments: Moments): Readonly<Record<'postinst' | 'prerm' | 'postrm', string>> {
   return {
     // abort-*: what was about to go stays.

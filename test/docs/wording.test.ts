@@ -60,8 +60,8 @@ describe('the explanation of a code', () => {
   });
 });
 
-/** docs/messages.md is made from the code, and the pages for developers explain more than they instruct. */
-const manual = pages.filter(page => /\.md$/.test(page) && !/(?:messages|decisions|engine|systemd)\.md$/.test(page));
+/** docs/messages.md is made from the code. */
+const manual = pages.filter(page => /\.md$/.test(page) && !page.endsWith('messages.md'));
 
 describe.each(manual.map(page => [page, read(page)]))('%s', (_, text) => {
   test('is short', () => {

@@ -1,5 +1,5 @@
 # All of this reads, check mode included: what is written is gone at the end. Nothing of a file that fails here reaches
-# /etc/muster.
+# /etc/muster. `validate:` alone would only see whether the file is valid.
 - name: Look at the node with the new file
   check_mode: false
   block:
