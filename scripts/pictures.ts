@@ -8,6 +8,7 @@ import { readConfig } from '../src/config/read-config.ts';
 import { renderSvg } from '../src/pictures/svg.ts';
 import { rehearse } from '../src/rehearsal/rehearse.ts';
 import { readScenario } from '../src/rehearsal/scenario-file.ts';
+import { forged } from '../test/simulation/forged.ts';
 
 const file = `version: 1
 implicit: false
@@ -44,6 +45,8 @@ for (const [name, text] of Object.entries(scenarios)) {
   const { scenario } = readScenario({ file: `${name}.yaml`, text }, config);
   if (!scenario) throw new Error(`the scenario of ${name} is not valid`);
   const { report } = await rehearse(config, scenario, {
+    // The pictures show the reasons of real kinds.
+    cast: forged,
     ...{ host: 'n1', version: '0.1.0', startedAt: new Date('2026-03-01T02:12:09Z') },
   });
   const path = new URL(`../docs/${name}.svg`, import.meta.url);

@@ -23,11 +23,18 @@ export type ConditionSpec = {
   [K in KindKey]: { readonly kind: K; readonly settings: z.infer<(typeof kinds)[K]['schema']> };
 }[KindKey];
 
-/** Makes the condition that a validated spec describes. */
-export function conditionOf(spec: ConditionSpec, polling: Polling, ports: Ports): Condition {
+/** Makes the condition that a validated spec describes. `instead` lets a rehearsal replace any part of it. */
+export function conditionOf(
+  spec: ConditionSpec,
+  polling: Polling,
+  ports: Ports,
+  instead?: (part: PartSpec) => Condition | undefined,
+): Condition {
   const make = (part: PartSpec, isNegated: boolean): Condition => {
     const kind = kindOf(part);
-    const made = kind.condition(part.settings, ports, polling, inner => make(inner, isNegated || part.kind === 'not'));
+    const made =
+      instead?.(part) ??
+      kind.condition(part.settings, ports, polling, inner => make(inner, isNegated || part.kind === 'not'));
     return isNegated && kind.parts === undefined ? filtered(made, unlessBlind) : made;
   };
   return filtered(make(spec, false), withoutSecrets);

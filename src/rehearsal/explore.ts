@@ -3,8 +3,7 @@ import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { longestDuration } from '../lib/schema.ts';
 import type { Report } from '../report/report.ts';
-import { canFail } from './props.ts';
-import { rehearse, seededRandom, type RehearsalOptions } from './rehearse.ts';
+import { rehearse, type RehearsalOptions } from './rehearse.ts';
 import {
   fairWeather,
   flapping,
@@ -16,6 +15,7 @@ import {
   type Scenario,
   type ServiceCourse,
 } from './scenario.ts';
+import { canFail, seededRandom } from './stage.ts';
 
 /** Of the search for a smaller scenario, for each way to end. */
 const mostTries = 100;

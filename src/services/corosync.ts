@@ -4,7 +4,7 @@ import { addQuorumProvider, installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/words.ts';
 import type { CommandResult } from '../ports.ts';
-import { unmet, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
+import { unmet, type ClusterFacts, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
 
 const timeout: Milliseconds = 5000;
 
@@ -80,15 +80,17 @@ export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits
     return { status: 'broken', reason, hint: addQuorumProvider };
   }
   if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer('corosync', firstLine(stderr) || firstLine(stdout));
-  const quorate = exitCode === 0;
-  const cluster = { quorate, waitForAll: waits };
+  const cluster = { quorate: exitCode === 0, waitForAll: waits };
   if (!/\(local\)\s*$/m.test(stdout))
     return unmet('this node is not in the membership', { why: 'not-member', cluster });
-  const nodes = numberIn(stdout, 'Nodes');
+  return asMember(numberIn(stdout, 'Nodes'), cluster, requireQuorum);
+}
+
+export function asMember(nodes: number | undefined, cluster: ClusterFacts, requireQuorum: boolean): ReadinessLook {
   const membership = `in the membership (${nodes === undefined ? '? nodes' : count(nodes, 'node')})`;
-  if (quorate) return { status: 'met', reason: `${membership}, quorate`, cluster };
+  if (cluster.quorate) return { status: 'met', reason: `${membership}, quorate`, cluster };
   const status = requireQuorum ? 'unmet' : 'met';
-  if (!waits) return { status, reason: `${membership}, not quorate`, why: 'not-quorate', cluster };
+  if (!cluster.waitForAll) return { status, reason: `${membership}, not quorate`, why: 'not-quorate', cluster };
   const reason = `${membership}, not quorate until it has seen all nodes once (wait_for_all)`;
   return { status, reason, why: 'waits-for-all', cluster };
 }

@@ -68,7 +68,12 @@ function silenceOf({ files }: Ports): () => Promise<boolean> {
   };
 }
 
-export function judgeNode(view: Pick<CrmView, 'dc' | 'maintenanceMode' | 'nodes'>, name?: string): ReadinessLook {
+type Flag = 'online' | 'pending' | 'unclean' | 'standby' | 'maintenance';
+interface NodesView extends Pick<CrmView, 'dc' | 'maintenanceMode'> {
+  readonly nodes: readonly Pick<CrmView['nodes'][number], 'name' | 'health' | Flag>[];
+}
+
+export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   const { dc, maintenanceMode, nodes } = view;
   if (nodes.length === 0)
     return unmet('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', { why: 'no-nodes' });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/logs.ts';
 import type { Clock, CommandResult } from '../../src/ports.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualHost } from '../simulation/host.ts';
 import { plainService, plainUnit } from '../support/unit-details.ts';
 
 /** Local time, as in the file. */

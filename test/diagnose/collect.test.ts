@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { collect, digest, toolLimit } from '../../src/diagnose/diagnosis.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualHost } from '../simulation/host.ts';
 import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 
 const services = ['corosync.service', 'pacemaker.service'];

@@ -4,7 +4,7 @@ import { Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { stopLoneCorosync } from '../../src/engine/stop-in-order.ts';
 import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualFiles } from '../simulation/host.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';
 

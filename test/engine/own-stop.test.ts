@@ -4,7 +4,7 @@ import { Progress, type RunContext } from '../../src/engine/context.ts';
 import { Start } from '../../src/engine/start-service.ts';
 import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualFiles } from '../simulation/host.ts';
 
 const message =
   "Transaction for pacemaker.service/start is destructive (corosync.service has 'stop' job queued, but 'start' is included in transaction).";

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { findings, findingsByHand } from '../../src/findings/findings.ts';
 import { look as lookAt } from '../../src/findings/sight.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import { createVirtualCommands } from '../simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';
 import type { Case } from './support/case.ts';
 import { combinationCases } from './support/combination-cases.ts';

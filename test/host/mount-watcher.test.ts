@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createMountWatcher } from '../../src/host/watchers.ts';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualHost } from '../simulation/host.ts';
 
 const findmnt = ['findmnt', '--poll', '--noheadings', '--raw', '--output', 'TARGET'];
 

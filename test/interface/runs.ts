@@ -1,7 +1,7 @@
 /** Plays each verb on nodes in memory, in the situations that its JSON document tells apart. Recorded runs: what is in them only grows. */
 import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualHost } from '../simulation/host.ts';
 import { bootId, configFile, node, type CliNode, type Ended, type NodeOptions } from '../cli/support/node.ts';
 import { machine } from '../install/support/machine.ts';
 

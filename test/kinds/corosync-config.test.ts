@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../src/kinds/condition.ts';
 import { conditionOf } from '../../src/kinds/registry.ts';
-import type { ScriptedAnswer } from '../../src/rehearsal/virtual/commands.ts';
+import type { ScriptedAnswer } from '../simulation/commands.ts';
 import type { UnitDetails } from '../../src/systemd/systemd.ts';
 import { corosyncs, fixture } from '../services/fixtures.ts';
 import { plainService } from '../support/unit-details.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { conditionOf, kinds } from '../../src/kinds/registry.ts';
-import type { ScriptedAnswer } from '../../src/rehearsal/virtual/commands.ts';
+import type { ScriptedAnswer } from '../simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { ping, pingOf } from './explanations/ping.ts';
 import { specOf, testExplanations } from './support/explain.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeSpec, kinds } from '../../src/kinds/registry.ts';
-import type { ScriptedName } from '../../src/rehearsal/virtual/host.ts';
+import type { ScriptedName } from '../simulation/host.ts';
 import { testContract } from './contract.ts';
 import { resolve } from './explanations/resolve.ts';
 import { specOf, testExplanations } from './support/explain.ts';

@@ -3,9 +3,10 @@ import Ajv from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readConfig } from '../../src/config/read-config.ts';
-import { rehearse } from '../../src/rehearsal/rehearse.ts';
+import { rehearse, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
 import { readScenario, scenarioSchema } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
+import { forged } from '../simulation/forged.ts';
 
 /** What a real case comes to: see README.md beside this file. */
 interface Case {
@@ -42,13 +43,29 @@ describe('what happened to people', () => {
     expect(each.source).not.toBe('');
     isScenario({ scenario: 1, ...each.scenario });
     expect(isScenario.errors).toBeNull();
-    const report = await play(each);
+    const report = await play(each, { cast: forged });
     expect(report.defects).toEqual([]);
     expect(summary(report)).toEqual(each.expected);
   });
+
+  test.each(names)('%s ends the same with scripted conditions', async name => {
+    const each = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
+    const [real, scripted] = [await play(each, { cast: forged }), await play(each)];
+    const essence = ({ outcome, exitCode, cluster, diagnosis, ...rest }: Report) => ({
+      ...{ outcome, exitCode, cluster },
+      // A scenario does not say why a prerequisite is missing.
+      cause: outcome === 'late' ? undefined : diagnosis?.cause?.code,
+      findings: rest.findings.map(({ code }) => code),
+      prerequisites: rest.prerequisites.map(({ state, lost }) => [state, lost]),
+      services: rest.services.map(({ state, attempts }) => [state, attempts.length]),
+    });
+    expect(essence(scripted)).toEqual(essence(real));
+    // A scripted check answers at once, so a poll may fall on another moment.
+    expect(Math.abs(scripted.durationMs - real.durationMs)).toBeLessThanOrEqual(10_000);
+  });
 });
 
-async function play({ file, scenario }: Case): Promise<Report> {
+async function play({ file, scenario }: Case, options: Pick<RehearsalOptions, 'cast'> = {}): Promise<Report> {
   const example = `${folder}/../../${typeof file === 'string' ? file : ''}`;
   const text = typeof file === 'string' ? readFileSync(example, 'utf8') : stringify(file);
   const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text }]);
@@ -56,7 +73,7 @@ async function play({ file, scenario }: Case): Promise<Report> {
   const read = readScenario({ file: 'scenario.yaml', text: stringify({ scenario: 1, ...scenario }) }, config);
   if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
   const startedAt = new Date('2026-01-01T00:00:00Z');
-  return (await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt })).report;
+  return (await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options })).report;
 }
 
 function summary(report: Report): Expected {

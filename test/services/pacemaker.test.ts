@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { crmMonCommand, readCrmMon } from '../../src/cluster/crm-mon.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
-import { createVirtualFiles } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualCommands } from '../simulation/commands.ts';
+import { createVirtualFiles } from '../simulation/host.ts';
 import { judgeNode, pacemakerReadiness } from '../../src/services/pacemaker.ts';
 
 function look(inside: string, nodeName: string | undefined = 'n1') {

@@ -1,12 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import {
-  createVirtualFiles,
-  createVirtualNetwork,
-  type LocalAnswer,
-  type VirtualFiles,
-} from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualFiles, createVirtualNetwork, type LocalAnswer, type VirtualFiles } from '../simulation/host.ts';
 import { pcsdReadiness } from '../../src/services/known-services.ts';
 
 const page = '/remote/check_auth';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import { createVirtualCommands } from '../simulation/commands.ts';
 import { corosyncReadiness, judgeQuorum, quorumLook } from '../../src/services/corosync.ts';
 import { corosyncs, ended, fixture, notInstalled, timedOut } from './fixtures.ts';
 

@@ -1,5 +1,6 @@
-import { answerForCluster, clusterTargets, daemons, healthy } from '../../src/rehearsal/virtual/cluster.ts';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { clusterTargets, daemons } from '../../src/rehearsal/stage.ts';
+import { answerForCluster, healthy } from './cluster.ts';
+import { createVirtualHost } from './host.ts';
 import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 import { describeCluster, type ClusterNode } from '../services/cluster-contract.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createVirtualHost } from '../../src/rehearsal/virtual/host.ts';
+import { createVirtualHost } from './host.ts';
 
 const never = new AbortController().signal;
 const limits = { timeout: 1000, signal: never };

@@ -1,4 +1,4 @@
-import type { VirtualCommands } from '../../src/rehearsal/virtual/commands.ts';
+import type { VirtualCommands } from '../simulation/commands.ts';
 
 /** As on Debian 13. */
 const versions = {

@@ -1,4 +1,4 @@
-import type { VirtualFiles } from '../../src/rehearsal/virtual/host.ts';
+import type { VirtualFiles } from '../simulation/host.ts';
 
 /** As on SLES. */
 export function onlyCrmsh(files: VirtualFiles): void {

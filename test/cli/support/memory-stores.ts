@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import type { Clock, Files } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/virtual/empty-host.ts';
+import { noFiles } from '../../../src/rehearsal/script.ts';
 import { fileEntry } from '../../support/file-entry.ts';
 
 export interface MemoryStores {

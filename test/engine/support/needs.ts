@@ -2,7 +2,7 @@
 import type { Prerequisite } from '../../../src/config/config.ts';
 import type { ConditionSpec } from '../../../src/kinds/registry.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { VirtualHost } from '../../../src/rehearsal/virtual/host.ts';
+import type { VirtualHost } from '../../simulation/host.ts';
 import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
 import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import { ms } from './times.ts';

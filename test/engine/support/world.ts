@@ -3,15 +3,9 @@ import type { Orders } from '../../../src/engine/context.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
 import type { Stop } from '../../../src/engine/stop.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
-import {
-  answerForCluster,
-  clusterTargets,
-  daemons,
-  healthy,
-  type Cluster,
-  type Daemon,
-} from '../../../src/rehearsal/virtual/cluster.ts';
-import { createVirtualHost, type VirtualHost } from '../../../src/rehearsal/virtual/host.ts';
+import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/stage.ts';
+import { answerForCluster, healthy, type Cluster } from '../../simulation/cluster.ts';
+import { createVirtualHost, type VirtualHost } from '../../simulation/host.ts';
 import { createVirtualSystemd, type VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
 import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import type { Need } from './needs.ts';

@@ -2,7 +2,7 @@
 import { readConfig } from '../../../src/config/read-config.ts';
 import type { Config } from '../../../src/config/config.ts';
 import type { FileType, Files } from '../../../src/ports.ts';
-import { noFiles } from '../../../src/rehearsal/virtual/empty-host.ts';
+import { noFiles } from '../../../src/rehearsal/script.ts';
 import { plainService } from '../../support/unit-details.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 

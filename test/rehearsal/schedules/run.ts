@@ -7,6 +7,7 @@ import { argv, exit, stdout } from 'node:process';
 import * as fc from 'fast-check';
 import { rehearse } from '../../../src/rehearsal/rehearse.ts';
 import { writeScenario } from '../../../src/rehearsal/scenario-file.ts';
+import { forged } from '../../simulation/forged.ts';
 import { laws } from './laws.ts';
 import { configOf, schedule, type Schedule } from './schedule.ts';
 
@@ -37,7 +38,7 @@ exit(details.failed ? 1 : 0);
 async function whatIsWrong(given: Schedule): Promise<string | undefined> {
   const config = configOf(given);
   const { scenario } = given;
-  const rehearsal = await rehearse(config, scenario, options);
+  const rehearsal = await rehearse(config, scenario, { ...options, cast: forged });
   const outcome = rehearsal.report.outcome ?? 'none';
   outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
   for (const [law, breach] of Object.entries(laws)) {

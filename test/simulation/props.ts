@@ -1,16 +1,15 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
-import type { ConditionSpec } from '../kinds/registry.ts';
-import { bytesOf } from '../kinds/space.ts';
-import type { Milliseconds } from '../lib/duration.ts';
-import type { FileType } from '../ports.ts';
-import { mountUnitName } from '../systemd/unit-name.ts';
-import type { Course } from './scenario.ts';
-import type { Cluster } from './virtual/cluster.ts';
-import type { VirtualHost } from './virtual/host.ts';
-import type { VirtualSystemd } from './virtual/systemd.ts';
-import type { StartScript, VirtualUnit } from './virtual/unit.ts';
+import { partsOf, type ConditionSpec } from '../../src/kinds/registry.ts';
+import { bytesOf } from '../../src/kinds/space.ts';
+import type { Milliseconds } from '../../src/lib/duration.ts';
+import type { FileType } from '../../src/ports.ts';
+import { mountUnitName } from '../../src/systemd/unit-name.ts';
+import { unitSwitch } from '../../src/rehearsal/stage.ts';
+import type { Cluster } from './cluster.ts';
+import type { VirtualHost } from './host.ts';
+import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 
-export interface Stage {
+export interface Props {
   readonly host: VirtualHost;
   readonly systemd: VirtualSystemd;
   /** All that are waited for. */
@@ -43,47 +42,12 @@ export function withoutContents(spec: ConditionSpec): ConditionSpec {
   return 'contains' in settings ? ({ ...spec, settings: { ...settings, contains: undefined } } as ConditionSpec) : spec;
 }
 
-/** The units that it looks at. One that muster itself starts takes as long for that as `course` says. */
-export function unitsOf(spec: ConditionSpec, course: Course): readonly VirtualUnit[] {
-  switch (spec.kind) {
-    case 'unit': {
-      const { unit, state, start } = spec.settings;
-      const type = state === 'finished' ? 'oneshot' : 'simple';
-      return [
-        {
-          name: unit,
-          type,
-          ...(state === 'inactive' ? { initially: 'active' as const } : {}),
-          ...(start === true ? { starts: [startOf(course), {}], timeoutStart: Infinity } : {}),
-        },
-      ];
-    }
-    case 'mount': {
-      const name = mountUnitName(spec.settings.mount);
-      return name === undefined ? [] : [{ name }];
-    }
-    default:
-      return partsOf(spec).flatMap(part => unitsOf(part, course));
-  }
-}
-
-/** True if it waits for a unit to run. */
-export function canFail(spec: ConditionSpec): boolean {
-  if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
-  return spec.kind !== 'not' && partsOf(spec).some(canFail);
-}
-
-function startOf([first]: Course): StartScript {
-  if (first?.fails) return { takes: first.at, ends: { exitStatus: 1 } };
-  return first === undefined ? { ends: 'never' } : { takes: first.at };
-}
-
-export function propOf(spec: ConditionSpec, stage: Stage): Prop {
+export function propOf(spec: ConditionSpec, stage: Props): Prop {
   const { host, systemd } = stage;
   const { files, network, links, commands } = host;
   switch (spec.kind) {
     case 'unit':
-      return unitProp(spec.settings, systemd);
+      return unitSwitch(spec.settings, stage);
     case 'mount':
       return mountProp(spec.settings, stage);
     case 'device':
@@ -156,30 +120,12 @@ export function propOf(spec: ConditionSpec, stage: Stage): Prop {
   }
 }
 
-function partsOf({ settings }: ConditionSpec): readonly ConditionSpec[] {
-  return 'parts' in settings ? (settings.parts as readonly ConditionSpec[]) : [];
-}
-
 type Settings<Kind extends ConditionSpec['kind']> = Extract<ConditionSpec, { readonly kind: Kind }>['settings'];
-
-function unitProp({ unit, state, start }: Settings<'unit'>, systemd: VirtualSystemd): Prop {
-  let untouched = start === true;
-  return (met, fails = false) => {
-    // Its first start is muster's to ask for.
-    if (untouched) {
-      untouched = !met && !fails;
-      return;
-    }
-    if (met === (state !== 'inactive')) systemd.administrator.start(unit);
-    else if (fails) systemd.fail(unit);
-    else systemd.administrator.stop(unit);
-  };
-}
 
 /** proc_pid_mountinfo(5). */
 const mountTables = ['/proc/1/mountinfo', '/proc/self/mountinfo'];
 
-function mountProp({ mount, fstype = 'ext4', options = [] }: Settings<'mount'>, { host, systemd }: Stage): Prop {
+function mountProp({ mount, fstype = 'ext4', options = [] }: Settings<'mount'>, { host, systemd }: Props): Prop {
   const unit = mountUnitName(mount);
   const written = mount.replace(/[\s\\]/g, character => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`);
   return met => {
@@ -207,7 +153,7 @@ function filesProp(files: VirtualHost['files'], pattern: string, count: number |
   };
 }
 
-function setRoute(settings: Settings<'route'>, met: boolean, { host: { links }, routes }: Stage): void {
+function setRoute(settings: Settings<'route'>, met: boolean, { host: { links }, routes }: Props): void {
   if (met) routes.add(settings);
   else routes.delete(settings);
   for (const family of [4, 6] as const) {
@@ -224,7 +170,7 @@ function setRoute(settings: Settings<'route'>, met: boolean, { host: { links }, 
   }
 }
 
-function setResource({ resource }: Settings<'resource'>, met: boolean, { cluster, resources }: Stage): void {
+function setResource({ resource }: Settings<'resource'>, met: boolean, { cluster, resources }: Props): void {
   if (met) resources.add(resource);
   else resources.delete(resource);
   cluster.resources = [...resources]
@@ -234,7 +180,7 @@ function setResource({ resource }: Settings<'resource'>, met: boolean, { cluster
 }
 
 /** The port of pacemaker_remote, 3121, in the kernel's table of sockets: open or not. */
-export function remotePort({ host: { files } }: Stage): Prop {
+export function remotePort({ host: { files } }: Props): Prop {
   const head = '  sl  local_address rem_address   st\n';
   const listening = '   0: 00000000:0C31 00000000:0000 0A\n';
   return met => files.put('/proc/net/tcp', { text: met ? head + listening : head });
@@ -265,7 +211,7 @@ function answerCommand({ command, exit }: Settings<'command'>, met: boolean, com
   commands.answer(command, { exitCode: met ? wanted : other });
 }
 
-function answerCorosyncTest(met: boolean, { host: { commands, links } }: Stage): void {
+function answerCorosyncTest(met: boolean, { host: { commands, links } }: Props): void {
   links.set('ring0', { up: true, carrier: true, addresses: met ? [ownRingAddress] : [] });
   const stderr = 'parse error in config: No valid name found for local host\n';
   commands.answer(['corosync', '-t'], met ? {} : { exitCode: 8, stderr });

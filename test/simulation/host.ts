@@ -1,5 +1,5 @@
 /** All ports but systemd, virtual and scripted: for rehearsals and tests. */
-import type { Milliseconds } from '../../lib/duration.ts';
+import type { Milliseconds } from '../../src/lib/duration.ts';
 import type {
   Clock,
   Connection,
@@ -11,8 +11,8 @@ import type {
   NameAnswer,
   Network,
   Space,
-} from '../../ports.ts';
-import { createVirtualClock, type VirtualClock } from './clock.ts';
+} from '../../src/ports.ts';
+import { createVirtualClock, type VirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import {
   createVirtualCommands,
   createVirtualLinks,
@@ -20,7 +20,7 @@ import {
   type VirtualCommands,
   type VirtualLinks,
 } from './commands.ts';
-import { noFiles } from './empty-host.ts';
+import { noFiles } from '../../src/rehearsal/script.ts';
 
 export interface VirtualHost {
   readonly clock: VirtualClock;

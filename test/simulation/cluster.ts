@@ -1,10 +1,10 @@
 /** What corosync, pacemaker and pcsd of a virtual node answer, by how long they have been active. */
-import type { Milliseconds } from '../../lib/duration.ts';
-import type { UnitState } from '../../systemd/systemd.ts';
+import type { Milliseconds } from '../../src/lib/duration.ts';
+import type { UnitState } from '../../src/systemd/systemd.ts';
 import type { ScriptedAnswer } from './commands.ts';
 import type { VirtualHost } from './host.ts';
-import type { VirtualSystemd } from './systemd.ts';
-import type { VirtualUnit } from './unit.ts';
+import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { daemons, type Daemon } from '../../src/rehearsal/stage.ts';
 
 export interface Cluster {
   /** From pacemaker active to its node online; Infinity: its controller never joins. */
@@ -48,35 +48,6 @@ export const healthy: Cluster = {
   hangs: false,
   pcsd: { status: 200 },
 };
-
-export type Daemon = 'corosync' | 'pacemaker' | 'pcsd';
-
-/** As the packages of Debian have them, with round times. */
-export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
-  corosync: {
-    name: 'corosync.service',
-    starts: [{ takes: 300 }],
-    requires: ['network-online.target'],
-    after: ['network-online.target'],
-    conditions: [{ type: 'ConditionKernelCommandLine', parameter: 'nocluster', negated: true }],
-  },
-  pacemaker: {
-    name: 'pacemaker.service',
-    type: 'simple',
-    requires: ['corosync.service'],
-    wants: ['resource-agents-deps.target'],
-    after: ['corosync.service', 'time-sync.target', 'resource-agents-deps.target'],
-    timeoutStop: 1_800_000,
-  },
-  pcsd: { name: 'pcsd.service', starts: [{ takes: 1700 }], after: ['network-online.target'] },
-};
-
-/** The targets that they pull in or are ordered after. */
-export const clusterTargets: readonly VirtualUnit[] = [
-  { name: 'network-online.target', initially: 'active' },
-  { name: 'resource-agents-deps.target', initially: 'active' },
-  { name: 'time-sync.target' },
-];
 
 /** Lets the tools of the cluster answer on this node, which is n1. */
 export function answerForCluster(host: VirtualHost, systemd: VirtualSystemd, cluster: Cluster): void {

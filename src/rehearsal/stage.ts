@@ -1,0 +1,162 @@
+/** The virtual node of a rehearsal: its units, and the times at which things come and go. */
+import type { Config, Service } from '../config/config.ts';
+import type { RunRequest } from '../engine/run.ts';
+import { leavesOf, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { mountUnitName } from '../systemd/unit-name.ts';
+import { metAtOnce, usualService, type Course, type Scenario } from './scenario.ts';
+import { createVirtualClock, type VirtualClock } from './virtual/clock.ts';
+import { createVirtualSystemd, type VirtualSystemd } from './virtual/systemd.ts';
+import type { StartScript, VirtualUnit } from './virtual/unit.ts';
+
+export interface Stage {
+  readonly config: Config;
+  readonly scenario: Scenario;
+  readonly clock: VirtualClock;
+  readonly systemd: VirtualSystemd;
+  readonly random: () => number;
+}
+
+/** What plays the rest of the node for a run. */
+export type Cast = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
+
+/** Makes something met or not met. `fails`: its units fail and do not just stop. */
+export type Switch = (met: boolean, fails?: boolean) => void;
+
+type UnitSettings = Extract<ConditionSpec, { kind: 'unit' }>['settings'];
+
+export function createStage(config: Config, scenario: Scenario, startedAt: Date): Stage {
+  const clock = createVirtualClock(startedAt);
+  const units = [
+    ...clusterTargets,
+    ...config.prerequisites.flatMap(({ name, spec }) => unitsOf(spec, scenario.prerequisites.get(name))),
+    ...config.services.flatMap(({ ready }) => (ready ? unitsOf(ready) : [])),
+    ...config.services.map(service => unitOf(service, scenario)),
+  ];
+  // The last one of a name wins: a service is more than a unit that is waited for.
+  const systemd = createVirtualSystemd(clock, [...new Map(units.map(unit => [unit.name, unit])).values()]);
+  return { config, scenario, clock, systemd, random: seededRandom(scenario.seed) };
+}
+
+export type Daemon = 'corosync' | 'pacemaker' | 'pcsd';
+
+/** As the packages of Debian have them, with round times. */
+export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
+  corosync: {
+    name: 'corosync.service',
+    starts: [{ takes: 300 }],
+    requires: ['network-online.target'],
+    after: ['network-online.target'],
+    conditions: [{ type: 'ConditionKernelCommandLine', parameter: 'nocluster', negated: true }],
+  },
+  pacemaker: {
+    name: 'pacemaker.service',
+    type: 'simple',
+    requires: ['corosync.service'],
+    wants: ['resource-agents-deps.target'],
+    after: ['corosync.service', 'time-sync.target', 'resource-agents-deps.target'],
+    timeoutStop: 1_800_000,
+  },
+  pcsd: { name: 'pcsd.service', starts: [{ takes: 1700 }], after: ['network-online.target'] },
+};
+
+/** The targets that they pull in or are ordered after. */
+export const clusterTargets: readonly VirtualUnit[] = [
+  { name: 'network-online.target', initially: 'active' },
+  { name: 'resource-agents-deps.target', initially: 'active' },
+  { name: 'time-sync.target' },
+];
+
+function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
+  const known: VirtualUnit = Object.values(daemons).find(({ name }) => name === unit) ?? { name: unit };
+  const { fails, takes, dies } = scenario.services.get(unit) ?? usualService;
+  const usual = known.starts?.[0] ?? {};
+  const start = {
+    ...usual,
+    ...(takes === undefined ? {} : { takes }),
+    ...(dies === undefined ? {} : { dies: { after: dies, signal: 9 } }),
+  };
+  const failure = { ...(start.takes === undefined ? {} : { takes: start.takes }), ends: { exitStatus: 1 } };
+  const starts = fails === Infinity ? [failure] : [...Array.from({ length: fails }, () => failure), start];
+  return { ...known, starts };
+}
+
+/** The units that it looks at. One that muster itself starts takes as long for that as `course` says. */
+function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
+  return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {
+    const mount = kind === 'mount' && mountUnitName(settings.mount);
+    if (kind !== 'unit') return mount ? [{ name: mount }] : [];
+    const { unit: name, state, start } = settings;
+    const type = state === 'finished' ? 'oneshot' : 'simple';
+    if (state === 'inactive') return [{ name, type, initially: 'active' }];
+    return [{ name, type, ...(start && { starts: [startOf(course), {}], timeoutStart: Infinity }) }];
+  });
+}
+
+/** True if it waits for a unit to run. */
+export function canFail(spec: ConditionSpec): boolean {
+  if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
+  return spec.kind !== 'not' && partsOf(spec).some(canFail);
+}
+
+function startOf([first]: Course): StartScript {
+  if (first?.fails) return { takes: first.at, ends: { exitStatus: 1 } };
+  return first === undefined ? { ends: 'never' } : { takes: first.at };
+}
+
+export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<Stage, 'systemd'>): Switch {
+  let untouched = start === true;
+  return (met, fails = false) => {
+    // Its first start is muster's to ask for.
+    if (untouched) {
+      untouched = !met && !fails;
+      return;
+    }
+    if (met === (state !== 'inactive')) systemd.administrator.start(unit);
+    else if (fails) systemd.fail(unit);
+    else systemd.administrator.stop(unit);
+  };
+}
+
+/** Sets the switches of all prerequisites and of each `ready:` at the times of the scenario. */
+export function playCourses(stage: Stage, switchOf: (spec: ConditionSpec) => Switch): void {
+  const { config, scenario, clock } = stage;
+  for (const { name, spec } of config.prerequisites) {
+    const set = switchOf(spec);
+    const course = scenario.prerequisites.get(name) ?? metAtOnce;
+    // It is not met before its first turn.
+    if (course[0]?.at !== 0) set(false);
+    for (const { at, met, fails } of course) {
+      if (at === 0) set(met, fails);
+      else clock.schedule(at, () => set(met, fails));
+    }
+  }
+  for (const { unit, ready } of config.services)
+    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, switchOf(ready), stage);
+}
+
+/** Met from `delay` after the unit has become active, until it goes down. */
+export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: Stage): void {
+  let cancel: (() => void) | undefined;
+  const follow = (isActive: boolean) => {
+    if (!isActive) {
+      cancel?.();
+      cancel = undefined;
+      set(false);
+    } else if (delay === 0) set(true);
+    else if (delay !== Infinity) cancel ??= clock.schedule(delay, () => set(true));
+  };
+  follow(false);
+  systemd.watch(unit, ({ activeState }) => follow(activeState === 'active'), new AbortController().signal);
+}
+
+/** Numbers in [0, 1) that are the same for the same seed (mulberry32). Not for secrets. */
+export function seededRandom(seed: number): () => number {
+  let state = seed >>> 0;
+  return () => {
+    state = (state + 0x6d2b79f5) >>> 0;
+    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
+  };
+}
