@@ -1,235 +1,151 @@
 /** Checks across the entries of all files. */
-import { pacemakerRemote } from '../cluster/units.ts';
+import { behindTheCluster, corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { leavesOf } from '../kinds/registry.ts';
+import { writeDuration } from '../lib/duration.ts';
+import { findCycles } from '../lib/graph.ts';
+import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
-import type { Service } from './config.ts';
-import type { Problems } from './diagnostic.ts';
-import type { TopFields } from './fields.ts';
-import { checkNames, type DeclaredPrerequisite, type NamedSpan } from './read-entries.ts';
+import type { Prerequisite, Service } from './config.ts';
+import type { DiagnosticCode } from './diagnostic.ts';
+import { defaults, qdeviceUnit, type TopFields } from './fields.ts';
+import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
+import { didYouMean } from './validate.ts';
 
-// `after` and `requires`: every name must exist, and no prerequisite may wait for itself.
+/** The file and its drop-ins as one. */
+export interface Merged {
+  readonly top: TopFields;
+  readonly prerequisites: readonly DeclaredPrerequisite[];
+  /** The valid ones, in start order. */
+  readonly services: readonly Service[];
+  /** The services that a file names, valid or not, in start order. */
+  readonly units: readonly DeclaredService[];
+}
 
+const mostListed = 20;
 const mostCycles = 5;
 const longestShown = 12;
+const membersOnly = [corosync, qdeviceUnit, pacemaker];
+/** muster starts these in their order, or they start each other. None may start before the prerequisites are met. */
+const clusterUnits = [...membersOnly, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
-/** `known`: names beside the declared ones, of implicit prerequisites. `required`: what services name. */
-export function checkAfter(
-  declared: readonly DeclaredPrerequisite[],
-  known: readonly string[],
-  required: readonly NamedSpan[],
-  problems: Problems,
-): void {
-  const byName = new Map(declared.map(each => [each.name, each]));
-  checkNames([...declared.flatMap(each => each.after), ...required], new Set([...byName.keys(), ...known]), problems);
-  const edges = new Map(declared.map(each => [each.name, each.after.map(({ name }) => name)]));
-  for (const cycle of findCycles(edges, mostCycles)) reportCycle(cycle, byName, problems);
+export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): void {
+  checkNames(merged, implicit);
+  for (const check of [checkCycles, checkOrder, checkRole, checkNeeded, checkStable, checkStarts]) check(merged);
 }
 
-function reportCycle(
-  cycle: readonly string[],
-  byName: ReadonlyMap<string, DeclaredPrerequisite>,
-  problems: Problems,
-): void {
-  const [first = '', second = first] = cycle;
-  const declared = byName.get(first);
-  const span = declared?.after.find(({ name }) => name === second)?.span ?? declared?.nameSpan;
-  if (!span) return;
-  const shown = cycle.length <= longestShown ? cycle : [...cycle.slice(0, longestShown - 1), '…'];
-  const way = [...shown, first].map(name => printable(name.slice(0, 64))).join(' -> ');
-  const message =
-    cycle.length === 1 ? `${way}: it would wait for itself` : `${way}: they would wait for each other forever`;
-  problems.add(span, 'after-cycle', message, { hint: 'remove one name from its `after`' });
+/** Does nothing if there is no such mention. */
+function refuse(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
+  mention?.source.report(mention.at, code, message, { hint });
 }
 
-// The services as a whole: each once, in an order that can be, and of one role.
+/** Every name in `after` and `requires` must exist. */
+function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequisite[]): void {
+  const known = new Set([...prerequisites, ...implicit].map(({ name }) => name));
+  const mentions = [...prerequisites.flatMap(({ after }) => after), ...units.flatMap(({ requires }) => requires)];
+  for (const { name, source, at } of mentions.filter(({ name }) => !known.has(name))) {
+    source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => ({
+      allowed: known.size <= mostListed ? [...known] : undefined,
+      hint: didYouMean(nearest(name, [...known])),
+    }));
+  }
+}
 
-/** Of the services as one file lists them. */
-export function checkTwice(units: readonly NamedSpan[], problems: Problems): void {
-  const first = new Map<string, NamedSpan>();
+function checkCycles({ prerequisites }: Merged): void {
+  const edges = new Map(prerequisites.map(each => [each.name, each.after.map(({ name }) => name)]));
+  for (const cycle of findCycles(edges, mostCycles)) {
+    const [first = '', second = first] = cycle;
+    const mention = prerequisites.find(({ name }) => name === first)?.after.find(({ name }) => name === second);
+    const shown = cycle.length <= longestShown ? cycle : [...cycle.slice(0, longestShown - 1), '…'];
+    const way = [...shown, first].map(name => printable(name.slice(0, 64))).join(' -> ');
+    const result = cycle.length === 1 ? 'it would wait for itself' : 'they would wait for each other forever';
+    refuse(mention, 'after-cycle', `${way}: ${result}`, 'remove one name from its `after`');
+  }
+}
+
+/** The services must be able to start in this order. */
+function checkOrder({ services, units }: Merged): void {
+  const [first, second] = units.filter(({ name }) => name === corosync || name === pacemaker);
+  if (first?.name === pacemaker) {
+    const hint = 'list corosync before pacemaker';
+    refuse(second, 'service-order', 'corosync cannot come after pacemaker, which needs it', hint);
+  }
+  // sbd comes with corosync, and systemd refuses to start it by itself (RefuseManualStart=).
+  for (const sbd of units.filter(({ name }) => name === 'sbd.service')) {
+    const hint = 'remove it from `services`; it stays enabled';
+    refuse(sbd, 'bad-value', 'only systemd starts `sbd`, together with corosync', hint);
+  }
+  // Before pacemaker has started, nothing can report the state of its resources.
+  const place = services.findIndex(({ unit }) => unit === pacemaker);
+  const early = new Set(place === -1 ? services : services.slice(0, place));
+  const why = place === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
   for (const unit of units) {
-    const earlier = first.get(unit.name);
-    if (!earlier) first.set(unit.name, unit);
-    else {
-      const line = earlier.span.source.lineOf(earlier.span.start);
-      problems.add(unit.span, 'duplicate-service', `${quote(unit.name)} is listed twice: first in line ${line}`);
-    }
+    const ready = unit.service && early.has(unit.service) && unit.service.ready;
+    if (!ready || !leavesOf(ready).some(({ kind }) => kind === 'resource')) continue;
+    const hint = '`ready: { resource: … }` is for services after pacemaker';
+    refuse(unit, 'service-order', `${quote(unit.name)} waits for a cluster resource, and ${why}`, hint);
   }
 }
-
-/** sbd comes with corosync, and systemd refuses to start it by itself (RefuseManualStart=). */
-export function checkSbd(units: readonly NamedSpan[], problems: Problems): void {
-  const sbd = units.find(({ name }) => name === 'sbd.service');
-  if (!sbd) return;
-  problems.add(sbd.span, 'bad-value', 'only systemd starts `sbd`, together with corosync', {
-    hint: 'remove it from `services`; it stays enabled',
-  });
-}
-
-/** Of the list that all files make together. */
-export function checkOrder(units: readonly NamedSpan[], problems: Problems): void {
-  const pacemaker = units.findIndex(({ name }) => name === 'pacemaker.service');
-  const corosync = units.findIndex(({ name }) => name === 'corosync.service');
-  const late = units[corosync];
-  if (pacemaker === -1 || !late || corosync < pacemaker) return;
-  problems.add(late.span, 'service-order', 'corosync cannot come after pacemaker, which needs it', {
-    hint: 'list corosync before pacemaker',
-  });
-}
-
-/** What all files make together. */
-interface Whole {
-  readonly top: TopFields;
-  readonly services: readonly Service[];
-  readonly units: readonly NamedSpan[];
-}
-
-/** Before pacemaker has started, nothing can report the state of its resources. */
-export function checkResources({ services, units }: Whole, problems: Problems): void {
-  const pacemaker = services.findIndex(({ unit }) => unit === 'pacemaker.service');
-  const tooEarly = (ready: Service['ready'], index: number) =>
-    ready !== undefined &&
-    leavesOf(ready).some(({ kind }) => kind === 'resource') &&
-    (pacemaker === -1 || index < pacemaker);
-  const waiting = new Set(services.filter(({ ready }, index) => tooEarly(ready, index)).map(({ unit }) => unit));
-  for (const { name: unit, span } of units.filter(({ name }) => waiting.has(name))) {
-    const where = pacemaker === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
-    problems.add(span, 'service-order', `${quote(unit)} waits for a cluster resource, and ${where}`, {
-      hint: '`ready: { resource: … }` is for services after pacemaker',
-    });
-  }
-}
-
-const membersOnly = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service'];
 
 /** A node is a member of the cluster (corosync and pacemaker) or a remote node (pacemaker_remote), never both. */
-export function checkRole({ services, units, top }: Whole, problems: Problems): void {
-  const alias = units.find(({ name }) => name === 'pacemaker-remote.service');
-  if (alias) {
-    problems.add(alias.span, 'bad-name', '`pacemaker-remote` is an alias, which exists only while it is enabled', {
-      hint: 'write `pacemaker_remote`',
-    });
+function checkRole({ services, units, top }: Merged): void {
+  for (const alias of units.filter(({ name }) => name === 'pacemaker-remote.service')) {
+    const hint = 'write `pacemaker_remote`';
+    refuse(alias, 'bad-name', '`pacemaker-remote` is an alias, which exists only while it is enabled', hint);
   }
-  const named = units.find(({ name }) => name === pacemakerRemote);
-  if (!named) return;
-  const others = services.map(({ unit }) => unit).filter(unit => membersOnly.includes(unit));
+  const remote = units.find(({ name }) => name === pacemakerRemote);
+  if (!remote) return;
+  const others = services.flatMap(({ unit }) => (membersOnly.includes(unit) ? unit.replace('.service', '') : []));
   if (others.length > 0) {
-    const clash = `a node is either a remote node (pacemaker_remote) or a cluster node (corosync, pacemaker), but \`services\` also has ${others.map(unit => unit.replace('.service', '')).join(', ')}`;
-    problems.add(named.span, 'service-role', clash, {
-      hint: 'for a remote node write `services: [pacemaker_remote, pcsd]` in the file itself, otherwise remove pacemaker_remote',
-    });
+    const clash = `a node is either a remote node (pacemaker_remote) or a cluster node (corosync, pacemaker), but \`services\` also has ${others.join(', ')}`;
+    const hint =
+      'for a remote node write `services: [pacemaker_remote, pcsd]` in the file itself, otherwise remove pacemaker_remote';
+    refuse(remote, 'service-role', clash, hint);
     return;
   }
-  const moot = [
-    ...(top.rejoin === undefined ? [] : [['rejoin', 'corosync']]),
-    ...(top.stack?.requireQuorum === undefined ? [] : [['requireQuorum', 'corosync']]),
-    ...(top.stack?.stopLoneCorosync === undefined ? [] : [['stopLoneCorosync', 'corosync']]),
-    ...(top.publish === true ? [['publish', 'a pacemaker of its own']] : []),
-    ...(top.stack?.standby === 'leave' ? [['standby', 'a pacemaker of its own']] : []),
-  ] as const;
-  for (const [key = '', daemon = ''] of moot) {
-    problems.add(named.span, 'service-role', `${quote(key)} is about ${daemon}, which a remote node does not have`, {
-      hint: `remove ${quote(key)}, because the cluster nodes decide about a remote node`,
-    });
+  const refuseKey = (key: string, daemon: string) => {
+    const hint = `remove ${quote(key)}, because the cluster nodes decide about a remote node`;
+    refuse(remote, 'service-role', `${quote(key)} is about ${daemon}, which a remote node does not have`, hint);
+  };
+  if (top.rejoin !== undefined) refuseKey('rejoin', 'corosync');
+  if (top.stack?.requireQuorum !== undefined) refuseKey('requireQuorum', 'corosync');
+  if (top.stack?.stopLoneCorosync !== undefined) refuseKey('stopLoneCorosync', 'corosync');
+  if (top.publish === true) refuseKey('publish', 'a pacemaker of its own');
+  if (top.stack?.standby === 'leave') refuseKey('standby', 'a pacemaker of its own');
+}
+
+/** Without these services this node has no cluster, not even a degraded one. */
+function checkNeeded({ units }: Merged): void {
+  for (const unit of units.filter(({ name }) => [corosync, pacemaker, pacemakerRemote].includes(name))) {
+    const message = `${quote(unit.name)} is the cluster itself, so it cannot be optional`;
+    if (unit.service?.required === false) refuse(unit, 'bad-value', message, 'remove `required: false`');
   }
 }
 
-/** Without these there is no cluster on this node: nothing to be degraded to. */
-export function checkNeeded({ services, units }: Whole, problems: Problems): void {
-  const never = ['corosync.service', 'pacemaker.service', pacemakerRemote];
-  const optional = new Set(services.filter(({ required }) => !required).map(({ unit }) => unit));
-  for (const { name: unit, span } of units.filter(({ name }) => never.includes(name) && optional.has(name))) {
-    problems.add(span, 'bad-value', `${quote(unit)} is the cluster itself, so it cannot be optional`, {
-      hint: 'remove `required: false`',
-    });
+/** A prerequisite that must hold for longer than the run waits is never met, and the cluster never starts. */
+function checkStable({ top, prerequisites, services }: Merged): void {
+  const { deadline = defaults.deadline } = top;
+  // muster watches what only the services behind the cluster require from the beginning, but waits for it later.
+  const later = behindTheCluster(services);
+  const named = (some: readonly Service[]) => new Set(some.flatMap(({ requires }) => requires));
+  const [ahead, behind] = [named(services.slice(0, services.length - later.length)), named(later)];
+  for (const each of prerequisites) {
+    const { stable = 0, required = false } = each.prerequisite ?? {};
+    if (stable < deadline || !required || (behind.has(each.name) && !ahead.has(each.name))) continue;
+    const message = `it must be \`stable\` for ${writeDuration(stable)}, but the \`deadline\` is ${writeDuration(deadline)}, so it cannot be met in time`;
+    refuse(each, 'bad-value', message, 'use a shorter `stable` or a longer `deadline`');
   }
 }
 
-/** Cycles in a directed graph given as name -> successors. Unknown successors are ignored. */
-export type Edges = ReadonlyMap<string, readonly string[]>;
-
-/**
- * Shortest cycles first, each starting at its first member in the graph's order, at most `limit`. A member of a reported
- * cycle is not in another one, because fixing the first may fix the others.
- */
-export function findCycles(edges: Edges, limit: number): readonly (readonly string[])[] {
-  const cycles: (readonly string[])[] = [];
-  const left = new Set(edges.keys());
-  while (cycles.length < limit) {
-    trim(edges, left);
-    const cycle = shortestCycle(edges, left);
-    if (!cycle) break;
-    cycles.push(cycle);
-    for (const name of cycle) left.delete(name);
-  }
-  return cycles;
-}
-
-/** Takes away what cannot be on a cycle: whatever leads nowhere, again and again. */
-function trim(edges: Edges, left: Set<string>): void {
-  const leadsTo = new Map([...left].map(name => [name, successors(edges, left, name).length]));
-  const before = new Map<string, string[]>();
-  for (const name of left) {
-    for (const next of successors(edges, left, name)) {
-      const known = before.get(next);
-      if (known) known.push(name);
-      else before.set(next, [name]);
+/** Where `start: true` is not allowed. */
+function checkStarts({ prerequisites, services }: Merged): void {
+  const ofTheCluster = new Set([...clusterUnits, ...services.map(({ unit }) => unit)]);
+  for (const unit of prerequisites.flatMap(({ starts }) => starts)) {
+    if (unit.negated) {
+      const message = 'muster does not start a unit in a `not`, because it must not be met';
+      refuse(unit, 'bad-value', message, 'remove `start`');
+    } else if (ofTheCluster.has(unit.name)) {
+      const message = `${quote(unit.name)} belongs to the cluster, which starts only after all prerequisites`;
+      refuse(unit, 'bad-value', message, 'remove the prerequisite; `services` says what is started');
     }
   }
-  const done = [...left].filter(name => leadsTo.get(name) === 0);
-  for (let name = done.pop(); name !== undefined; name = done.pop()) {
-    left.delete(name);
-    for (const previous of before.get(name) ?? []) {
-      const remaining = (leadsTo.get(previous) ?? 0) - 1;
-      leadsTo.set(previous, remaining);
-      if (remaining === 0) done.push(previous);
-    }
-  }
-}
-
-function shortestCycle(edges: Edges, left: ReadonlySet<string>): readonly string[] | undefined {
-  const untried = new Set(left);
-  let shortest: readonly string[] | undefined;
-  for (const name of untried) {
-    const cycle = cycleThrough(name, edges, untried, shortest?.length ?? Infinity);
-    if (cycle) shortest = cycle;
-    if (cycle?.length === 1) break;
-    // The shortest way through this one is known now; most of what it was on is no cycle without it.
-    untried.delete(name);
-    trim(edges, untried);
-  }
-  return shortest;
-}
-
-/** Breadth first, so the first way back is a shortest one; undefined when none is shorter than `limit`. */
-function cycleThrough(
-  start: string,
-  edges: Edges,
-  left: ReadonlySet<string>,
-  limit: number,
-): readonly string[] | undefined {
-  const cameFrom = new Map<string, string>();
-  let frontier = [start];
-  for (let length = 1; length < limit && frontier.length > 0; length++) {
-    const reached: string[] = [];
-    for (const name of frontier) {
-      for (const next of successors(edges, left, name)) {
-        if (next === start) return wayTo(name, cameFrom);
-        if (cameFrom.has(next)) continue;
-        cameFrom.set(next, name);
-        reached.push(next);
-      }
-    }
-    frontier = reached;
-  }
-  return undefined;
-}
-
-function wayTo(end: string, cameFrom: ReadonlyMap<string, string>): readonly string[] {
-  const way: string[] = [];
-  for (let name: string | undefined = end; name !== undefined; name = cameFrom.get(name)) way.push(name);
-  return way.reverse();
-}
-
-function successors(edges: Edges, left: ReadonlySet<string>, name: string): readonly string[] {
-  return (edges.get(name) ?? []).filter(next => left.has(next));
 }

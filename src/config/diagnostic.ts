@@ -1,89 +1,28 @@
 /** A problem of the file, with its place. Plain data: print-diagnostic.ts turns it into text. */
-import { redact } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { problems } from '../messages/problems.ts';
 
 export type DiagnosticCode = keyof typeof problems;
 
-export interface Diagnostic extends Place {
+/** Lines and columns count from 1; columns and length in characters (code points). `length` never leaves the line. */
+export interface Diagnostic {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly length: number;
   readonly severity: 'error' | 'warning';
   readonly code: DiagnosticCode;
   /** One line without a full stop, safe to print. */
   readonly message: string;
   /** The words that may stand there, when they can be listed. */
-  readonly allowed?: readonly string[];
+  readonly allowed?: readonly string[] | undefined;
   /** What to do, one line. */
-  readonly hint?: string;
+  readonly hint?: string | undefined;
 }
 
-/** Lines and columns count from 1; columns and length in characters (code points). `length` never leaves the line. */
-export interface Place {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
-  readonly length: number;
-}
-
-/** The start of a file: the place of problems that concern all of it. */
-export function startOf(file: string): Place {
-  return { file, line: 1, column: 1, length: 0 };
-}
-
-/** A stretch of a text whose place is worked out only when there is something to say about it. */
-export interface Span {
-  readonly source: {
-    readonly file: string;
-    placeOf(start: number, end: number): Place;
-    lineOf(start: number): number;
-  };
-  readonly start: number;
-  readonly end: number;
-}
-
-type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
-
-export interface Problems {
-  /** `more` as a function, where it costs something, is called only for what is shown. */
-  add(at: Place | Span, code: DiagnosticCode, message: string, more?: Advice | (() => Advice)): void;
-}
-
-/** More of them help nobody, and each costs a search in the text. */
-const mostPerFile = 100;
-
-/** Collects problems, in any order. */
-export function collectProblems(): Problems & { readonly found: readonly Diagnostic[] } {
-  const found: Diagnostic[] = [];
-  const counts = new Map<string, number>();
-  return {
-    found,
-    add: (at, code, message, more = {}) => {
-      const { file } = 'source' in at ? at.source : at;
-      const count = (counts.get(file) ?? 0) + 1;
-      counts.set(file, count);
-      if (count > mostPerFile + 1) return;
-      const { line, column, length } = 'source' in at ? at.source.placeOf(at.start, at.end) : at;
-      const told = count > mostPerFile ? theRest : tellOf(code, message, typeof more === 'function' ? more() : more);
-      found.push({ severity: 'error', ...told, file, line, column, length });
-    },
-  };
-}
-
-const theRest = {
-  code: 'too-many',
-  message: `more than ${mostPerFile} problems: the rest is not shown`,
-} as const;
-
-function tellOf(code: DiagnosticCode, message: string, more: Advice): Advice & Pick<Diagnostic, 'code' | 'message'> {
-  const hint = more.hint === undefined ? {} : { hint: redact(more.hint) };
-  return { code, message: redact(printable(message)), ...more, ...hint };
-}
-
-/** Ordered by file (in the order of `files`) and position. The order of discovery decides between equals. */
-export function inOrder(diagnostics: readonly Diagnostic[], files: readonly string[]): readonly Diagnostic[] {
-  const rank = new Map(files.map((file, index) => [file, index]));
-  const rankOf = (file: string) => rank.get(file) ?? files.length;
-  return diagnostics.toSorted((a, b) => rankOf(a.file) - rankOf(b.file) || a.line - b.line || a.column - b.column);
-}
+export type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
+/** Advice that is costly to find comes as a function, which is called only if the problem is shown. */
+export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | (() => Advice)];
 
 /** What is wrong with a file, in one line: how many problems, and the first with its place. */
 export function summarise(diagnostics: readonly Diagnostic[]): string {
@@ -92,4 +31,51 @@ export function summarise(diagnostics: readonly Diagnostic[]): string {
   const { file, line, column, message } = first;
   const many = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
   return `${many}: ${printable(file)}:${line}:${column}: ${message}`;
+}
+
+/** `find` gives the offset where the cause shows first, or -1. */
+const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: (text: string) => number })[] = [
+  {
+    // With a line feed anywhere it is a file with a few odd characters.
+    find: text => (text.includes('\n') ? -1 : text.indexOf('\r')),
+    code: 'not-text',
+    message: 'the lines end with a carriage return alone, as on an old Mac',
+    hint: "save the file with the line ends of Unix, or run: sed -i 's/\\r/\\n/g' FILE",
+  },
+  {
+    find: text => text.search(/```(?<=^[ \t]*```)/m),
+    code: 'yaml-syntax',
+    message: 'this line is Markdown, not YAML',
+    hint: 'remove the lines that begin with ```',
+  },
+  {
+    find: findOddSpace,
+    code: 'yaml-syntax',
+    message: 'this looks like a space, but is another character',
+    hint: 'type a space in its place, here and in the lines below: such characters come with text from web pages',
+  },
+];
+
+/** Only as indentation and after a colon it is part of the structure: in a value or a comment it may be meant. */
+function findOddSpace(text: string): number {
+  let start = 0;
+  for (const line of text.split('\n')) {
+    const [code = ''] = line.split(/(?:^|\s)#/, 1);
+    const before = /^(?:[ -]*|.*?:)(?=[\u00a0\u2000-\u200b\u202f\u3000])/.exec(code)?.[0];
+    if (before !== undefined) return start + before.length;
+    start += line.length + 1;
+  }
+  return -1;
+}
+
+/** How a file was saved or copied may cause all its problems. Then only that cause is worth reporting. */
+export function commonCause(file: string, text: string): Diagnostic | undefined {
+  for (const { find, ...problem } of causes) {
+    const index = find(text);
+    if (index === -1) continue;
+    const lines = text.slice(0, index).split('\n');
+    const column = Array.from(lines.at(-1) ?? '').length + 1;
+    return { severity: 'error', ...problem, file, line: lines.length, column, length: 1 };
+  }
+  return undefined;
 }

@@ -4,8 +4,8 @@ import type { Polling } from '../kinds/condition.ts';
 import { servicePattern } from '../kinds/fields.ts';
 import { unitName } from '../kinds/unit.ts';
 import { writeDuration, type Milliseconds } from '../lib/duration.ts';
-import { duration, noted, type SchemaNote } from '../lib/schema.ts';
-import type { Backoff, Rejoin, Stack } from './config.ts';
+import { duration, noted } from '../lib/schema.ts';
+import type { Backoff, Rejoin, Service, Stack } from './config.ts';
 
 const minute: Milliseconds = 60_000;
 
@@ -21,9 +21,6 @@ export const defaults = {
   readyTimeout: 3 * minute,
   /** Between corosync and pacemaker nothing may take long; and systemd itself starts it again (Restart=on-failure). */
   qdevice: { attempts: 1, startTimeout: 10_000, readyTimeout: 30_000 },
-  /** A node with one vote less is better than no node, so pacemaker must not wait for the quorum device. */
-  required: (unit: string) => unit !== qdeviceUnit,
-  evenIfHeld: (unit: string) => unit === 'pcsd.service',
   polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies Polling,
   stack: {
     stopLoneCorosync: true,
@@ -43,12 +40,12 @@ export const longestName = 64;
 export const prerequisiteName = new RegExp(`^[A-Za-z0-9][A-Za-z0-9_.-]{0,${longestName - 1}}$`);
 export const mostPrerequisites = 5000;
 
-type Field<Value> = (text: string, usual?: Value, more?: SchemaNote) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
+type Field<Value> = (description: string, usual?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
 
-/** Makes optional fields of one type. The default is only noted, because a drop-in must not win with what it leaves out. */
+/** Makes optional fields of one type. The default is only noted: a drop-in must not win with what it leaves out. */
 function field<Value>(schema: z.ZodMiniType<Value>, write: (value: Value) => unknown = value => value): Field<Value> {
-  return (description, usual, more) =>
-    noted(z.optional(schema), { description, ...(usual !== undefined && { default: write(usual) }), ...more });
+  return (description, usual) =>
+    noted(z.optional(schema), { description, ...(usual !== undefined && { default: write(usual) }) });
 }
 
 const flag = field(z.boolean());
@@ -116,16 +113,14 @@ const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no 
 export const topFields = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
   deadline: time('time limit for all prerequisites together; when it passes, the run ends `late`', defaults.deadline),
-  onUnmet: field(z.enum(['first', 'all']))(
-    'what to do if a required prerequisite is broken or late',
-    defaults.onUnmet,
-    {
-      values: {
-        first: 'end the run at once',
-        all: 'wait for the others too, so that the report lists everything that is missing',
-      },
+  onUnmet: noted(z.optional(z.enum(['first', 'all'])), {
+    description: 'what to do if a required prerequisite is broken or late',
+    default: defaults.onUnmet,
+    values: {
+      first: 'end the run at once',
+      all: 'wait for the others too, so that the report lists everything that is missing',
     },
-  ),
+  }),
   implicit: flag('`false`: do not add the prerequisite `corosync-config: valid`', true),
   stack: field(stack)('how to start corosync and pacemaker together'),
   publish: flag(
@@ -228,13 +223,18 @@ export const serviceFields = z.strictObject({
     '`true`: start it even if the run ends held, late, failed or broken, once its `requires` are met. Without it `false`, for pcsd `true`',
   ),
 });
-export type ServiceFields = z.infer<typeof serviceFields>;
+type ServiceFields = z.infer<typeof serviceFields>;
 
 /** The part of it that a file gives. */
 type Given<Whole> = { readonly [Key in keyof Whole]?: Whole[Key] | undefined };
 
-/** If only one of the two is given, the longest pause follows the first one up, or the first follows the longest down. */
-export function backoffFrom(given: Given<Backoff> = {}, usual: Backoff = defaults.backoff): Backoff {
+/** zod leaves out the keys that a file leaves out, so no default is replaced by undefined. */
+export function withDefaults<Whole>(usual: Whole, given: Given<Whole> = {}): Whole {
+  return { ...usual, ...given };
+}
+
+/** If only one is given, the longest pause follows the first one up, or the first follows the longest down. */
+function backoffFrom(given: Given<Backoff> = {}, usual: Backoff = defaults.backoff): Backoff {
   const initial = given.initial ?? Math.min(usual.initial, given.max ?? Infinity);
   const { max = Math.max(usual.max, initial), factor = usual.factor, jitter = usual.jitter } = given;
   return { initial, max, factor, jitter };
@@ -244,4 +244,21 @@ export function pollingFrom({ every, backoff }: z.infer<typeof pollingFields>): 
   const usual = { ...defaults.polling, max: defaults.polling.every };
   const { initial, factor, max, jitter } = backoffFrom({ max: every, ...backoff }, usual);
   return { initial, factor, every: max, jitter };
+}
+
+/** `unit` is the complete name. */
+export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: Service['ready']): Service {
+  const own = unit === qdeviceUnit ? defaults.qdevice : undefined;
+  return {
+    unit,
+    attempts: given.attempts ?? own?.attempts ?? defaults.attempts,
+    backoff: backoffFrom(given.backoff),
+    startTimeout: given.startTimeout ?? own?.startTimeout,
+    ready,
+    readyTimeout: given.readyTimeout ?? own?.readyTimeout ?? defaults.readyTimeout,
+    requires: given.requires ?? [],
+    // A node with one vote less is better than no node, so pacemaker must not wait for the quorum device.
+    required: given.required ?? unit !== qdeviceUnit,
+    evenIfHeld: given.evenIfHeld ?? unit === 'pcsd.service',
+  };
 }

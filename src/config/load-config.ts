@@ -1,14 +1,14 @@
 /** From the files of this machine to a Config: finds them, checks who can write them, reads them. */
+import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { messageOf } from '../lib/words.ts';
 import type { FileEntry, Files } from '../ports.ts';
 import type { Config } from './config.ts';
-import { collectProblems, inOrder, startOf, type Diagnostic, type Problems } from './diagnostic.ts';
-import { readConfig, type Surroundings } from './read-config.ts';
-import type { KindTable } from './read-entries.ts';
-import { decodeText, largestFile, type SourceText } from './source-text.ts';
+import type { Diagnostic, Problem } from './diagnostic.ts';
+import { readConfig, type ReadResult, type Surroundings } from './read-config.ts';
+import { decodeText, largestFile, Source, startOfFile, type SourceText } from './source-text.ts';
 
 export const defaultFile = '/etc/muster/muster.yaml';
 export const dropInFolder = '/etc/muster/muster.d';
@@ -19,129 +19,79 @@ export interface LoadOptions {
   /** Whether this runs as root, who must not obey what others can write. */
   readonly asRoot: boolean;
   readonly files: Pick<Files, 'read' | 'list' | 'entry' | 'type'>;
-  /** Default: those of the registry. */
-  readonly kinds?: KindTable;
 }
 
 /** `sources` are the texts that were read, for printing the diagnostics. */
-export type LoadResult = { readonly sources: readonly SourceText[] } & (
-  | { readonly config: Config; readonly diagnostics?: never }
-  | { readonly config?: never; readonly diagnostics: readonly Diagnostic[] }
-);
+export type LoadResult = ReadResult & { readonly sources: readonly SourceText[] };
 
 /** Never throws for what a user can do to a file. */
-export async function loadConfig({ file, asRoot, files, kinds }: LoadOptions): Promise<LoadResult> {
-  const problems = collectProblems();
-  const reader: Reader = { files, asRoot, problems };
-  const paths = [file ?? defaultFile, ...(file === undefined ? await listDropIns(reader) : [])];
+export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
+  const { file, files } = options;
+  const refused: Diagnostic[] = [];
+  const refuse = (path: string, problem: Problem) => {
+    const source = new Source({ file: path, text: '' });
+    source.report(startOfFile, ...problem);
+    refused.push(...source.diagnostics());
+  };
+  const paths = [file ?? defaultFile];
+  try {
+    const names = file === undefined ? await files.list(dropInFolder) : [];
+    // Hidden files and other suffixes are leftovers, such as those of editors.
+    for (const name of names?.toSorted() ?? [])
+      if (/^[^.].*\.ya?ml$/s.test(name)) paths.push(`${dropInFolder}/${name}`);
+  } catch (error) {
+    refuse(dropInFolder, ['unreadable-file', `the folder cannot be read: ${messageOf(error)}`]);
+  }
   const sources: SourceText[] = [];
   for (const path of paths) {
-    const text = await readTrusted(path, reader);
-    if (text !== undefined) sources.push({ file: path, text });
+    const text = await readTrusted(path, options);
+    if (typeof text === 'string') sources.push({ file: path, text });
+    else refuse(path, text);
   }
-  if (problems.found.length === 0) return { sources, ...readConfig(sources, kinds, await surroundings(files)) };
+  if (refused.length === 0) return { sources, ...readConfig(sources, undefined, await surroundings(files)) };
   // If one file is missing, the others are still checked, so that the user sees all problems.
-  const rest = sources[0]?.file === paths[0] ? (readConfig(sources, kinds).diagnostics ?? []) : [];
-  return { sources, diagnostics: inOrder([...problems.found, ...rest], paths) };
+  const rest = sources[0]?.file === paths[0] ? (readConfig(sources).diagnostics ?? []) : [];
+  const byFile = Map.groupBy([...refused, ...rest], each => each.file);
+  return { sources, diagnostics: [...new Set([...paths, dropInFolder])].flatMap(path => byFile.get(path) ?? []) };
 }
 
-/**
- * What of this node decides about the default services. A corosync.conf that cannot be read here cannot be read by muster at boot
- * for other reasons: they are told elsewhere.
- */
+/** What of this node decides about the default services. A corosync.conf that cannot be read is reported elsewhere. */
 export async function surroundings(files: LoadOptions['files']): Promise<Surroundings> {
-  const [conf, pacemaker, pcsd, noPcsd] = await Promise.all([
+  const typeOf = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(() => undefined);
+  const roots = ['/usr/lib', '/usr/local/lib', '/etc', '/lib'];
+  const isInstalled = async (unit: string) => (await Promise.all(roots.map(root => typeOf(root, unit)))).some(Boolean);
+  const [conf, pacemaker, pcsd, inEtc] = await Promise.all([
     readCorosyncConf(files, largestFile).catch(() => undefined),
-    hasUnitFile('pacemaker.service', files),
-    hasUnitFile('pcsd.service', files),
-    isMasked('pcsd.service', files),
+    isInstalled('pacemaker.service'),
+    isInstalled('pcsd.service'),
+    typeOf('/etc', 'pcsd.service'),
   ]);
-  // Where not even pacemaker is seen nothing is known.
-  return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: !noPcsd && (pcsd || !pacemaker) };
+  // A pcsd that is masked, by a link to /dev/null, is not wanted. Where not even pacemaker is seen, nothing is known.
+  return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: inEtc !== 'character' && (pcsd || !pacemaker) };
 }
 
-const unitFolders = [
-  '/usr/lib/systemd/system',
-  '/usr/local/lib/systemd/system',
-  '/etc/systemd/system',
-  '/lib/systemd/system',
-];
-
-async function hasUnitFile(unit: string, files: LoadOptions['files']): Promise<boolean> {
-  const types = await Promise.all(unitFolders.map(folder => files.type(`${folder}/${unit}`).catch(() => undefined)));
-  return types.some(type => type !== undefined);
-}
-
-/** One that is masked, by a link to /dev/null, is not wanted. */
-async function isMasked(unit: string, files: LoadOptions['files']): Promise<boolean> {
-  return (await files.type(`/etc/systemd/system/${unit}`).catch(() => undefined)) === 'character';
-}
-
-interface Reader extends Pick<LoadOptions, 'files' | 'asRoot'> {
-  readonly problems: Problems;
-}
-
-/** Without those that hide (editors' leftovers) and those that another name ends. */
-async function listDropIns({ files, problems }: Reader): Promise<readonly string[]> {
-  try {
-    const names = (await files.list(dropInFolder)) ?? [];
-    return names
-      .filter(name => /\.ya?ml$/.test(name) && !name.startsWith('.'))
-      .toSorted(byBytes)
-      .map(name => `${dropInFolder}/${name}`);
-  } catch (error) {
-    problems.add(startOf(dropInFolder), 'unreadable-file', `the folder cannot be read: ${reasonOf(error)}`);
-    return [];
-  }
-}
-
-async function readTrusted(path: string, { files, asRoot, problems }: Reader): Promise<string | undefined> {
+async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promise<string | Problem> {
   try {
     const type = await files.type(path);
     if (type === undefined) {
-      problems.add(startOf(path), 'unreadable-file', 'there is no such file', { hint: missingHint(path) });
-      return undefined;
+      const init = '`muster init` writes one from the configuration of this node; to use another file: `--config FILE`';
+      return ['unreadable-file', 'there is no such file', { hint: path === defaultFile ? init : 'check the path' }];
     }
+    if (type === 'block' || type === 'character') return ['unreadable-file', `this is a ${type} device, not a file`];
     // Reading a FIFO could block.
-    if (type !== 'file') {
-      problems.add(
-        startOf(path),
-        'unreadable-file',
-        `this is a ${type === 'block' || type === 'character' ? `${type} device` : type}, not a file`,
-      );
-      return undefined;
-    }
-    const distrust = asRoot ? await distrustOf(path, files) : undefined;
-    if (distrust) {
-      problems.add(startOf(path), 'untrusted-file', distrust.message, { hint: `to fix it: ${distrust.remedy}` });
-      return undefined;
-    }
+    if (type !== 'file') return ['unreadable-file', `this is a ${type}, not a file`];
+    const distrust = asRoot && (await distrustOf(path, files));
+    if (distrust) return ['untrusted-file', distrust.message, { hint: `to fix it: ${distrust.remedy}` }];
     // UTF-16 takes twice the room.
     return (await files.read(path, 2 * largestFile + 4, decodeText)) ?? '';
   } catch (error) {
-    problems.add(startOf(path), 'unreadable-file', `the file cannot be read: ${reasonOf(error)}`);
-    return undefined;
+    return ['unreadable-file', `the file cannot be read: ${messageOf(error)}`];
   }
-}
-
-function missingHint(path: string): string {
-  return path === defaultFile
-    ? '`muster init` writes one from the configuration of this node; to use another file: `--config FILE`'
-    : 'check the path';
-}
-
-/** Of the names in one folder: no two are the same. */
-function byBytes(a: string, b: string): number {
-  return a < b ? -1 : 1;
-}
-
-function reasonOf(error: unknown): string {
-  return printable(messageOf(error));
 }
 
 // Checks whether root may trust a file. Anyone who can change it, or a folder above it, could run commands as root.
 
-export interface Distrust {
+interface Distrust {
   readonly message: string;
   readonly remedy: string;
 }
@@ -156,54 +106,34 @@ const mostLinks = 40;
  * leads to, or there is nothing. In a sticky folder such as /tmp nobody can replace what root owns.
  */
 async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<Distrust | undefined> {
-  const ahead = partsOf(path);
-  let way: readonly string[] = [];
-  let links = 0;
-  for (let first = true; first || ahead.length > 0; first = false) {
-    if (!first) way = step(way, ahead.shift() ?? '');
-    const here = `/${way.join('/')}`;
+  const partsOf = (way: string) => way.split('/').filter(part => part !== '' && part !== '.');
+  const ahead = ['/', ...partsOf(path)];
+  let [here, links] = ['/', 0];
+  for (let part = ahead.shift(); part !== undefined; part = ahead.shift()) {
+    here = join(here, part);
     const entry = await files.entry(here);
-    if (!entry) return undefined;
-    const found = judge(here, entry);
-    if (found) return found;
+    const distrust = entry && judge(printable(here), entry);
+    if (!entry || distrust) return distrust;
     if (entry.target === undefined) continue;
     if (++links > mostLinks)
-      return { message: `${printable(path)} leads through too many links`, remedy: 'name the file by its real path' };
-    way = entry.target.startsWith('/') ? [] : way.slice(0, -1);
+      return { message: `${path} leads through too many links`, remedy: 'name the file by its real path' };
+    here = entry.target.startsWith('/') ? '/' : join(here, '..');
     ahead.unshift(...partsOf(entry.target));
   }
   return undefined;
 }
 
 function judge(path: string, { type, owner, mode }: FileEntry): Distrust | undefined {
-  const name = printable(path);
-  if (owner !== 0) {
-    return {
-      message: `${name} belongs to user ${owner}, who could then run commands as root`,
-      remedy: `chown ${type === 'symlink' ? '-h ' : ''}root ${shellWord(path)}`,
-    };
-  }
+  const shellWord = /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
+  const distrust = (why: string, command: string) => ({
+    message: `${path} ${why}, who could then run commands as root`,
+    remedy: `${command} ${shellWord}`,
+  });
+  if (owner !== 0) return distrust(`belongs to user ${owner}`, type === 'symlink' ? 'chown -h root' : 'chown root');
   // The permissions of a link mean nothing.
   const open = type !== 'symlink' && (mode & othersMayWrite) !== 0;
   if (!open || (type === 'directory' && (mode & sticky) !== 0)) return undefined;
-  const who = (mode & 0o002) === 0 ? 'its group' : 'everybody';
-  return {
-    message: `${name} is writable for ${who}, who could then run commands as root`,
-    remedy: `chmod go-w ${shellWord(path)}`,
-  };
-}
-
-function partsOf(path: string): string[] {
-  return path.split('/').filter(part => part !== '' && part !== '.');
-}
-
-function step(way: readonly string[], part: string): readonly string[] {
-  return part === '..' ? way.slice(0, -1) : [...way, part];
-}
-
-function shellWord(path: string): string {
-  const name = printable(path);
-  return /^[\w@%+=:,./-]+$/.test(name) ? name : `'${name.replaceAll("'", `'\\''`)}'`;
+  return distrust(`is writable for ${(mode & 0o002) === 0 ? 'its group' : 'everybody'}`, 'chmod go-w');
 }
 
 // The last valid prerequisites file with its drop-ins, for a boot that finds a mistake in them.
@@ -224,24 +154,17 @@ export async function keepValid(sources: readonly SourceText[], files: Files): P
 
 /** Undefined if no usable file was kept, or if the current file was deleted. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
+  // A file that cannot be looked at was not taken away.
+  const isThere = async (path: string) => (await files.type(path).catch(() => 'unreadable')) !== undefined;
   try {
-    if (!(await isThere(defaultFile, files)) || (await distrustOf(lastValidPath, files))) return undefined;
+    if (!(await isThere(defaultFile)) || (await distrustOf(lastValidPath, files))) return undefined;
     const kept = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
-    const there = await Promise.all(kept.map(({ file }) => isThere(file, files)));
+    const there = await Promise.all(kept.map(({ file }) => isThere(file)));
     const around = await surroundings(files);
     // A drop-in that was taken away stays away, unless the others need it.
-    const remaining = readConfig(
-      kept.filter((_, index) => there[index]),
-      undefined,
-      around,
-    );
-    return remaining.config ?? readConfig(kept, undefined, around).config;
+    const remaining = kept.filter((_, index) => there[index]);
+    return readConfig(remaining, undefined, around).config ?? readConfig(kept, undefined, around).config;
   } catch {
     return undefined;
   }
-}
-
-/** What cannot be looked at was not taken away. */
-async function isThere(path: string, files: LoadOptions['files']): Promise<boolean> {
-  return (await files.type(path).catch(() => 'unreadable')) !== undefined;
 }

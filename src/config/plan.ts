@@ -2,6 +2,7 @@
 import { behindTheCluster, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../kinds/registry.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { layersOf, namesOf, type Chain } from '../lib/graph.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
 import type { Config, Prerequisite, Service } from './config.ts';
 
@@ -101,7 +102,8 @@ export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Pla
     return { name, description, kind: spec.kind, text, required, implicit, after, stable, timeout, requiredBy, latest };
   });
   const longest = longestWait(config, services, timeouts);
-  const criticalPath = namesOfLongest([...chains.values()]);
+  // If several chains are late at the same time, the one with the most members counts, then the first one.
+  const criticalPath = namesOf([...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length)[0]);
   return { deadline, pause: rejoin.pause, stopAfterPacemaker, prerequisites, services, longest, criticalPath };
 }
 
@@ -123,11 +125,10 @@ function planService(service: Service, timeouts: UnitTimeouts, longestRequired: 
 /** Services start in order, but muster checks them at the same time, each from when it is active. */
 function longestWait(config: Config, planned: readonly PlannedService[], { start, stop }: UnitTimeouts): LongestWait {
   const { deadline, stack, rejoin } = config;
-  const ready = planned.map(
-    one => turnOf(one.unit, planned) + one.longestRequired + one.longestStart + one.readyTimeout,
-  );
+  const readyAt = (one: PlannedService) =>
+    turnOf(one.unit, planned) + one.longestRequired + one.longestStart + one.readyTimeout;
   const prerequisites = deadline + stack.stagger;
-  const services = Math.max(0, ...ready) + stack.settle;
+  const services = Math.max(0, ...planned.map(readyAt)) + stack.settle;
   const queued = sum(planned, ({ unit, attempts }) => {
     const inFront = start.get(waitsInFront.get(unit) ?? '') ?? 0;
     return Math.max(deadline, leastQueueTime, inFront) + (attempts - 1) * inFront;
@@ -150,48 +151,16 @@ function turnOf(unit: string, services: readonly PlannedService[]): Milliseconds
 }
 
 /** A prerequisite with the time at which it becomes late, and the predecessor that it waits for longest. */
-interface Chain {
-  readonly name: string;
-  readonly at: Milliseconds;
-  readonly before: Chain | undefined;
-  readonly length: number;
-}
+type Latest = Chain & { readonly at: Milliseconds };
 
-function longestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, Chain> {
-  const chains = new Map<string, Chain>();
+function longestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, Latest> {
+  const chains = new Map<string, Latest>();
   for (const { name, after, timeout = deadline } of ordered) {
     const [before] = after.flatMap(other => chains.get(other) ?? []).sort((a, b) => b.at - a.at);
     const { at = 0, length = 0 } = before ?? {};
     chains.set(name, { name, at: Math.min(deadline, at + timeout), before, length: length + 1 });
   }
   return chains;
-}
-
-/** If several chains are late at the same time, the one with the most members counts, then the first one. */
-function namesOfLongest(chains: readonly Chain[]): string[] {
-  const [longest] = chains.toSorted((a, b) => b.at - a.at || b.length - a.length);
-  const names: string[] = [];
-  for (let link = longest; link; link = link.before) names.push(link.name);
-  return names.reverse();
-}
-
-/** Each name with the names that it comes after. Unknown ones among those are ignored. */
-export type Edges = ReadonlyMap<string, readonly string[]>;
-
-/** The layer of each name in a topological order, from 0. A name that is on a cycle or comes after one is left out. */
-export function layersOf(edges: Edges): ReadonlyMap<string, number> {
-  const followers = new Map<string, { name: string; waitsFor: number }[]>([...edges.keys()].map(name => [name, []]));
-  const layers = new Map<string, number>();
-  for (const [name, after] of edges) {
-    const follower = { name, waitsFor: after.filter(other => edges.has(other)).length };
-    for (const other of after) followers.get(other)?.push(follower);
-    if (follower.waitsFor === 0) layers.set(name, 0);
-  }
-  // The loop includes names that it adds itself.
-  for (const [name, layer] of layers)
-    for (const follower of followers.get(name) ?? [])
-      if (--follower.waitsFor === 0) layers.set(follower.name, layer + 1);
-  return layers;
 }
 
 function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {

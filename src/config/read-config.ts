@@ -1,200 +1,19 @@
 /** Texts to one valid, frozen Config, or all problems with their place. Pure. */
-import { behindTheCluster } from '../cluster/units.ts';
+import { isMap } from 'yaml';
+import { corosync, pacemaker } from '../cluster/units.ts';
 import { kinds as registry, type ConditionSpec } from '../kinds/registry.ts';
-import { writeDuration } from '../lib/duration.ts';
-import { checkAfter, checkNeeded, checkOrder, checkResources, checkRole, checkSbd, checkTwice } from './checks.ts';
-import { byCommonCause } from './common-cause.ts';
-import type { Config, Prerequisite, Service } from './config.ts';
-import { collectProblems, inOrder, startOf, type Diagnostic, type Problems } from './diagnostic.ts';
-import { defaults, mostPrerequisites, qdeviceUnit, topFields, type TopFields } from './fields.ts';
-import {
-  defaultService,
-  readPrerequisite,
-  readService,
-  type DeclaredPrerequisite,
-  type DeclaredService,
-  type KindReader,
-  type KindTable,
-  type NamedSpan,
-} from './read-entries.ts';
-import { foreignComments, openSource, type SourceText } from './source-text.ts';
-import { checkStarts } from './start-checks.ts';
-import { adviceForTop, placeOf, validate } from './validate.ts';
-import { entryOf, nameOf, nothing, parseYaml, type Entry, type MapNode } from './yaml.ts';
+import { checkAll, type Merged } from './checks.ts';
+import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
+import type { Diagnostic } from './diagnostic.ts';
+import { defaults, qdeviceUnit, topFields, withDefaults, type TopFields } from './fields.ts';
+import { defaultService, readPrerequisites, readServices, type KindTable } from './read-entries.ts';
+import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
+import { adviceForTop, validate } from './validate.ts';
+import { entryOf, nameOf, parseYaml } from './yaml.ts';
 
 export type ReadResult =
   | { readonly config: Config; readonly diagnostics?: never }
   | { readonly config?: never; readonly diagnostics: readonly Diagnostic[] };
-
-const usualSurroundings: Surroundings = { quorumDevice: false, pcsd: true };
-
-/** The first text is the file itself, the others are drop-ins in the order in which they win. */
-export function readConfig(
-  sources: readonly SourceText[],
-  kinds: KindTable = registry,
-  surroundings: Surroundings = usualSurroundings,
-): ReadResult {
-  const problems = collectProblems();
-  const files = sources.map(({ file }) => file);
-  const parts = sources.map((source, index) => readFile(source, index === 0, { kinds, problems }));
-  const merged = mergeFiles(
-    parts.filter(part => part !== undefined),
-    surroundings,
-  );
-  const implicit = implicitPrerequisites(merged, { kinds, problems });
-  // A file that could not be read may hold the names that seem to be missing.
-  if (!parts.includes(undefined)) {
-    checkAfter(
-      merged.prerequisites,
-      implicit.map(({ name }) => name),
-      merged.required,
-      problems,
-    );
-    checkOrder(merged.units, problems);
-    checkSbd(merged.units, problems);
-    checkResources(merged, problems);
-    checkRole(merged, problems);
-    checkNeeded(merged, problems);
-    checkStable(merged, problems);
-    checkStarts(
-      merged.prerequisites.flatMap(({ starts }) => starts),
-      merged.services.map(({ unit }) => unit),
-      problems,
-    );
-  }
-  if (problems.found.length > 0) return { diagnostics: inOrder(byCommonCause(problems.found, sources), files) };
-  const { top, services } = merged;
-  const foreign = foreignComments(sources);
-  return {
-    config: deepFreeze({
-      sources: files,
-      ...(foreign.length > 0 && { foreignComments: foreign }),
-      deadline: top.deadline ?? defaults.deadline,
-      onUnmet: top.onUnmet ?? defaults.onUnmet,
-      prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
-      services,
-      // A drop-in adds to the list, because a unit that drops out unnoticed gets the node fenced.
-      stopAfterPacemaker: [...new Set(parts.flatMap(part => part?.top.stopAfterPacemaker ?? []))],
-      stack: {
-        stopLoneCorosync: top.stack?.stopLoneCorosync ?? defaults.stack.stopLoneCorosync,
-        requireQuorum: top.stack?.requireQuorum ?? defaults.stack.requireQuorum,
-        attempts: top.stack?.attempts ?? defaults.stack.attempts,
-        onFailure: top.stack?.onFailure ?? defaults.stack.onFailure,
-        stagger: top.stack?.stagger ?? defaults.stack.stagger,
-        settle: top.stack?.settle ?? defaults.stack.settle,
-        standby: top.stack?.standby ?? defaults.stack.standby,
-      },
-      publish: top.publish ?? defaults.publish,
-      rejoin: {
-        afterUncleanShutdown: top.rejoin?.afterUncleanShutdown ?? defaults.rejoin.afterUncleanShutdown,
-        maxUncleanBoots: top.rejoin?.maxUncleanBoots,
-        within: top.rejoin?.within,
-        pause: top.rejoin?.pause ?? defaults.rejoin.pause,
-      },
-    }),
-  };
-}
-
-// One file by itself: its top-level keys, prerequisites and services.
-
-/** What one file says. */
-interface FilePart {
-  readonly top: TopFields;
-  readonly prerequisites: readonly DeclaredPrerequisite[];
-  /** Undefined when the file does not say. */
-  readonly services: readonly DeclaredService[] | undefined;
-}
-
-const emptyPart: FilePart = { top: {}, prerequisites: [], services: undefined };
-
-/** Undefined when the file is not even a mapping, so that nothing can be said about what it holds. */
-function readFile(text: SourceText, main: boolean, reader: KindReader): FilePart | undefined {
-  const { problems } = reader;
-  const source = openSource(text, problems);
-  const root = source && parseYaml(source, problems);
-  if (!source || !root || root === 'invalid') return undefined;
-  if (root === 'empty') {
-    // A drop-in whose lines are all commented out is a way to switch it off.
-    if (main)
-      problems.add(startOf(source.file), 'empty-file', 'the file is empty', {
-        hint: 'it needs at least the line `version: 1`',
-      });
-    return emptyPart;
-  }
-  if (root.type !== 'map') {
-    problems.add(root, 'wrong-type', `the file must be a mapping of keys to values, not ${nameOf(root)}`, {
-      hint: 'begin with the line `version: 1`',
-    });
-    return undefined;
-  }
-  if (main && !entryOf(root, 'version')) {
-    problems.add(startOf(source.file), 'missing-key', '`version` is missing', {
-      hint: 'begin the file with the line `version: 1`',
-    });
-  }
-  return {
-    top: validate(topFields, topOf(root), problems, each => adviceForTop(each, entryOf(root, 'prerequisites'))) ?? {},
-    prerequisites: readPrerequisites(entryOf(root, 'prerequisites'), reader),
-    services: readServices(entryOf(root, 'services'), reader),
-  };
-}
-
-/** With nothing in the place of what has readers of its own. */
-function topOf(root: MapNode): MapNode {
-  const ownReaders = new Set(['prerequisites', 'services']);
-  const entries = root.entries.map(entry =>
-    ownReaders.has(entry.key) ? { ...entry, value: nothing(entry.value) } : entry,
-  );
-  return { ...root, entries };
-}
-
-function readPrerequisites(entry: Entry | undefined, reader: KindReader): readonly DeclaredPrerequisite[] {
-  // The key alone, with all its entries commented out, is none at all.
-  if (!entry || isNothing(entry)) return [];
-  if (entry.value.type !== 'map') {
-    reader.problems.add(
-      entry.value,
-      'wrong-type',
-      `\`prerequisites\` must be a mapping of names, not ${nameOf(entry.value)}`,
-      {
-        hint: 'such as `data: { mount: /srv/data }` under it',
-      },
-    );
-    return [];
-  }
-  const { entries } = entry.value;
-  const extra = entries[mostPrerequisites];
-  if (extra) reader.problems.add(extra.keySpan, 'too-many', `more than ${mostPrerequisites} prerequisites`);
-  return entries.slice(0, mostPrerequisites).map(each => readPrerequisite(each, reader));
-}
-
-function readServices(entry: Entry | undefined, reader: KindReader): readonly DeclaredService[] | undefined {
-  if (!entry) return undefined;
-  if (entry.value.type !== 'list' || entry.value.items.length === 0) {
-    const found = entry.value.type === 'list' ? 'an empty one' : nameOf(entry.value);
-    reader.problems.add(
-      placeOf(entry.value, entry),
-      'wrong-type',
-      `\`services\` must be a list of units, not ${found}`,
-      {
-        hint: 'such as `- pcsd` or `- { unit: pacemaker, attempts: 5 }` under it; the default is corosync, pacemaker and pcsd',
-      },
-    );
-    return undefined;
-  }
-  const services = entry.value.items.map(item => readService(item, reader));
-  checkTwice(
-    services.flatMap(({ unit }) => unit ?? []),
-    reader.problems,
-  );
-  return services;
-}
-
-function isNothing({ value }: Entry): boolean {
-  return value.type === 'scalar' && value.value === null;
-}
-
-// The file and its drop-ins as one: later wins by prerequisite, by service and by top-level key.
 
 /** What of the node decides about the default services. */
 export interface Surroundings {
@@ -204,108 +23,110 @@ export interface Surroundings {
   readonly pcsd: boolean;
 }
 
-interface Merged {
-  readonly top: TopFields;
-  readonly prerequisites: readonly DeclaredPrerequisite[];
-  /** Complete and in start order when no problem was found. */
-  readonly services: readonly Service[];
-  /** Those of them that a file names, valid or not, in start order. */
-  readonly units: readonly NamedSpan[];
-  /** The prerequisites that services name. */
-  readonly required: readonly NamedSpan[];
+/** The first text is the file itself, the others are drop-ins in the order in which they win. */
+export function readConfig(
+  texts: readonly SourceText[],
+  kinds: KindTable = registry,
+  surroundings: Surroundings = { quorumDevice: false, pcsd: true },
+): ReadResult {
+  const sources = texts.map(text => new Source(text));
+  const parts = sources.flatMap((source, index) => readFile(source, index === 0, kinds) ?? []);
+  const merged = mergeFiles(parts, surroundings);
+  const implicit = implicitPrerequisites(merged, kinds);
+  // A file that could not be read may hold the names that seem to be missing.
+  if (parts.length === sources.length) checkAll(merged, implicit);
+  const diagnostics = sources.flatMap(source => source.diagnostics());
+  if (diagnostics.length > 0) return { diagnostics };
+  const { top, services } = merged;
+  const foreign = foreignComments(texts);
+  const config: Config = {
+    sources: texts.map(({ file }) => file),
+    ...(foreign.length > 0 && { foreignComments: foreign }),
+    deadline: top.deadline ?? defaults.deadline,
+    onUnmet: top.onUnmet ?? defaults.onUnmet,
+    prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
+    services,
+    // A drop-in adds to the list, because a unit that drops out unnoticed gets the node fenced.
+    stopAfterPacemaker: [...new Set(parts.flatMap(part => part.top.stopAfterPacemaker ?? []))],
+    stack: withDefaults<Stack>(defaults.stack, top.stack),
+    publish: top.publish ?? defaults.publish,
+    rejoin: withDefaults<Rejoin>(defaults.rejoin, top.rejoin),
+  };
+  return { config: deepFreeze(config) };
 }
 
-/**
- * What wins takes the place of what it replaces; what is new goes to the end. The file's own `services` stand for the
- * default list; a drop-in's change the list or add to it. With a quorum device the default list has corosync-qdevice, where
- * pcs starts it too; where pcsd is not installed it has none.
- */
-function mergeFiles([main, ...dropIns]: readonly FilePart[], surroundings: Surroundings): Merged {
-  const parts = main ? [main, ...dropIns] : [];
-  const prerequisites = new Map<string, DeclaredPrerequisite>();
-  for (const each of parts.flatMap(part => part.prerequisites)) prerequisites.set(each.name, each);
-  const services = new Map<string, DeclaredService>(
-    main?.services
-      ? []
-      : defaultServices(surroundings).map(name => [
-          name,
-          { unit: undefined, requires: [], service: defaultService(name) },
-        ]),
-  );
-  for (const each of parts.flatMap(part => part.services ?? [])) if (each.unit) services.set(each.unit.name, each);
+/** What one file says. It has no `units` if it does not list services. */
+type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
+
+/** Null if the file is not even a mapping, so that nothing can be said about what it holds. */
+function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart | null {
+  const root = parseYaml(source);
+  if (!root) return null;
+  if (root === 'empty') {
+    const hint = 'it needs at least the line `version: 1`';
+    // Commenting out all lines of a drop-in is a way to switch it off.
+    if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', { hint });
+    return { top: {}, prerequisites: [], units: null };
+  }
+  if (!isMap(root)) {
+    const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
+    return source.report(root, 'wrong-type', message, { hint: 'begin with the line `version: 1`' });
+  }
+  if (isMain && !entryOf(root, 'version')) {
+    const hint = 'begin the file with the line `version: 1`';
+    source.report(startOfFile, 'missing-key', '`version` is missing', { hint });
+  }
+  const [prerequisites, services] = [entryOf(root, 'prerequisites')?.value, entryOf(root, 'services')];
+  const only = (key: string) => key !== 'prerequisites' && key !== 'services';
   return {
-    top: Object.assign({}, ...parts.map(part => part.top)) as TopFields,
-    prerequisites: [...prerequisites.values()],
-    services: [...services.values()].flatMap(({ service }) => service ?? []),
-    required: [...services.values()].flatMap(({ requires }) => requires),
-    units: [...services.values()].flatMap(({ unit }) => unit ?? []),
+    top: validate(topFields, root, source, { only, advise: entry => adviceForTop(entry, prerequisites) }) ?? {},
+    prerequisites: readPrerequisites(prerequisites, source, kinds),
+    units: services ? readServices(services, source, kinds) : null,
   };
 }
 
-function defaultServices({ quorumDevice, pcsd }: Surroundings): readonly string[] {
-  return defaults.services.flatMap(unit => {
-    if (unit === 'pacemaker.service' && quorumDevice) return [qdeviceUnit, unit];
-    return unit === 'pcsd.service' && !pcsd ? [] : [unit];
-  });
+/**
+ * A later file wins by prerequisite, by service and by top-level key. The winner takes the place of what it replaces,
+ * and what is new goes to the end. The file's own `services` replace the default list; a drop-in's change or extend it.
+ */
+function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Merged {
+  const prerequisites = new Map(parts.flatMap(part => part.prerequisites).map(each => [each.name, each]));
+  const units = new Map(parts.flatMap(part => part.units ?? []).map(each => [each.name, each]));
+  const order = [...new Set([...(parts[0]?.units ? [] : defaultUnits(surroundings)), ...units.keys()])];
+  return {
+    top: parts.reduce<TopFields>((top, part) => ({ ...top, ...part.top }), {}),
+    prerequisites: [...prerequisites.values()],
+    services: order.flatMap(unit => (units.has(unit) ? (units.get(unit)?.service ?? []) : defaultService(unit))),
+    units: order.flatMap(unit => units.get(unit) ?? []),
+  };
 }
 
-// What muster waits for without being told.
+/** Only corosync-qdevice casts the vote of a quorum device. It stands where `pcs cluster start` has it. */
+function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
+  const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
+  return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdeviceUnit, unit] : unit));
+}
 
-/** Its name and its kind. */
-const corosyncConfig = 'corosync-config';
-
-/** A corosync that starts on a broken configuration only fails; one that starts before its ring address exists, too. */
-function implicitPrerequisites(merged: Merged, { kinds, problems }: KindReader): readonly Prerequisite[] {
-  const kind = kinds[corosyncConfig];
-  const wanted = merged.top.implicit !== false && merged.services.some(({ unit }) => unit === 'corosync.service');
-  if (!kind || !wanted || merged.prerequisites.some(each => each.kind === corosyncConfig)) return [];
-  const namesake = merged.prerequisites.find(({ name }) => name === corosyncConfig);
+/** muster waits for this unasked: corosync fails on a broken configuration or before its ring address exists. */
+function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
+  const name = 'corosync-config';
+  const wanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
+  if (!kinds[name] || !wanted || prerequisites.some(({ kind }) => kind === name)) return [];
+  const namesake = prerequisites.find(each => each.name === name);
   if (namesake) {
-    problems.add(
-      namesake.nameSpan,
-      'reserved-name',
-      `\`${corosyncConfig}\` is the name of the prerequisite that muster adds by itself`,
-      {
-        hint: 'choose another name, or write `implicit: false` at the top level',
-      },
-    );
+    const message = `\`${name}\` is the name of the prerequisite that muster adds by itself`;
+    const hint = 'choose another name, or write `implicit: false` at the top level';
+    namesake.source.report(namesake.at, 'reserved-name', message, { hint });
     return [];
   }
-  const settings = { [corosyncConfig]: 'valid', mayStayUnproved: true };
+  const description = 'corosync.conf is valid and its addresses exist';
+  const spec = { kind: name, settings: { [name]: 'valid', mayStayUnproved: true } } as ConditionSpec;
+  // Addresses and the file come as events. muster polls only for names that do not resolve yet, and each look leaves a
+  // line of corosync's in the journal.
+  const polling = { ...defaults.polling, every: 10_000 };
   return [
-    {
-      name: corosyncConfig,
-      description: 'corosync.conf is valid and its addresses exist',
-      spec: { kind: corosyncConfig, settings } as ConditionSpec,
-      required: true,
-      timeout: undefined,
-      after: [],
-      stable: 0,
-      // Addresses and the file come as events; only names that do not resolve yet are asked for again and again, and each
-      // look leaves a line of corosync's in the journal.
-      polling: { ...defaults.polling, every: 10_000 },
-      implicit: true,
-    },
+    { name, description, spec, required: true, timeout: undefined, after: [], stable: 0, polling, implicit: true },
   ];
-}
-
-// `stable`: what must hold for longer than the run waits is never met, and the cluster never started.
-
-function checkStable(
-  { top, prerequisites, services }: Pick<Merged, 'top' | 'prerequisites' | 'services'>,
-  problems: Problems,
-): void {
-  const { deadline = defaults.deadline } = top;
-  // Watched from the beginning, and waited for only when the turn of the services behind the cluster has come.
-  const later = behindTheCluster(services);
-  const named = (some: Merged['services']) => new Set(some.flatMap(({ requires }) => requires));
-  const [ahead, behind] = [named(services.filter(each => !later.includes(each))), named(later)];
-  for (const { name, nameSpan, prerequisite } of prerequisites) {
-    const { stable = 0, required: isRequired = false } = prerequisite ?? {};
-    if (stable < deadline || !isRequired || (behind.has(name) && !ahead.has(name))) continue;
-    const message = `it must be \`stable\` for ${writeDuration(stable)}, but the \`deadline\` is ${writeDuration(deadline)}, so it cannot be met in time`;
-    problems.add(nameSpan, 'bad-value', message, { hint: 'use a shorter `stable` or a longer `deadline`' });
-  }
 }
 
 /** Freezes plain data all the way down, so that nothing downstream can change what was read. */

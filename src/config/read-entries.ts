@@ -1,403 +1,295 @@
-/** The entries of `prerequisites` and `services`, each with its kind. */
-import type { CombinedSettings } from '../kinds/combinations.ts';
-import type { Kind, PartSpec } from '../kinds/condition.ts';
-import type { ConditionSpec } from '../kinds/registry.ts';
-import { nearest } from '../lib/nearest.ts';
+/** The entries of `prerequisites` and `services`, each with its kind. Null stands for a value reported as wrong. */
+import { isMap, isScalar, isSeq } from 'yaml';
+import type { Kind } from '../kinds/condition.ts';
+import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
-import type { Problems, Span } from './diagnostic.ts';
-import {
-  backoffFrom,
-  commonFields,
-  defaults,
-  longestName,
-  pollingFields,
-  pollingFrom,
-  prerequisiteName,
-  qdeviceUnit,
-  serviceFields,
-  type ServiceFields,
-} from './fields.ts';
-import { refuseStarts, unitStarts, type UnitStart } from './start-checks.ts';
+import * as fields from './fields.ts';
+import type { Source, Span } from './source-text.ts';
 import {
   adviceForKind,
   adviceForPrerequisite,
   allowedKeys,
-  expectMap,
+  didYouMean,
   meantBy,
-  placeOf,
   reportUnknownKey,
   validate,
 } from './validate.ts';
-import { entryOf, follow, nameOf, pick, type Entry, type MapNode, type Node } from './yaml.ts';
-
-// One entry under `prerequisites`.
-
-/** What the checks across prerequisites need, of valid and invalid ones alike. */
-export interface DeclaredPrerequisite {
-  readonly name: string;
-  readonly nameSpan: Span;
-  readonly kind: string | undefined;
-  readonly after: readonly NamedSpan[];
-  readonly starts: readonly UnitStart[];
-  /** Undefined when something about it is wrong, which has been told. */
-  readonly prerequisite: Prerequisite | undefined;
-}
-
-const commonKeys = Object.keys(commonFields._zod.def.shape);
-const pollingKeys = Object.keys(pollingFields._zod.def.shape);
-
-export function readPrerequisite(entry: Entry, reader: KindReader): DeclaredPrerequisite {
-  const { problems } = reader;
-  const nameIsFine = checkName(entry, problems);
-  const map = expectMap(entry, problems, adviceForPrerequisite(entry, nameIsFine));
-  const declared = { name: entry.key, nameSpan: entry.keySpan };
-  if (!map) return { ...declared, kind: undefined, after: [], starts: [], prerequisite: undefined };
-  const kind = chooseKind(map, entry.keySpan, [...commonKeys, ...pollingKeys], reader);
-  const spec = kind && readSpec(kind, withoutPolling(map, kind, problems), keysBeside(kind), reader);
-  if (spec && kind.polled === 'as-parts' && !isPolled(spec, reader.kinds)) reportPolling(map, kind, problems);
-  const common = validate(
-    commonFields,
-    pick(map, key => commonKeys.includes(key)),
-    problems,
-  );
-  const polling = validate(
-    pollingFields,
-    pick(map, key => pollingKeys.includes(key)),
-    problems,
-  );
-  const after = namesIn(entryOf(map, 'after')?.value, problems);
-  const prerequisite: Prerequisite | undefined =
-    nameIsFine && spec && common && polling
-      ? {
-          name: entry.key,
-          description: common.description,
-          spec,
-          required: common.required ?? true,
-          timeout: common.timeout,
-          after: common.after ?? [],
-          stable: common.stable ?? 0,
-          polling: pollingFrom(polling),
-          implicit: false,
-        }
-      : undefined;
-  return { ...declared, kind: kind?.key, after, starts: unitStarts(map), prerequisite };
-}
-
-function checkName({ key, keySpan }: Entry, problems: Problems): boolean {
-  if (prerequisiteName.test(key)) return true;
-  problems.add(keySpan, 'bad-name', `${quote(key)} cannot be the name of a prerequisite`, {
-    hint: `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${longestName}, and start with a letter or digit`,
-  });
-  return false;
-}
-
-function keysBeside(kind: TableKind): readonly string[] {
-  return kind.polled !== false ? [...commonKeys, ...pollingKeys] : commonKeys;
-}
-
-/** On a kind that lives on events they would be read and never used. */
-function withoutPolling(map: MapNode, kind: TableKind, problems: Problems): MapNode {
-  if (kind.polled !== false) return map;
-  reportPolling(map, kind, problems);
-  return pick(map, key => !pollingKeys.includes(key));
-}
-
-function reportPolling(map: MapNode, kind: TableKind, problems: Problems): void {
-  const whose = kind.polled === false ? `\`${kind.key}\`` : `these parts of \`${kind.key}\``;
-  for (const { key, keySpan } of map.entries.filter(entry => pollingKeys.includes(entry.key))) {
-    problems.add(
-      keySpan,
-      'not-polled',
-      `\`${key}\` has no effect on ${whose}, because the system reports every change`,
-      {
-        hint: 'remove it, because muster polls only kinds without events',
-      },
-    );
-  }
-}
-
-// One entry of `services`: a name or a mapping.
-
-export interface DeclaredService {
-  /** The unit, complete, and where it is named. Undefined when no unit can be made out. */
-  readonly unit: NamedSpan | undefined;
-  /** The prerequisites that it names. */
-  readonly requires: readonly NamedSpan[];
-  /** Undefined when something about it is wrong, which has been told. */
-  readonly service: Service | undefined;
-}
-
-export function readService(node: Node, reader: KindReader): DeclaredService {
-  const { problems } = reader;
-  if (node.type === 'scalar' && node.text !== '') {
-    const unit = readUnit(node.text, node, problems);
-    return { unit, requires: [], service: unit && serviceFrom({ unit: unit.name }, unit.name, undefined) };
-  }
-  if (node.type === 'map') return readMap(node, reader);
-  problems.add(node, 'wrong-type', `a service must be a name or a mapping, not ${nameOf(node)}`, {
-    hint: 'such as `pacemaker` or `{ unit: pacemaker, attempts: 5 }`',
-  });
-  return { unit: undefined, requires: [], service: undefined };
-}
-
-export function defaultService(unit: string): Service {
-  return serviceFrom({ unit }, unit, undefined);
-}
-
-function readMap(map: MapNode, reader: KindReader): DeclaredService {
-  const [only, ...others] = map.entries;
-  if (only?.value.type === 'map' && others.length === 0 && !Object.hasOwn(serviceFields._zod.def.shape, only.key)) {
-    reader.problems.add(only.keySpan, 'missing-key', `${quote(only.key)} is not a field of a service`, {
-      hint: `such as \`{ unit: ${only.key}, attempts: 5 }\``,
-    });
-    return { unit: undefined, requires: [], service: undefined };
-  }
-  const fields = validate(serviceFields, map, reader.problems);
-  const named = entryOf(map, 'unit')?.value;
-  const unit = named?.type === 'scalar' && named.text !== '' ? readUnit(named.text, named, reader.problems) : undefined;
-  const readyEntry = entryOf(map, 'ready');
-  const ready = readyEntry && readReady(readyEntry, reader);
-  const valid = fields && unit && (!readyEntry || ready);
-  const requires = namesIn(entryOf(map, 'requires')?.value, reader.problems);
-  return { unit, requires, service: valid ? serviceFrom(fields, unit.name, ready) : undefined };
-}
-
-function readUnit(text: string, node: Node, problems: Problems): NamedSpan | undefined {
-  const name = completeUnitName(text);
-  const type = unitType(name);
-  if (type !== 'service') {
-    problems.add(node, 'bad-value', `${quote(text)} is a ${type ?? 'unit'}, and muster starts services only`, {
-      hint: 'to wait for it, write a prerequisite `{ unit: … }`',
-    });
-    return undefined;
-  }
-  if (!isUnitName(name)) {
-    const template = /@(\.service)?$/.test(text);
-    const message = template ? 'is a template and needs an instance' : 'cannot be the name of a systemd unit';
-    problems.add(node, 'bad-name', `${quote(text)} ${message}`, {
-      hint: template
-        ? `such as \`${name.replace('@.', '@NAME.')}\``
-        : 'letters, digits and `:_.\\@-`, at most 255 with `.service`',
-    });
-    return undefined;
-  }
-  return { name, span: node };
-}
-
-function readReady(entry: Entry, { kinds, problems }: KindReader): ConditionSpec | undefined {
-  const reader: KindReader = { kinds, problems, ready: true };
-  const map = expectMap(entry, reader.problems, 'such as `ready: { tcp: "127.0.0.1:2224" }`');
-  const kind = map && chooseKind(map, entry.keySpan, [], reader);
-  if (map) refuseStarts(map, reader.problems);
-  return kind && readSpec(kind, map, [], reader);
-}
-
-function serviceFrom(fields: ServiceFields, unit: string, ready: ConditionSpec | undefined): Service {
-  const own = unit === qdeviceUnit ? defaults.qdevice : undefined;
-  return {
-    unit,
-    attempts: fields.attempts ?? own?.attempts ?? defaults.attempts,
-    backoff: backoffFrom(fields.backoff),
-    startTimeout: fields.startTimeout ?? own?.startTimeout,
-    ready,
-    readyTimeout: fields.readyTimeout ?? own?.readyTimeout ?? defaults.readyTimeout,
-    requires: fields.requires ?? [],
-    required: fields.required ?? defaults.required(unit),
-    evenIfHeld: fields.evenIfHeld ?? defaults.evenIfHeld(unit),
-  };
-}
-
-// Which kind a mapping is of, and its settings. Shared by prerequisites, a service's `ready` and the parts of combinations.
+import { entriesOf, entryOf, follow, isNothing, nameOf, placeOf, textOf } from './yaml.ts';
+import type { Entry, MapNode, Node } from './yaml.ts';
 
 /** The kinds by their key. How they watch is of no interest here. */
 export type KindTable = Readonly<Record<string, TableKind>>;
 type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady'>;
 
-export interface KindReader {
+/** The name of a prerequisite or the complete name of a unit, and where it stands: for the checks across files. */
+export interface Mention {
+  readonly name: string;
+  readonly source: Source;
+  readonly at: Span;
+}
+
+/** A unit with `start: true`, at the key `start`. */
+type UnitStart = Mention & { readonly negated: boolean };
+
+export interface DeclaredPrerequisite extends Mention {
+  readonly kind: string | undefined;
+  readonly after: readonly Mention[];
+  readonly starts: readonly UnitStart[];
+  readonly prerequisite: Prerequisite | null;
+}
+
+export interface DeclaredService extends Mention {
+  readonly requires: readonly Mention[];
+  readonly service: Service | null;
+}
+
+const commonKeys = allowedKeys(fields.commonFields);
+const pollingKeys = allowedKeys(fields.pollingFields);
+const sharedKeys = [...commonKeys, ...pollingKeys];
+
+export function readPrerequisites(node: Node | undefined, source: Source, kinds: KindTable): DeclaredPrerequisite[] {
+  // The key alone, with all its entries commented out, means no prerequisites.
+  if (node && !isMap(node) && !isNothing(node)) {
+    const hint = 'such as `data: { mount: /srv/data }` under it';
+    source.report(node, 'wrong-type', `\`prerequisites\` must be a mapping of names, not ${nameOf(node)}`, { hint });
+  }
+  const entries = entriesOf(node);
+  const extra = entries[fields.mostPrerequisites];
+  if (extra) source.report(extra.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
+  return entries.slice(0, fields.mostPrerequisites).map(entry => readPrerequisite(entry, source, kinds));
+}
+
+function readPrerequisite(entry: Entry, source: Source, kinds: KindTable): DeclaredPrerequisite {
+  const { key: at, value: map } = entry;
+  const name = at.source;
+  const nameIsFine = fields.prerequisiteName.test(name);
+  if (!nameIsFine) {
+    const hint = `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${fields.longestName}, and start with a letter or digit`;
+    source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, { hint });
+  }
+  if (!isMap(map)) {
+    reportNoMap(entry, source, adviceForPrerequisite(entry, nameIsFine));
+    return { name, source, at, kind: undefined, after: [], starts: [], prerequisite: null };
+  }
+  const scope = { source, kinds, common: sharedKeys, depth: 0, isReady: false };
+  const kind = chooseKind(map, at, scope);
+  const spec = kind && readOutermost(kind, map, scope);
+  const common = validate(fields.commonFields, map, source, { only: key => commonKeys.includes(key) });
+  const given = validate(fields.pollingFields, map, source, { only: key => pollingKeys.includes(key) });
+  let prerequisite: Prerequisite | null = null;
+  if (nameIsFine && spec && common && given) {
+    const { description, required = true, timeout, after = [], stable = 0 } = common;
+    const polling = fields.pollingFrom(given);
+    prerequisite = { name, description, spec, required, timeout, after, stable, polling, implicit: false };
+  }
+  const after = namesIn(map, 'after', source);
+  return { name, source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
+}
+
+/** Refuses `every` and `backoff` where only events count, because they would be read and never used. */
+function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSpec | null {
+  const refusePolling = (whose: string) => {
+    const hint = 'remove it, because muster polls only kinds without events';
+    for (const { key } of map.items.filter(({ key }) => pollingKeys.includes(key.source))) {
+      const message = `\`${key.source}\` has no effect on ${whose}, because the system reports every change`;
+      scope.source.report(key, 'not-polled', message, { hint });
+    }
+  };
+  if (kind.polled === false) {
+    refusePolling(`\`${kind.key}\``);
+    return readSpec(kind, map, { ...scope, common: commonKeys }, pollingKeys);
+  }
+  const spec = readSpec(kind, map, scope);
+  if (spec && !isPolled(spec, scope.kinds)) refusePolling(`these parts of \`${kind.key}\``);
+  return spec;
+}
+
+/** Whether muster polls it, or any of its parts. */
+export function isPolled(spec: ConditionSpec, kinds: KindTable): boolean {
+  return leavesOf(spec).some(({ kind }) => kinds[kind]?.polled === true);
+}
+
+function reportNoMap({ key, value }: Entry, source: Source, hint: string): null {
+  const message = `${quote(key.source)} must be a mapping, not ${nameOf(value)}`;
+  return source.report(placeOf(value, key), 'wrong-type', message, { hint });
+}
+
+/** The names in the list under `key`. One that stands there twice is a problem. */
+function namesIn(map: MapNode, key: string, source: Source): Mention[] {
+  const list = entryOf(map, key)?.value;
+  const seen = new Set<string>();
+  return (isSeq(list) ? list.items.filter(item => isScalar(item)) : []).map(at => {
+    if (seen.has(at.source)) source.report(at, 'duplicate-key', `${quote(at.source)} is already in the list`);
+    seen.add(at.source);
+    return { name: at.source, source, at };
+  });
+}
+
+/** Searches the parts too. Aliases can nest 2,000 levels deep, for which callbacks would take too much stack. */
+function unitStarts(node: Node, source: Source, negated = false, found: UnitStart[] = []): UnitStart[] {
+  if (isScalar(node)) return found;
+  const [unit, start] = [entryOf(node, 'unit')?.value, entryOf(node, 'start')];
+  if (isScalar(unit) && isScalar(start?.value) && start.value.value === true)
+    found.push({ name: completeUnitName(unit.source), source, at: start.key, negated });
+  if (isSeq(node)) for (const item of node.items) unitStarts(item, source, negated, found);
+  for (const { key, value } of entriesOf(node)) unitStarts(value, source, negated || key.source === 'not', found);
+  return found;
+}
+
+/** Leaves out the entries in which no unit can be made out. */
+export function readServices({ key, value }: Entry, source: Source, kinds: KindTable): DeclaredService[] | null {
+  if (!isSeq(value) || value.items.length === 0) {
+    const message = `\`services\` must be a list of units, not ${isSeq(value) ? 'an empty one' : nameOf(value)}`;
+    return source.report(placeOf(value, key), 'wrong-type', message, {
+      hint: 'such as `- pcsd` or `- { unit: pacemaker, attempts: 5 }` under it; the default is corosync, pacemaker and pcsd',
+    });
+  }
+  const services = value.items.flatMap(item => readService(item, source, kinds) ?? []);
+  const firstLines = new Map<string, number>();
+  for (const { name, at } of services) {
+    const line = firstLines.get(name);
+    if (line === undefined) firstLines.set(name, source.lineOf(at));
+    else source.report(at, 'duplicate-service', `${quote(name)} is listed twice: first in line ${line}`);
+  }
+  return services;
+}
+
+function readService(node: Node, source: Source, kinds: KindTable): DeclaredService | null {
+  if (textOf(node) !== '') {
+    const unit = readUnit(node, source);
+    return unit && { ...unit, requires: [], service: defaultService(unit.name) };
+  }
+  if (!isMap(node)) {
+    const hint = 'such as `pacemaker` or `{ unit: pacemaker, attempts: 5 }`';
+    return source.report(node, 'wrong-type', `a service must be a name or a mapping, not ${nameOf(node)}`, { hint });
+  }
+  const [only, second] = node.items;
+  if (only && !second && isMap(only.value) && !Object.hasOwn(fields.serviceFields.shape, only.key.source)) {
+    const hint = `such as \`{ unit: ${only.key.source}, attempts: 5 }\``;
+    return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, { hint });
+  }
+  const given = validate(fields.serviceFields, node, source);
+  const [named, readyEntry] = [entryOf(node, 'unit')?.value, entryOf(node, 'ready')];
+  const unit = named && textOf(named) !== '' ? readUnit(named, source) : null;
+  const ready = readyEntry && readReady(readyEntry, source, kinds);
+  const requires = namesIn(node, 'requires', source);
+  if (!unit) return null;
+  return { ...unit, requires, service: given && ready !== null ? fields.serviceFrom(unit.name, given, ready) : null };
+}
+
+export function defaultService(unit: string): Service {
+  return fields.serviceFrom(unit, {});
+}
+
+function readUnit(at: Node, source: Source): Mention | null {
+  const text = textOf(at);
+  const name = completeUnitName(text);
+  const type = unitType(name) ?? 'unit';
+  if (type !== 'service') {
+    const hint = 'to wait for it, write a prerequisite `{ unit: … }`';
+    return source.report(at, 'bad-value', `${quote(text)} is a ${type}, and muster starts services only`, { hint });
+  }
+  if (isUnitName(name)) return { name, source, at };
+  const [message, hint] = /@(\.service)?$/.test(text)
+    ? ['is a template and needs an instance', `such as \`${name.replace('@.', '@NAME.')}\``]
+    : ['cannot be the name of a systemd unit', 'letters, digits and `:_.\\@-`, at most 255 with `.service`'];
+  return source.report(at, 'bad-name', `${quote(text)} ${message}`, { hint });
+}
+
+function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
+  if (!isMap(entry.value)) return reportNoMap(entry, source, 'such as `ready: { tcp: "127.0.0.1:2224" }`');
+  const scope = { source, kinds, common: [], depth: 0, isReady: true };
+  const kind = chooseKind(entry.value, entry.key, scope);
+  const message = '`start` is only for prerequisites, because `ready` only checks';
+  for (const { at } of unitStarts(entry.value, source))
+    source.report(at, 'bad-value', message, { hint: 'remove `start`' });
+  return kind && readSpec(kind, entry.value, scope);
+}
+
+/** Where a mapping with a kind stands: it is a prerequisite, `ready` of a service, or a part of a combination. */
+interface Scope {
+  readonly source: Source;
   readonly kinds: KindTable;
-  readonly problems: Problems;
-  /** What is read is part of a combination. */
-  readonly nested?: boolean;
-  /** What is read is `ready` of a service. */
-  readonly ready?: boolean;
+  /** The keys that are allowed beside the outermost kind. The caller validates them. */
+  readonly common: readonly string[];
+  /** The number of combinations around it. */
+  readonly depth: number;
+  readonly isReady: boolean;
 }
 
 /** Combinations in combinations: nobody understands more, and each level costs a look through all below it. */
 const deepestNesting = 5;
 
-/** The one kind that the mapping names; none or several are told, at `owner` when nothing in it is to blame. */
-function chooseKind(map: MapNode, owner: Span, common: readonly string[], reader: KindReader): TableKind | undefined {
-  const { kinds, problems, nested = false, ready = false } = reader;
-  const isKind = ({ key }: Entry) => Object.hasOwn(kinds, key);
-  const [first, second] = map.entries.filter(isKind);
-  if (first && second) {
-    problems.add(second.keySpan, 'two-kinds', `a second kind beside ${quote(first.key)}`, {
-      hint: nested
+/** The one kind that the mapping names. A problem is reported at `owner` if no key is to blame. */
+function chooseKind(map: MapNode, owner: Span, scope: Scope): TableKind | null {
+  const { source, kinds } = scope;
+  const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
+  const kind = first && kinds[first.source];
+  if (!kind) return reportNoKind(map, owner, scope);
+  if (second) {
+    const hint =
+      scope.depth > 0
         ? 'write two parts, each with one kind'
-        : 'write two prerequisites, each with one kind: all of them have to be met',
-    });
-    return undefined;
+        : 'write two prerequisites, each with one kind: all of them have to be met';
+    return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, { hint });
   }
-  if (first && kinds[first.key]?.onlyReady === true && !ready) {
-    problems.add(first.keySpan, 'only-ready', `${quote(first.key)} cannot be met before the cluster has started`, {
-      hint: 'use it in `ready` of a service after pacemaker, such as `{ unit: my-app, ready: { resource: vip } }`',
-    });
-    return undefined;
+  if (kind.onlyReady !== true || scope.isReady) return kind;
+  return source.report(first, 'only-ready', `${quote(kind.key)} cannot be met before the cluster has started`, {
+    hint: 'use it in `ready` of a service after pacemaker, such as `{ unit: my-app, ready: { resource: vip } }`',
+  });
+}
+
+/** An unknown key that looks like a common key is that key misspelt. The first other one was meant to be the kind. */
+function reportNoKind(map: MapNode, owner: Span, { source, kinds, common, isReady }: Scope): null {
+  const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
+  const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
+  let meant: Entry['key'] | undefined;
+  for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
+    if (advise(entry.key.source) || !meantBy(entry.key.source, common)) meant ??= entry.key;
+    else reportUnknownKey(entry, map, source, { allowed: common });
   }
-  if (first) return kinds[first.key];
-  reportNoKind(map, owner, common, reader);
-  return undefined;
+  if (!meant) return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', { allowed });
+  const hint = advise(meant.source);
+  return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint });
 }
 
-/** Validates the mapping without its `common` keys, which are only named to the user as allowed. */
-function readSpec(
-  kind: TableKind,
-  map: MapNode,
-  common: readonly string[],
-  reader: KindReader,
-): ConditionSpec | undefined {
-  return readNested(kind, map, { common, reader, depth: 0 });
-}
-
-/** Whether anything in it is looked at again and again. */
-export function isPolled(spec: PartSpec, kinds: KindTable): boolean {
-  const polled = kinds[spec.kind]?.polled ?? false;
-  if (polled !== 'as-parts') return polled;
-  return (spec.settings as CombinedSettings).parts.some(part => isPolled(part, kinds));
-}
-
-interface Nesting {
-  readonly common: readonly string[];
-  readonly reader: KindReader;
-  readonly depth: number;
-}
-
-function readNested(kind: TableKind, map: MapNode, nesting: Nesting): ConditionSpec | undefined {
-  const { common, reader, depth } = nesting;
-  const own = allowedKeys(kind.schema, []);
+/** `refused`: keys that the caller has reported. */
+function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly string[] = []): ConditionSpec | null {
+  const { source, common, depth } = scope;
+  const own = allowedKeys(kind.schema);
   const allowed = depth === 0 ? [...own, ...common] : own;
-  const unknown = map.entries.filter(({ key }) => !allowed.includes(key));
-  for (const entry of unknown) reportUnknown(entry, { allowed, map }, nesting);
-  const settings = validate(
-    kind.schema,
-    pick(map, key => own.includes(key) && !common.includes(key)),
-    reader.problems,
-  );
-  const parts = kind.parts && readParts(kind.parts, map, nesting);
-  if (settings === undefined || unknown.length > 0 || (kind.parts && !parts)) return undefined;
+  const unknown = map.items.filter(({ key }) => !allowed.includes(key.source) && !refused.includes(key.source));
+  for (const entry of unknown) {
+    if (common.includes(entry.key.source)) {
+      const message = `\`${entry.key.source}\` belongs to the whole prerequisite, not to a part`;
+      source.report(entry.key, 'not-of-parts', message, { hint: 'write it beside the outermost combination' });
+    } else reportUnknownKey(entry, map, source, { allowed });
+  }
+  const settings = validate(kind.schema, map, source, { only: key => own.includes(key) });
+  const parts = kind.parts && readParts(kind.parts, map, { ...scope, depth: depth + 1 });
+  if (settings === null || parts === null || unknown.length > 0) return null;
   // The key and the settings come from the same line of the registry, which TypeScript cannot see through a table.
   return { kind: kind.key, settings: parts ? { ...settings, parts } : settings } as ConditionSpec;
 }
 
-function reportUnknown(
-  entry: Entry,
-  { allowed, map }: { allowed: readonly string[]; map: MapNode },
-  { common, reader, depth }: Nesting,
-): void {
-  if (depth === 0 || !common.includes(entry.key)) reportUnknownKey(entry, { allowed, map, problems: reader.problems });
-  else {
-    reader.problems.add(
-      entry.keySpan,
-      'not-of-parts',
-      `\`${entry.key}\` belongs to the whole prerequisite, not to a part`,
-      {
-        hint: 'write it beside the outermost combination',
-      },
-    );
-  }
-}
-
-/** Undefined when one of them, or where they should stand, is wrong. */
-function readParts(
-  { path, form }: NonNullable<TableKind['parts']>,
-  map: MapNode,
-  nesting: Nesting,
-): readonly ConditionSpec[] | undefined {
-  const { node, entry, missing } = follow(map, path);
-  // The schema has told.
-  if (missing !== undefined || !entry || (form === 'list' && node.type !== 'list')) return undefined;
-  const nodes = form === 'list' && node.type === 'list' ? node.items : [node];
-  const parts = nodes.map(each => readPart(each, entry, { ...nesting, depth: nesting.depth + 1 }));
-  const valid = parts.filter(part => part !== undefined);
-  return valid.length === parts.length ? valid : undefined;
-}
-
-function readPart(node: Node, entry: Entry, nesting: Nesting): ConditionSpec | undefined {
-  const { common, reader, depth } = nesting;
-  const { problems } = reader;
-  if (node.type !== 'map') {
-    const message = `${quote(entry.key)}: a part must be a mapping with a kind, not ${nameOf(node)}`;
-    problems.add(placeOf(node, entry), 'wrong-type', message, { hint: 'such as `{ mount: /srv/data }`' });
-    return undefined;
-  }
-  const owner = node.entries[0]?.keySpan ?? node;
-  if (depth > deepestNesting) {
-    problems.add(owner, 'too-deep', `combinations can be nested ${deepestNesting} deep, not deeper`);
-    return undefined;
-  }
-  const kind = chooseKind(node, owner, common, { ...reader, nested: true });
-  return kind && readNested(kind, node, nesting);
-}
-
-/** A stranger that looks like a common key is that key misspelt; the first other one was meant to be the kind. */
-function reportNoKind(map: MapNode, owner: Span, common: readonly string[], reader: KindReader): void {
-  const strangers = map.entries.filter(({ key }) => !common.includes(key));
-  const { problems } = reader;
-  const kindKeys = Object.values(reader.kinds).flatMap(({ key, onlyReady = false }) =>
-    onlyReady && reader.ready !== true ? [] : [key],
-  );
-  const misspelt = strangers.filter(
-    ({ key }) => !meantBy(key, kindKeys) && !adviceForKind(key) && meantBy(key, common),
-  );
-  for (const entry of misspelt) reportUnknownKey(entry, { allowed: common, map, problems });
-  const meant = strangers.find(entry => !misspelt.includes(entry));
-  if (!meant) {
-    problems.add(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', { allowed: kindKeys });
-    return;
-  }
-  const guess = meantBy(meant.key, kindKeys);
-  const hint = guess === undefined ? adviceForKind(meant.key) : `did you mean \`${guess}\`?`;
-  problems.add(meant.keySpan, 'unknown-kind', `unknown kind ${quote(meant.key)}`, {
-    allowed: kindKeys,
-    ...(hint === undefined ? {} : { hint }),
+function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, scope: Scope): ConditionSpec[] | null {
+  const { source, depth } = scope;
+  const [node, key, missing] = follow(map, path);
+  const nodes = form === 'one' ? [node] : isSeq(node) && node.items;
+  // The schema has reported these.
+  if (missing !== undefined || !key || !nodes) return null;
+  const parts = nodes.map(part => {
+    if (!isMap(part)) {
+      const message = `${quote(key.source)}: a part must be a mapping with a kind, not ${nameOf(part)}`;
+      return source.report(placeOf(part, key), 'wrong-type', message, { hint: 'such as `{ mount: /srv/data }`' });
+    }
+    const start = part.items[0]?.key ?? part;
+    if (depth > deepestNesting)
+      return source.report(start, 'too-deep', `combinations can be nested ${deepestNesting} deep, not deeper`);
+    const kind = chooseKind(part, start, scope);
+    return kind && readSpec(kind, part, scope);
   });
-}
-
-// Names of prerequisites, where others refer to them: `after` and `requires`.
-
-export interface NamedSpan {
-  readonly name: string;
-  readonly span: Span;
-}
-
-const mostListed = 20;
-
-/** The names in a list; one that stands there twice is a problem. */
-function namesIn(list: Node | undefined, problems: Problems): readonly NamedSpan[] {
-  const names =
-    list?.type === 'list'
-      ? list.items.flatMap(item => (item.type === 'scalar' ? [{ name: item.text, span: item }] : []))
-      : [];
-  const seen = new Set<string>();
-  for (const { name, span } of names) {
-    if (seen.has(name)) problems.add(span, 'duplicate-key', `${quote(name)} is already in the list`);
-    seen.add(name);
-  }
-  return names;
-}
-
-/** Every name must be one of `known`. */
-export function checkNames(names: readonly NamedSpan[], known: ReadonlySet<string>, problems: Problems): void {
-  for (const { name, span } of names) {
-    if (known.has(name)) continue;
-    problems.add(span, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => {
-      const meant = nearest(name, [...known]);
-      return {
-        ...(known.size <= mostListed ? { allowed: [...known] } : {}),
-        ...(meant === undefined ? {} : { hint: `did you mean \`${meant}\`?` }),
-      };
-    });
-  }
+  return parts.every(part => part !== null) ? parts : null;
 }

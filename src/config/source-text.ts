@@ -1,6 +1,8 @@
-/** The text of one file before it is YAML: limits, odd characters, and offsets turned into lines and columns. */
-import { Lexer } from 'yaml';
-import { startOf, type Place, type Problems, type Span } from './diagnostic.ts';
+/** One file before it is YAML: its limits, its odd characters, and the problems found in it with line and column. */
+import { Lexer, LineCounter } from 'yaml';
+import { redact } from '../lib/redact.ts';
+import { printable } from '../lib/terminal-text.ts';
+import { commonCause, type Diagnostic, type Problem } from './diagnostic.ts';
 
 /** A file as it was read. */
 export interface SourceText {
@@ -9,33 +11,96 @@ export interface SourceText {
   readonly text: string;
 }
 
-export interface Source extends SourceText {
-  placeOf(start: number, end: number): Place;
-  /** Counted from 1. Cheap, while a place is counted out along its whole line. */
-  lineOf(start: number): number;
+/** A stretch of the text. Every YAML node is one. */
+export interface Span {
+  readonly range: readonly [start: number, end: number, ...number[]];
 }
+
+export function span(start: number, end = start + 1): Span {
+  return { range: [start, end] };
+}
+
+/** The place of problems that concern the whole file. */
+export const startOfFile = span(0, 0);
 
 /** A thousand prerequisites with comments fill a third of it. */
 export const largestFile = 524_288;
-
+/** More of them help nobody, and each costs a search in the text. */
+const mostProblems = 100;
+const theRest: Problem = ['too-many', `more than ${mostProblems} problems: the rest is not shown`];
 const mostOddCharacters = 10;
 /** It stands for bytes that are not UTF-8. */
 const unreadable = '\ufffd';
-// A lone carriage return is no line break in YAML 1.2 as parsed here, but looks like one; U+FFFD stands for bytes that are not UTF-8.
+/** A lone carriage return is no line break in YAML 1.2 as parsed here, but looks like one. */
 const oddCharacter =
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u0084\u0086-\u009f\ufffd\ufffe\uffff]|\r(?!\n)|\p{Surrogate}/gu;
 
-/** Undefined when the text cannot be worth parsing (too large, binary); the reason is among the problems then. */
-export function openSource({ file, text: raw }: SourceText, problems: Problems): Source | undefined {
-  if (new TextEncoder().encode(raw).length > largestFile) {
-    problems.add(startOf(file), 'too-large', 'the file is larger than 512 KiB', {
-      hint: 'this is probably the wrong file',
-    });
-    return undefined;
+/** A file that is being read. It collects its problems, in any order. */
+export class Source {
+  /** Without a byte order mark. Empty if the file is too large. */
+  readonly text: string;
+  private readonly saved: SourceText;
+  private readonly isTooLarge: boolean;
+  private readonly lines = new LineCounter();
+  private readonly found: Diagnostic[] = [];
+
+  constructor(saved: SourceText) {
+    this.saved = saved;
+    this.isTooLarge = Buffer.byteLength(saved.text) > largestFile;
+    this.text = this.isTooLarge ? '' : withReadableComments(saved.text.replace(/^\ufeff/, ''));
+    this.lines.addNewLine(0);
+    for (const { index } of this.text.matchAll(/\n/g)) this.lines.addNewLine(index + 1);
   }
-  const text = raw.startsWith('\ufeff') ? raw.slice(1) : raw;
-  const source = { file, text: withReadableComments(text), ...placesIn(file, text) };
-  return reportOddCharacters(source, problems) > mostOddCharacters ? undefined : source;
+
+  /** Returns null. Readers return that in place of a value that is wrong and has been reported. */
+  report({ range: [start, end] }: Span, ...problem: Problem): null {
+    const { text, found } = this;
+    if (found.length > mostProblems) return null;
+    const from = Math.min(Math.max(start, 0), text.length);
+    const { line, col } = this.lines.linePos(from);
+    const restOfLine = text.slice(from, this.lines.lineStarts[line]).replace(/\r?\n$/, '');
+    const column = Array.from(text.slice(from - col + 1, from)).length + 1;
+    const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
+    const [code, message, advice = {}] = found.length < mostProblems ? problem : theRest;
+    const { allowed, hint } = typeof advice === 'function' ? advice() : advice;
+    const words = { code, message: redact(printable(message)), allowed, hint: hint && redact(hint) };
+    found.push({ severity: 'error', ...words, file: this.saved.file, line, column, length });
+    return null;
+  }
+
+  lineOf({ range: [start] }: Span): number {
+    return this.lines.linePos(start).line;
+  }
+
+  /** The one cause of all problems, or else the problems by position. The order of discovery decides between equals. */
+  diagnostics(): Diagnostic[] {
+    const cause = this.found.length > 0 && commonCause(this.saved.file, this.saved.text);
+    return cause ? [cause] : this.found.toSorted((a, b) => a.line - b.line || a.column - b.column);
+  }
+
+  /** Reports odd characters. Null if the text is not worth parsing, because it is too large or binary. */
+  checkText(): true | null {
+    if (this.isTooLarge) {
+      const hint = 'this is probably the wrong file';
+      return this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
+    }
+    const odd = Array.from(this.text.matchAll(oddCharacter));
+    const [first] = odd;
+    if (first && odd.length > mostOddCharacters) {
+      const message = `this is not a text file: ${oddName(first[0])} and ${odd.length - 1} more like it`;
+      return this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
+    }
+    const hint = 'the file must be UTF-8 text without control characters';
+    for (const { 0: character, index } of odd)
+      this.report(span(index), 'not-text', `${oddName(character)} does not belong in the file`, { hint });
+    return true;
+  }
+}
+
+function oddName(character: string): string {
+  const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
+  if (code === 'FFFD') return 'a byte that is not UTF-8';
+  return code === '0000' ? 'a NUL byte' : `the control character U+${code}`;
 }
 
 /** A comment that is not UTF-8 does no harm: what could not be read of it becomes `?`, and no place moves. */
@@ -54,75 +119,6 @@ export function foreignComments(sources: readonly SourceText[]): { readonly file
     .map(({ file, text }) => ({ file, line: text.slice(0, text.indexOf(unreadable)).split('\n').length }));
 }
 
-function placesIn(file: string, text: string): Pick<Source, 'placeOf' | 'lineOf'> {
-  const lineStarts = [0, ...Array.from(text.matchAll(/\n/g), match => match.index + 1)];
-  const lineOf = (start: number) => lastAtMost(lineStarts, start) + 1;
-  return {
-    lineOf,
-    placeOf(start, end) {
-      const from = Math.min(Math.max(start, 0), text.length);
-      const line = lineOf(from);
-      const lineStart = lineStarts[line - 1] ?? 0;
-      const lineEnd = endOfLine(text, lineStarts[line]);
-      return {
-        file,
-        line,
-        column: charactersIn(text.slice(lineStart, from)) + 1,
-        length: charactersIn(text.slice(from, Math.min(end, lineEnd))),
-      };
-    },
-  };
-}
-
-function endOfLine(text: string, nextLine: number | undefined): number {
-  if (nextLine === undefined) return text.length;
-  return text[nextLine - 2] === '\r' ? nextLine - 2 : nextLine - 1;
-}
-
-function charactersIn(text: string): number {
-  return Array.from(text).length;
-}
-
-/** The index of the last number that is not above `value`, in an ascending list that starts with 0. */
-function lastAtMost(ascending: readonly number[], value: number): number {
-  let [low, high] = [0, ascending.length - 1];
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    if ((ascending[middle] ?? Infinity) <= value) low = middle;
-    else high = middle - 1;
-  }
-  return low;
-}
-
-function reportOddCharacters(source: Source, problems: Problems): number {
-  const found = Array.from(source.text.matchAll(oddCharacter));
-  const first = found[0];
-  if (found.length > mostOddCharacters && first) {
-    const place = source.placeOf(first.index, first.index + 1);
-    problems.add(
-      place,
-      'not-text',
-      `this is not a text file: ${oddName(first[0])} and ${found.length - 1} more like it`,
-      {
-        hint: 'the file must be UTF-8 text',
-      },
-    );
-    return found.length;
-  }
-  for (const { 0: character, index } of found) {
-    problems.add(source.placeOf(index, index + 1), 'not-text', `${oddName(character)} does not belong in the file`, {
-      hint: 'the file must be UTF-8 text without control characters',
-    });
-  }
-  return found.length;
-}
-
-function oddName(character: string): string {
-  const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-  if (code === 'FFFD') return 'a byte that is not UTF-8';
-  return code === '0000' ? 'a NUL byte' : `the control character U+${code}`;
-}
-
 /** As people save the file: UTF-8, or UTF-16 with the byte order mark by which Windows tells it apart. */
 export function decodeText(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString('hex');
@@ -131,12 +127,6 @@ export function decodeText(bytes: Buffer): string {
   return mark === 'feff' ? Buffer.from(whole).swap16().toString('utf16le') : bytes.toString();
 }
 
-// What a file consists of is counted before anything is made of it: half a megabyte of brackets would take 400 MB.
-
-/** Twice what 5,000 prerequisites of ten words take. */
-const mostTokens = 250_000;
-/** Far more than combinations can be nested, and far less than the parser bears. */
-const mostOpen = 500;
 /** Tokens of the lexer that stand for no text: the begin of a document, of a plain scalar, and the end of a broken flow. */
 const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 
@@ -145,34 +135,6 @@ export function* tokensOf(text: string): Generator<{ readonly token: string; rea
   let at = 0;
   for (const token of new Lexer().lex(text)) {
     yield { token, at };
-    at += lengthOf(token);
+    if (!markers.has(token)) at += token.length;
   }
-}
-
-/** All that the text consists of, or undefined when that is too much: it was told to `problems`. */
-export function tokensWithin(
-  source: Span['source'] & { readonly text: string },
-  problems: Problems,
-): readonly string[] | undefined {
-  const tokens: string[] = [];
-  let [at, open] = [0, 0];
-  for (const token of new Lexer().lex(source.text)) {
-    if (tokens.push(token) > mostTokens) {
-      const message = `the file has more than ${mostTokens} words and symbols`;
-      problems.add({ source, start: at, end: at + 1 }, 'too-large', message);
-      return undefined;
-    }
-    if (token === '{' || token === '[') open += 1;
-    if (token === '}' || token === ']') open -= 1;
-    if (open > mostOpen) {
-      problems.add({ source, start: at, end: at + 1 }, 'too-deep', 'this is nested too deeply');
-      return undefined;
-    }
-    at += lengthOf(token);
-  }
-  return tokens;
-}
-
-function lengthOf(token: string): number {
-  return markers.has(token) ? 0 : token.length;
 }

@@ -1,131 +1,63 @@
-/** A part of the tree against a schema: its value, or every problem with its place. */
+/** A YAML node against a schema: its value, or each of zod's issues as a sentence with its place and advice. */
+import { isMap, isScalar, isSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { kinds } from '../kinds/registry.ts';
 import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import type { DiagnosticCode, Problems, Span } from './diagnostic.ts';
+import type { Advice, DiagnosticCode } from './diagnostic.ts';
 import { defaults, serviceFields, topFields } from './fields.ts';
-import { entryOf, follow, nameOf, toPlain, type Entry, type MapNode, type Node } from './yaml.ts';
+import type { Source } from './source-text.ts';
+import { entriesOf, entryOf, follow, nameOf, placeOf, textOf, type Entry, type Node } from './yaml.ts';
 
-export function validate<Value>(
-  schema: z.ZodMiniType<Value>,
-  node: Node,
-  problems: Problems,
-  advice?: Advice,
-): Value | undefined {
-  const result = schema.safeParse(toPlain(node));
-  if (result.success) return result.data;
-  const told = new Set<string>();
-  for (const issue of result.error.issues) {
-    // Report a value once, even if it breaks two rules, such as a number that is not whole and too large.
-    const key = JSON.stringify([issue.code === 'unrecognized_keys', issue.path]);
-    if (!told.has(key)) tell(issue, { schema, node, problems, advice });
-    told.add(key);
-  }
-  return undefined;
+type Issue = z.core.$ZodIssue;
+type Schema = z.core.$ZodType;
+
+interface Options {
+  /** The keys that the schema gets to see. Default: all. */
+  readonly only?: (key: string) => boolean;
+  /** Says more about an unknown key than which words are allowed there. */
+  readonly advise?: (entry: Entry) => string | undefined;
 }
 
-/** A key that nothing reads, with the keys that are allowed beside it. `map`: where it stands, whose other keys it was not meant for. */
-export function reportUnknownKey(
-  entry: Entry,
-  {
-    allowed,
-    map,
-    problems,
-    hint,
-  }: { allowed: readonly string[]; map: MapNode; problems: Problems; hint?: string | undefined },
-): void {
-  const meant = meantBy(
-    entry.key,
-    allowed.filter(key => !entryOf(map, key)),
-  );
-  const advice =
-    hint ?? adviceForOptional(entry, map) ?? (meant === undefined ? undefined : `did you mean \`${meant}\`?`);
-  problems.add(entry.keySpan, 'unknown-key', `unknown key ${quote(entry.key)}`, {
-    allowed,
-    ...(advice === undefined ? {} : { hint: advice }),
+export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source, options: Options = {}): T | null {
+  const { only = () => true, advise } = options;
+  const entries = entriesOf(map).filter(({ key }) => only(key.source));
+  // Both conversions treat `__proto__` as a key like any other.
+  const result = schema.safeParse(Object.fromEntries(entries.map(({ key, value }) => [key.source, value.toJSON()])));
+  if (result.success) return result.data;
+  const reported = new Set<string>();
+  for (const issue of result.error.issues) {
+    // Report a value once, even if it breaks two rules, such as a number that is not whole and too large.
+    const subject = JSON.stringify([issue.code === 'unrecognized_keys', issue.path]);
+    if (reported.has(subject)) continue;
+    reported.add(subject);
+    const [node, key, missing] = follow(map, issue.path);
+    if (issue.code === 'unrecognized_keys') {
+      const [allowed, unknown] = [allowedKeys(schema, issue.path), new Set(issue.keys)];
+      for (const entry of entriesOf(node))
+        if (unknown.has(entry.key.source)) reportUnknownKey(entry, node, source, { allowed, hint: advise?.(entry) });
+    } else if (missing !== undefined) {
+      // Point at one word, because underlining the whole mapping would say nothing.
+      source.report(key ?? entries[0]?.key ?? map, 'missing-key', `${quote(missing)} is missing`);
+    } else {
+      const [code, message, advice = {}] = problemOf(issue, node);
+      source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, advice);
+    }
+  }
+  return null;
+}
+
+/** The guess leaves out the keys that `map` has already. */
+export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed = [], hint }: Advice): void {
+  source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
+    const unused = allowed.filter(key => !entryOf(map, key));
+    return { allowed, hint: hint ?? adviceForOptional(entry, map) ?? didYouMean(meantBy(entry.key.source, unused)) };
   });
 }
 
-/** The node as a mapping; anything else is a problem, with the hint, and undefined. */
-export function expectMap(entry: Entry, problems: Problems, hint: string): MapNode | undefined {
-  if (entry.value.type === 'map') return entry.value;
-  problems.add(
-    placeOf(entry.value, entry),
-    'wrong-type',
-    `${quote(entry.key)} must be a mapping, not ${nameOf(entry.value)}`,
-    { hint },
-  );
-  return undefined;
-}
-
-/** Where to point for a value: at its key when the value itself is not there. */
-export function placeOf(node: Node, entry: Entry | undefined): Span {
-  return node.type === 'scalar' && node.value === null && node.text === '' && entry ? entry.keySpan : node;
-}
-
-interface Setting {
-  readonly schema: z.ZodMiniType;
-  readonly node: Node;
-  readonly problems: Problems;
-  readonly advice: Advice | undefined;
-}
-
-/** More about an unknown key than the words that are allowed there. */
-export type Advice = (entry: Entry) => string | undefined;
-
-function tell(issue: Issue, { schema, node, problems, advice }: Setting): void {
-  const { node: at, entry, missing } = follow(node, issue.path);
-  if (issue.code === 'unrecognized_keys') {
-    const allowed = allowedKeys(schema, issue.path);
-    if (at.type !== 'map') return;
-    for (const each of at.entries.filter(({ key }) => issue.keys.includes(key)))
-      reportUnknownKey(each, { allowed, map: at, problems, hint: advice?.(each) });
-  } else if (missing !== undefined) {
-    problems.add(entry?.keySpan ?? startOfNode(at), 'missing-key', `${quote(missing)} is missing`);
-  } else {
-    const { code, message, ...more } = messageOf(issue, at);
-    const hint = more.hint ?? (at.type === 'list' ? adviceForSeveral(issue) : undefined);
-    problems.add(placeOf(at, entry), code, entry ? `${quote(entry.key)}: ${message}` : message, {
-      ...more,
-      ...(hint === undefined ? {} : { hint }),
-    });
-  }
-}
-
-/** The first word of a mapping: underlining all of it would say nothing. */
-function startOfNode(node: Node): Span {
-  return (node.type === 'map' ? node.entries[0]?.keySpan : undefined) ?? node;
-}
-
-// What zod found, as a sentence. A message that a schema brings along wins over these.
-
-type Issue = z.core.$ZodIssue;
-
-export interface IssueMessage {
-  readonly code: DiagnosticCode;
-  readonly message: string;
-  readonly allowed?: readonly string[];
-  readonly hint?: string;
-}
-
-/** zod/mini has no texts of its own but this one. */
-const noMessage = 'Invalid input';
-
-function messageOf(issue: Issue, node: Node): IssueMessage {
-  const own = issue.message === noMessage ? undefined : issue.message;
-  if (issue.code === 'invalid_value') return notOneOf(issue.values.map(String), node, own);
-  if (own !== undefined) return { code: 'bad-value', message: own };
-  if (issue.code === 'invalid_type') return wrongType(issue.expected, node);
-  return { code: 'bad-value', message: outOfRange(issue) ?? `${shown(node)} is not allowed here` };
-}
-
-/** The keys of the strict object that a schema wants at `path`; empty when it is no object. */
-export function allowedKeys(schema: z.core.$ZodType, path: readonly PropertyKey[]): readonly string[] {
-  let current: z.core.$ZodType | undefined = schema;
-  for (const step of path) current = current && memberOf(unwrap(current), step);
-  return Object.keys((current && definitionOf(unwrap(current)).shape) ?? {});
+export function didYouMean(word: string | undefined): string | undefined {
+  return word === undefined ? undefined : `did you mean \`${word}\`?`;
 }
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -138,14 +70,24 @@ const typeNames: Readonly<Record<string, string>> = {
   record: 'a mapping',
 };
 
-function wrongType(expected: string, node: Node): IssueMessage {
-  const found = node.type === 'scalar' && typeof node.value === 'number' ? quote(node.text) : nameOf(node);
-  const hint = node.type === 'scalar' && node.text !== '' ? rewriting(expected, node.text) : undefined;
-  return {
-    code: 'wrong-type',
-    message: `must be ${typeNames[expected] ?? expected}, not ${found}`,
-    ...(hint === undefined ? {} : { hint }),
-  };
+/** A message that the schema brings along wins. zod/mini has no text of its own but `Invalid input`. */
+function problemOf(issue: Issue, node: Node): [DiagnosticCode, message: string, Advice?] {
+  const text = textOf(node);
+  const own = issue.message === 'Invalid input' ? undefined : issue.message;
+  const message = own ?? outOfRange(issue) ?? `${text === '' ? nameOf(node) : quote(text)} is not allowed here`;
+  if (issue.code === 'invalid_value') {
+    const allowed = issue.values.map(String);
+    const meant = isScalar(node) ? nearest(text, allowed) : undefined;
+    const hint = meant === text ? `write \`${meant}\`, without quotes` : didYouMean(meant);
+    const namesAll = allowed.every(word => message.includes(`\`${word}\``));
+    return ['bad-value', message, namesAll ? { hint } : { allowed, hint }];
+  }
+  if (issue.code !== 'invalid_type') return ['bad-value', message];
+  const several = isSeq(node) ? adviceForSeveral(issue) : undefined;
+  if (own !== undefined) return ['bad-value', own, { hint: several }];
+  const found = isScalar(node) && typeof node.value === 'number' ? quote(text) : nameOf(node);
+  const hint = text === '' ? several : rewriting(issue.expected, text);
+  return ['wrong-type', `must be ${typeNames[issue.expected] ?? issue.expected}, not ${found}`, { hint }];
 }
 
 /** How to write the word as what is wanted. YAML 1.1, which most tools still speak, had more words for true and false. */
@@ -158,27 +100,8 @@ function rewriting(expected: string, text: string): string | undefined {
   return `write \`${truth[1] === undefined ? 'false' : 'true'}\`${/^(true|false)$/i.test(text) ? ', without quotes' : ''}`;
 }
 
-function notOneOf(allowed: readonly string[], node: Node, own: string | undefined): IssueMessage {
-  const message = own ?? `${shown(node)} is not allowed here`;
-  const named = allowed.every(word => message.includes(`\`${word}\``));
-  const meant = node.type === 'scalar' ? nearest(node.text, allowed) : undefined;
-  const quoted = node.type === 'scalar' && meant === node.text;
-  return {
-    code: 'bad-value',
-    message,
-    ...(named ? {} : { allowed }),
-    ...(meant === undefined
-      ? {}
-      : { hint: quoted ? `write \`${meant}\`, without quotes` : `did you mean \`${meant}\`?` }),
-  };
-}
-
-function shown(node: Node): string {
-  return node.type === 'scalar' && node.text !== '' ? quote(node.text) : nameOf(node);
-}
-
 function outOfRange(issue: Issue): string | undefined {
-  // Of every whole number, before the limit of this one is looked at.
+  // zod checks the limits of all whole numbers before those of the field.
   if (issue.code === 'too_big' && issue.maximum === Number.MAX_SAFE_INTEGER) return 'must be a smaller number';
   if (issue.code === 'too_small' && issue.minimum === Number.MIN_SAFE_INTEGER) return 'must be a larger number';
   if (issue.code === 'too_small') return `must ${amount(issue.origin, 'at least', String(issue.minimum))}`;
@@ -195,49 +118,41 @@ function amount(origin: string, limit: string, count: string): string {
 
 /** The parts of zod's definitions that lead inwards. */
 interface Definition {
-  readonly shape?: Readonly<Record<string, z.core.$ZodType>>;
-  readonly innerType?: z.core.$ZodType;
-  readonly in?: z.core.$ZodType;
-  readonly element?: z.core.$ZodType;
-  readonly valueType?: z.core.$ZodType;
-  readonly options?: readonly z.core.$ZodType[];
+  readonly shape?: Readonly<Record<string, Schema>>;
+  readonly innerType?: Schema;
+  readonly in?: Schema;
+  readonly element?: Schema;
+  readonly valueType?: Schema;
+  readonly options?: readonly Schema[];
 }
 
-function unwrap(schema: z.core.$ZodType): z.core.$ZodType {
-  const def = definitionOf(schema);
-  const object = def.options?.find(option => allowedKeys(option, []).length > 0);
-  const inner = def.innerType ?? def.in ?? object;
-  return inner ? unwrap(inner) : schema;
-}
-
-function memberOf(schema: z.core.$ZodType, step: PropertyKey): z.core.$ZodType | undefined {
-  const def = definitionOf(schema);
-  return typeof step === 'number' ? def.element : (def.shape?.[String(step)] ?? def.valueType);
-}
-
-function definitionOf(schema: z.core.$ZodType): Definition {
-  const def: object = schema._zod.def;
-  return def;
+/** The keys of the strict object that a schema wants at `path`; empty when it is no object. */
+export function allowedKeys(schema: Schema | undefined, path: readonly PropertyKey[] = []): readonly string[] {
+  const definition: object = schema?._zod.def ?? {};
+  const { shape = {}, innerType, in: input, element, valueType, options }: Definition = definition;
+  const inner = innerType ?? input ?? options?.find(option => allowedKeys(option).length > 0);
+  if (inner) return allowedKeys(inner, path);
+  const [step, ...rest] = path;
+  if (step === undefined) return Object.keys(shape);
+  return allowedKeys(typeof step === 'number' ? element : (shape[String(step)] ?? valueType), rest);
 }
 
 // Advice about things that are right by themselves and stand in the wrong place.
 
 /** Of an entry under `prerequisites` that is no mapping. */
-export function adviceForPrerequisite({ key, value }: Entry, nameIsFine: boolean): string {
-  const example = (text: string) => `such as \`${text}\``;
-  if (Object.hasOwn(topFields._zod.def.shape, key))
+export function adviceForPrerequisite({ key: { source: key }, value }: Entry, nameIsFine: boolean): string {
+  const text = textOf(value);
+  if (Object.hasOwn(topFields.shape, key))
     return `\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`;
-  if (Object.hasOwn(kinds, key) && value.type === 'scalar')
-    return `\`${key}\` is a kind; indent it under the name of a prerequisite, ${example(`data: { ${key}: ${value.text || '…'} }`)}`;
+  if (Object.hasOwn(kinds, key) && isScalar(value))
+    return `\`${key}\` is a kind; indent it under the name of a prerequisite, such as \`data: { ${key}: ${text || '…'} }\``;
   if (defaults.services.includes(completeUnitName(key)))
     return 'list what muster starts under `services`, beside `prerequisites`';
   const name = nameIsFine ? key : 'data';
-  if (value.type === 'list') return `write one prerequisite for each, or one for all: \`${name}: { all: […] }\``;
-  const text = value.type === 'scalar' ? value.text : '';
+  if (isSeq(value)) return `write one prerequisite for each, or one for all: \`${name}: { all: […] }\``;
   const [, kind = '', rest = ''] = /^([\w-]+)[:= ]\s*(\S.*)$/.exec(text) ?? [];
-  return Object.hasOwn(kinds, kind)
-    ? `write \`${name}: { ${kind}: ${rest} }\``
-    : example(`${name}: { mount: ${text.startsWith('/') ? text : '/srv/data'} }`);
+  if (Object.hasOwn(kinds, kind)) return `write \`${name}: { ${kind}: ${rest} }\``;
+  return `such as \`${name}: { mount: ${text.startsWith('/') ? text : '/srv/data'} }\``;
 }
 
 /** Of a word where a kind should be; undefined when it means nothing elsewhere either. */
@@ -247,92 +162,81 @@ export function adviceForKind(word: string): string | undefined {
     return `put a \`:\` and a space after the kind: \`${kind}: ${rest.join(':').trim() || '…'}\``;
   if (/^(sleep|wait|delay|pause)$/i.test(word))
     return 'muster waits for things and not for a time, so name what the time was for';
-  if (Object.hasOwn(serviceFields._zod.def.shape, word))
+  if (Object.hasOwn(serviceFields.shape, word))
     return `\`${word}\` belongs to a service; list services under \`services\`, beside \`prerequisites\``;
   return undefined;
 }
 
-/** Of the reverse of `required`, where the file wants to hear that. */
-function adviceForOptional({ key, value }: Entry, map: MapNode): string | undefined {
-  if (key !== 'optional') return undefined;
-  const required = value.type === 'scalar' && value.value === false;
-  return entryOf(map, 'required')
-    ? 'remove it, because `required` says the same'
-    : `for a whole prerequisite, write \`required: ${String(required)}\``;
+/** Of `optional`, the reverse of `required`. */
+function adviceForOptional({ key, value }: Entry, map: Node): string | undefined {
+  if (key.source !== 'optional') return undefined;
+  if (entryOf(map, 'required')) return 'remove it, because `required` says the same';
+  return `for a whole prerequisite, write \`required: ${isScalar(value) && value.value === false}\``;
 }
 
 /** Of a list where a kind takes one thing. */
-function adviceForSeveral({ code, path }: Issue): string | undefined {
+function adviceForSeveral({ path }: Issue): string | undefined {
   const kind = String(path[0]);
-  return code === 'invalid_type' && path.length === 1 && Object.hasOwn(kinds, kind)
-    ? `only one is allowed; for several: \`any: [{ ${kind}: … }, { ${kind}: … }]\`, or \`all: […]\``
-    : undefined;
+  if (path.length !== 1 || !Object.hasOwn(kinds, kind)) return undefined;
+  return `only one is allowed; for several: \`any: [{ ${kind}: … }, { ${kind}: … }]\`, or \`all: […]\``;
 }
 
 /** Of an unknown key of the file itself. */
-export function adviceForTop(entry: Entry, prerequisites: Entry | undefined): string | undefined {
-  const isEmpty = prerequisites?.value.type === 'scalar';
-  const looksLikeOne = entry.value.type === 'map' && entry.value.entries.some(({ key }) => Object.hasOwn(kinds, key));
-  if (looksLikeOne || (isEmpty && entry.value.type === 'map'))
-    return `indent a prerequisite by two spaces under \`prerequisites:\``;
-  return Object.hasOwn(kinds, entry.key)
-    ? `\`${entry.key}\` is a kind; write it in a prerequisite, such as \`data: { ${entry.key}: … }\` under \`prerequisites:\``
-    : undefined;
+export function adviceForTop({ key: { source: key }, value }: Entry, prerequisites?: Node): string | undefined {
+  const hasKind = entriesOf(value).some(entry => Object.hasOwn(kinds, entry.key.source));
+  if (hasKind || (isScalar(prerequisites) && isMap(value)))
+    return 'indent a prerequisite by two spaces under `prerequisites:`';
+  if (!Object.hasOwn(kinds, key)) return undefined;
+  return `\`${key}\` is a kind; write it in a prerequisite, such as \`data: { ${key}: … }\` under \`prerequisites:\``;
 }
 
-// What people write who know systemd, Compose, Ansible or Kubernetes, and which of the file's words they mean by it.
+/** What users of systemd, Compose, Ansible or Kubernetes write for each word of the file, without `-` and `_`. */
+const otherWords = Object.entries({
+  after: 'depends dependson dependencies needs wants requires',
+  requires: 'require',
+  required: 'optional mandatory require',
+  every: 'interval period poll retry delay frequency',
+  timeout: 'wait maxwait waittimeout deadline retries tries',
+  deadline: 'timeout maxwait',
+  startTimeout: 'timeout',
+  attempts: 'retries tries retry maxattempts restarts',
+  stable: 'settle stabletime holdfor',
+  description: 'comment note',
+  unit: 'service name daemon systemd',
+  fstype: 'type fs filesystem',
+  mount: 'fs filesystem mountpoint',
+  writable: 'rw readwrite',
+  device: 'disk lun blockdevice volume',
+  path: 'file directory folder exists',
+  space: 'freespace diskspace diskfree df',
+  free: 'min minfree available size',
+  count: 'min minimum number',
+  pause: 'delay sleep wait',
+  stopAfterPacemaker: 'stoporder stopafter',
+  link: 'interface nic iface bond vlan',
+  address: 'ip ipaddress ipaddr ipv4 ipv6',
+  route: 'gateway gw defaultroute',
+  clock: 'ntp time timesync chrony',
+  tcp: 'port host connect server',
+  unix: 'socket',
+  http: 'url uri',
+  resolve: 'dns hostname name',
+  ping: 'icmp',
+  command: 'exec script cmd shell run check program',
+  exit: 'exitcode rc returncode status',
+  contains: 'match matches regex grep output pattern',
+  ca: 'cacert cafile',
+  peers: 'nodes members',
+  all: 'and allof',
+  any: 'or anyof oneof',
+  atLeast: 'minimum',
+  prerequisites: 'requirements waitfor conditions dependencies',
+  services: 'units daemons start',
+}).flatMap(([meant, words]) => words.split(' ').map(word => ({ word, meant })));
+const meanings = Map.groupBy(otherWords, ({ word }) => word);
 
-/** By the word without hyphens and underscores. Of several the first that can stand there. */
-const meanings: ReadonlyMap<string, readonly string[]> = new Map(
-  Object.entries({
-    after: 'depends dependson dependencies needs wants requires',
-    requires: 'require',
-    required: 'optional mandatory require',
-    every: 'interval period poll retry delay frequency',
-    timeout: 'wait maxwait waittimeout deadline retries tries',
-    deadline: 'timeout maxwait',
-    startTimeout: 'timeout',
-    attempts: 'retries tries retry maxattempts restarts',
-    stable: 'settle stabletime holdfor',
-    description: 'comment note',
-    unit: 'service name daemon systemd',
-    fstype: 'type fs filesystem',
-    mount: 'fs filesystem mountpoint',
-    writable: 'rw readwrite',
-    device: 'disk lun blockdevice volume',
-    path: 'file directory folder exists',
-    space: 'freespace diskspace diskfree df',
-    free: 'min minfree available size',
-    count: 'min minimum number',
-    pause: 'delay sleep wait',
-    stopAfterPacemaker: 'stoporder stopafter',
-    link: 'interface nic iface bond vlan',
-    address: 'ip ipaddress ipaddr ipv4 ipv6',
-    route: 'gateway gw defaultroute',
-    clock: 'ntp time timesync chrony',
-    tcp: 'port host connect server',
-    unix: 'socket',
-    http: 'url uri',
-    resolve: 'dns hostname name',
-    ping: 'icmp',
-    command: 'exec script cmd shell run check program',
-    exit: 'exitcode rc returncode status',
-    contains: 'match matches regex grep output pattern',
-    ca: 'cacert cafile',
-    peers: 'nodes members',
-    all: 'and allof',
-    any: 'or anyof oneof',
-    atLeast: 'minimum',
-    prerequisites: 'requirements waitfor conditions dependencies',
-    services: 'units daemons start',
-  }).reduce<Map<string, string[]>>((map, [meant, words]) => {
-    for (const word of words.split(' ')) map.set(word, [...(map.get(word) ?? []), meant]);
-    return map;
-  }, new Map()),
-);
-
-/** The word of the file that was meant: another word for it, or the nearest one. */
+/** The first allowed word for which this is another word, or else the nearest one. */
 export function meantBy(word: string, allowed: readonly string[]): string | undefined {
   const plain = word.slice(0, 64).toLowerCase().replaceAll(/[-_]/g, '');
-  return meanings.get(plain)?.find(meant => allowed.includes(meant)) ?? nearest(word, allowed);
+  return meanings.get(plain)?.find(({ meant }) => allowed.includes(meant))?.meant ?? nearest(word, allowed);
 }

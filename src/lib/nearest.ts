@@ -14,6 +14,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
 
 /** Insertions, deletions, substitutions and swaps of neighbours (optimal string alignment); Infinity beyond `limit`. */
 function editDistance(from: string, to: string, limit: number): number {
+  const at = (row: readonly number[], column: number) => row[column] ?? Infinity;
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, i) => i);
   let least = 0;
@@ -38,8 +39,4 @@ function editDistance(from: string, to: string, limit: number): number {
     [beforeLast, last] = [last, current];
   }
   return at(last, to.length);
-}
-
-function at(row: readonly number[], column: number): number {
-  return row[column] ?? Infinity;
 }

@@ -1,6 +1,4 @@
-/**
- * The reason for a state, as a code. Decisions use this code and never the text beside it, so the text can change at any time.
- */
+/** The reason for a state, as a code. Decisions use it and never the text beside it, so that text is free to change. */
 export type Why = NetworkWhy | ClusterWhy;
 
 /** Why there is no connection, no echo, or no answer to a question for a name. */

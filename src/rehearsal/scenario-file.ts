@@ -1,13 +1,13 @@
 /** A scenario as YAML, read and written. */
+import { isMap, isSeq } from 'yaml';
 import * as z from 'zod/mini';
-import { byCommonCause } from '../config/common-cause.ts';
 import type { Config } from '../config/config.ts';
-import { collectProblems, inOrder, startOf, type Diagnostic, type Problems } from '../config/diagnostic.ts';
+import type { Diagnostic } from '../config/diagnostic.ts';
 import { prerequisiteName } from '../config/fields.ts';
 import { draftAddress, jsonSchema, type JsonSchema } from '../config/json-schema.ts';
-import { openSource, type SourceText } from '../config/source-text.ts';
-import { validate } from '../config/validate.ts';
-import { entryOf, nameOf, parseYaml, type Entry, type MapNode, type Node } from '../config/yaml.ts';
+import { Source, startOfFile, type SourceText } from '../config/source-text.ts';
+import { didYouMean, validate } from '../config/validate.ts';
+import { entriesOf, entryOf, nameOf, parseYaml, textOf, type MapNode, type Node } from '../config/yaml.ts';
 import { parseDuration, writeDuration, type Milliseconds } from '../lib/duration.ts';
 import { nearest } from '../lib/nearest.ts';
 import { duration, noted } from '../lib/schema.ts';
@@ -111,76 +111,57 @@ export type ScenarioResult =
 
 /** `config`: the file that is rehearsed; a scenario may only name what is in it. */
 export function readScenario(text: SourceText, config: Config): ScenarioResult {
-  const problems = collectProblems();
-  const map = readMap(text, problems);
-  const fields = map && validate(scenarioFields, map, problems);
-  if (map) checkNames(map, config, problems);
-  if (!fields || problems.found.length > 0)
-    return { diagnostics: inOrder(byCommonCause(problems.found, [text]), [text.file]) };
-  return { scenario: scenarioFrom(fields) };
+  const source = new Source(text);
+  const map = readMap(source);
+  const fields = map && validate(scenarioFields, map, source);
+  if (map) checkNames(map, config, source);
+  const diagnostics = source.diagnostics();
+  return fields && diagnostics.length === 0 ? { scenario: scenarioFrom(fields) } : { diagnostics };
 }
 
-function readMap(text: SourceText, problems: Problems): MapNode | undefined {
-  const source = openSource(text, problems);
-  const root = source && parseYaml(source, problems);
-  if (!source || root === undefined || root === 'invalid') return undefined;
-  if (root !== 'empty' && root.type === 'map') return root;
-  const found = root === 'empty' ? 'empty' : nameOf(root);
-  problems.add(
-    startOf(text.file),
-    'wrong-type',
-    `a scenario must be a mapping of keys to values, and this is ${found}`,
-    {
-      hint: 'begin with the line `scenario: 1`',
-    },
-  );
-  return undefined;
+function readMap(source: Source): MapNode | null {
+  const root = parseYaml(source);
+  if (!root || isMap(root)) return root;
+  const message = `a scenario must be a mapping of keys to values, and this is ${root === 'empty' ? root : nameOf(root)}`;
+  return source.report(startOfFile, 'wrong-type', message, { hint: 'begin with the line `scenario: 1`' });
 }
 
-function checkNames(map: MapNode, { prerequisites, services }: Config, problems: Problems): void {
+function checkNames(map: MapNode, { prerequisites, services }: Config, source: Source): void {
   const names = prerequisites.map(({ name }) => name);
-  for (const entry of entriesOf(map, 'prerequisites')) {
-    if (!names.includes(entry.key)) tellUnknown(entry, 'prerequisite', names, problems);
-    const spec = prerequisites.find(({ name }) => name === entry.key)?.spec;
-    if (entry.value.type === 'list') checkTurns(entry.value.items, spec === undefined || canFail(spec), problems);
+  for (const { key, value } of entriesOf(entryOf(map, 'prerequisites')?.value)) {
+    const spec = prerequisites.find(({ name }) => name === key.source)?.spec;
+    if (!spec) tellUnknown(key, 'prerequisite', names, source);
+    if (isSeq(value)) checkTurns(value.items, spec === undefined || canFail(spec), source);
   }
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
   const told = new Set<string>();
-  for (const entry of entriesOf(map, 'services')) {
-    const unit = entry.key.replace(/\.service$/, '');
-    if (!units.includes(unit)) tellUnknown(entry, 'service', units, problems);
+  for (const { key } of entriesOf(entryOf(map, 'services')?.value)) {
+    const unit = key.source.replace(/\.service$/, '');
+    if (!units.includes(unit)) tellUnknown(key, 'service', units, source);
     else if (told.has(unit))
-      problems.add(entry.keySpan, 'duplicate-service', `${quote(entry.key)} is already listed as ${quote(unit)}`);
+      source.report(key, 'duplicate-service', `${quote(key.source)} is already listed as ${quote(unit)}`);
     told.add(unit);
   }
 }
 
-function entriesOf(map: MapNode, key: string): readonly Entry[] {
-  const value = entryOf(map, key)?.value;
-  return value?.type === 'map' ? value.entries : [];
-}
-
-function tellUnknown({ key, keySpan }: Entry, what: string, known: readonly string[], problems: Problems): void {
-  const meant = nearest(key, known);
-  problems.add(keySpan, 'unknown-prerequisite', `the prerequisites file has no ${what} ${quote(key)}`, {
-    allowed: known,
-    ...(meant === undefined ? {} : { hint: `did you mean \`${meant}\`?` }),
-  });
+function tellUnknown(key: Node, what: string, allowed: readonly string[], source: Source): void {
+  const message = `the prerequisites file has no ${what} ${quote(textOf(key))}`;
+  source.report(key, 'unknown-prerequisite', message, { allowed, hint: didYouMean(nearest(textOf(key), allowed)) });
 }
 
 /** Turns alternate, in the order of time: anything else is not what was meant. */
-function checkTurns(turns: readonly Node[], hasUnit: boolean, problems: Problems): void {
+function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
-    const [entry] = turn.type === 'map' ? turn.entries : [];
-    const at = entry?.value.type === 'scalar' ? parseDuration(entry.value.text) : undefined;
-    if (!entry || at === undefined) return;
-    if (entry.key === 'fails' && !hasUnit)
-      problems.add(turn, 'bad-value', 'only a `unit` that must run can fail, so write `lost`');
-    else if (before?.what === entry.key && entry.key !== 'fails')
-      problems.add(turn, 'bad-value', `it is ${entry.key} twice in a row, but \`met\` and \`lost\` must alternate`);
-    else if (before && at <= before.at) problems.add(turn, 'bad-value', 'each time must be later than the one before');
-    before = { what: entry.key, at };
+    const [entry] = entriesOf(turn);
+    const [what, at] = [textOf(entry?.key), parseDuration(textOf(entry?.value))];
+    if (at === undefined) return;
+    if (what === 'fails' && !hasUnit)
+      source.report(turn, 'bad-value', 'only a `unit` that must run can fail, so write `lost`');
+    else if (before?.what === what && what !== 'fails')
+      source.report(turn, 'bad-value', `it is ${what} twice in a row, but \`met\` and \`lost\` must alternate`);
+    else if (before && at <= before.at) source.report(turn, 'bad-value', 'each time must be later than the one before');
+    before = { what, at };
   }
 }
 

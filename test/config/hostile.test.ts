@@ -17,6 +17,7 @@ describe('a hostile file is refused without harm', () => {
     ['160,000 keys in a line', `version: 1\n${'a: '.repeat(160_000)}`, 'too-large'],
     ['an alias bomb', aliasBomb(20), 'too-large'],
     ['an alias ladder', aliasLadder(3000), 'too-large'],
+    ['2,000 levels made of aliases', deepByAliases(93), 'unknown-kind'],
     ['6,000 prerequisites', `version: 1\nprerequisites:\n${lines(6000, i => `  p${i}: { path: /x }`)}`, 'too-many'],
     ['a file of NUL bytes', '\0'.repeat(5000), 'not-text'],
     ['a file of escape characters', '\u001b[31m\n'.repeat(500), 'not-text'],
@@ -123,4 +124,10 @@ function aliasBomb(levels: number): string {
 
 function aliasLadder(steps: number): string {
   return `a0: &a0 [x]\n${lines(steps, i => `a${i + 1}: &a${i + 1} [*a${i}]`)}`;
+}
+
+/** Stays just below the limits for depth and size. */
+function deepByAliases(steps: number): string {
+  const step = (i: number) => `  a${i + 1}: &a${i + 1} ${'{a: '.repeat(22)}*a${i} ${'}'.repeat(22)}`;
+  return `version: 1\nprerequisites:\n  a0: &a0 x\n${lines(steps, step)}`;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findCycles } from '../../src/config/checks.ts';
+import { findCycles } from '../../src/lib/graph.ts';
 
 describe('cycles in a graph', () => {
   it.each<[string, Record<string, string[]>, string[][]]>([

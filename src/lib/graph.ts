@@ -1,0 +1,69 @@
+/** The order of names that come after each other, and cycles among them. */
+
+/** Each name with the names that it comes after. Unknown ones among those are ignored. */
+type Edges = ReadonlyMap<string, readonly string[]>;
+
+/** The layer of each name in a topological order, from 0. A name that is on a cycle or comes after one is left out. */
+export function layersOf(edges: Edges): ReadonlyMap<string, number> {
+  const followers = new Map<string, { name: string; waitsFor: number }[]>([...edges.keys()].map(name => [name, []]));
+  const layers = new Map<string, number>();
+  for (const [name, after] of edges) {
+    const follower = { name, waitsFor: after.filter(other => edges.has(other)).length };
+    for (const other of after) followers.get(other)?.push(follower);
+    if (follower.waitsFor === 0) layers.set(name, 0);
+  }
+  // The loop includes names that it adds itself.
+  for (const [name, layer] of layers)
+    for (const follower of followers.get(name) ?? [])
+      if (--follower.waitsFor === 0) layers.set(follower.name, layer + 1);
+  return layers;
+}
+
+/** A way through the graph, by its last name. */
+export interface Chain {
+  readonly name: string;
+  readonly before: Chain | undefined;
+  readonly length: number;
+}
+
+export function namesOf(chain: Chain | undefined): string[] {
+  const names: string[] = [];
+  for (let link = chain; link; link = link.before) names.push(link.name);
+  return names.reverse();
+}
+
+/**
+ * Shortest cycles first, each starting at its first member in the graph's order, at most `limit`. A member of a
+ * reported cycle is not in another one, because fixing the first may fix the others.
+ */
+export function findCycles(edges: Edges, limit: number): string[][] {
+  if (limit === 0) return [];
+  const untried = new Map(edges);
+  // A name that has a place in a topological order is on no cycle.
+  const trim = () => layersOf(untried).forEach((_, name) => untried.delete(name));
+  trim();
+  let shortest: string[] | undefined;
+  for (const name of untried.keys()) {
+    shortest = cycleThrough(name, untried, shortest?.length ?? Infinity) ?? shortest;
+    if (shortest?.length === 1) break;
+    // The shortest way through this name is known now, and most of that way is no cycle without it.
+    untried.delete(name);
+    trim();
+  }
+  if (!shortest) return [];
+  const members = new Set(shortest);
+  return [shortest, ...findCycles(new Map([...edges].filter(([name]) => !members.has(name))), limit - 1)];
+}
+
+/** Breadth first, so the first way back is a shortest one. Undefined if none is shorter than `limit`. */
+function cycleThrough(start: string, edges: Edges, limit: number): string[] | undefined {
+  const reached = new Map<string, Chain>([[start, { name: start, before: undefined, length: 1 }]]);
+  for (const chain of reached.values()) {
+    if (chain.length >= limit) break;
+    for (const name of edges.get(chain.name) ?? []) {
+      if (name === start) return namesOf(chain);
+      if (!reached.has(name)) reached.set(name, { name, before: chain, length: chain.length + 1 });
+    }
+  }
+  return undefined;
+}
