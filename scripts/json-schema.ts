@@ -16,6 +16,7 @@ import {
   serviceName,
   topFields,
 } from '../src/config/fields.ts';
+import { scenarioFields } from '../src/rehearsal/scenario-file.ts';
 
 /** What the schema says of a kind. */
 export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts' | 'onlyReady'>;
@@ -29,7 +30,7 @@ interface ObjectSchema extends JsonSchema {
 
 /** Draft 7, since editors know it best. */
 const draft = 'draft-07';
-export const draftAddress = 'http://json-schema.org/draft-07/schema#';
+const draftAddress = 'http://json-schema.org/draft-07/schema#';
 
 export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = registry): JsonSchema {
   const all = Object.values(kinds);
@@ -75,6 +76,11 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = registr
       prerequisites: Object.fromEntries(prerequisiteKinds.map(kind => [kind.key, prerequisiteSchema(kind)])),
     },
   };
+}
+
+/** The JSON Schema of a scenario file, for editors. What only muster can know, such as the names of a file, it lets pass. */
+export function scenarioSchema(): JsonSchema {
+  return { $schema: draftAddress, title: 'muster: a scenario to rehearse', ...jsonSchema(scenarioFields) };
 }
 
 /**
@@ -153,7 +159,7 @@ function objectSchema(schema: z.core.$ZodType): ObjectSchema {
 }
 
 /** Of what stands in the file: before any transformation, and optional where there is a default. */
-export function jsonSchema(schema: z.core.$ZodType): JsonSchema {
+function jsonSchema(schema: z.core.$ZodType): JsonSchema {
   const made: JsonSchema = z.toJSONSchema(schema, {
     target: draft,
     io: 'input',

@@ -10,7 +10,6 @@ import { findingsByHand } from '../findings/findings.ts';
 import { look } from '../findings/sight.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { scenarioSchema } from '../rehearsal/scenario-file.ts';
 import { planDocument, planDot, renderPlan } from '../report/plan.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
 import { applyStopOrder } from '../setup/files.ts';
@@ -188,6 +187,6 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
 
 /** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */
 export function schema({ console }: Call, [of = 'file']: readonly string[]): number {
-  console.out(of === 'file' ? schemas.file : `${JSON.stringify(scenarioSchema(), null, 2)}\n`);
+  console.out(of === 'file' ? schemas.file : schemas.scenario);
   return 0;
 }

@@ -4,7 +4,6 @@ import * as z from 'zod/mini';
 import type { Config } from '../config/config.ts';
 import type { Diagnostic } from '../config/diagnostic.ts';
 import { prerequisiteName } from '../config/fields.ts';
-import { draftAddress, jsonSchema, type JsonSchema } from '../config/json-schema.ts';
 import { Source, startOfFile, type SourceText } from '../config/source-text.ts';
 import { didYouMean, validate } from '../config/validate.ts';
 import { entriesOf, entryOf, nameOf, parseYaml, textOf, type MapNode, type Node } from '../config/yaml.ts';
@@ -56,7 +55,7 @@ const service = z.strictObject({
   dies: noted(z.optional(time), { description: 'its process is killed this long after it became active, each time' }),
 });
 
-const scenarioFields = z.strictObject({
+export const scenarioFields = z.strictObject({
   scenario: noted(z.literal(1, { error: 'must be `1`: this muster knows no other version of scenarios' }), {
     description: 'the version of this format',
   }),
@@ -97,11 +96,6 @@ const scenarioFields = z.strictObject({
   }),
 });
 type ScenarioFields = z.infer<typeof scenarioFields>;
-
-/** The JSON Schema of a scenario file, for editors. What only muster can know, such as the names of a file, it lets pass. */
-export function scenarioSchema(): JsonSchema {
-  return { $schema: draftAddress, title: 'muster: a scenario to rehearse', ...jsonSchema(scenarioFields) };
-}
 
 // A scenario file: text to a Scenario, or all problems with their place. Pure.
 

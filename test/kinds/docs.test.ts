@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import Ajv from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { fileSchema } from '../../src/config/json-schema.ts';
+import { fileSchema } from '../../scripts/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { kinds } from '../../src/kinds/registry.ts';
 import { blocks, section } from '../docs/support/pages.ts';

@@ -5,7 +5,8 @@ import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { randomScenario, simplerScenarios } from '../../src/rehearsal/explore.ts';
 import { seededRandom } from '../../src/rehearsal/stage.ts';
-import { readScenario, scenarioSchema, writeScenario } from '../../src/rehearsal/scenario-file.ts';
+import { scenarioSchema } from '../../scripts/json-schema.ts';
+import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { fairWeather } from '../../src/rehearsal/scenario.ts';
 
 const text = 'version: 1\nprerequisites:\n  data: { mount: /srv/data }\n  ring0: { address: 10.77.0.11 }\n';

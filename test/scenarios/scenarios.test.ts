@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { readConfig } from '../../src/config/read-config.ts';
 import { rehearse, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
-import { readScenario, scenarioSchema } from '../../src/rehearsal/scenario-file.ts';
+import { scenarioSchema } from '../../scripts/json-schema.ts';
+import { readScenario } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
 import { forged } from '../simulation/forged.ts';
 

@@ -15,7 +15,8 @@ export function textsOfSources(): Text[] {
   const files = readdirSync(`${root}src`, { recursive: true, encoding: 'utf8' });
   return files
     .filter(file => file.endsWith('.ts') && !/^rehearsal\/virtual\/|completion-|styles\.ts$/.test(file))
-    .flatMap(file => textsOf(`src/${file}`));
+    .flatMap(file => textsOf(`src/${file}`))
+    .concat(['scripts/man.ts', 'scripts/json-schema.ts'].flatMap(textsOf));
 }
 
 function textsOf(path: string): Text[] {

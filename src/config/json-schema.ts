@@ -1,1 +1,0 @@
-export { draftAddress, fileSchema, jsonSchema, type JsonSchema } from '../../scripts/json-schema.ts';
