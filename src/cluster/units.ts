@@ -3,6 +3,7 @@ import type { Files } from '../ports.ts';
 
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
+export const pcsd = 'pcsd.service';
 /** In place of both on a remote node: members of the cluster connect to it, and it has no vote. */
 export const pacemakerRemote = 'pacemaker_remote.service';
 export const qdevice = 'corosync-qdevice.service';

@@ -27,6 +27,7 @@ export const clock = polledKind({
   }),
   describe: ({ clock, daemon, maxOffset }) =>
     `clock ${clock}${daemon ? ` by ${daemon}` : ''}${maxOffset === undefined ? '' : `, within ${formatDuration(maxOffset)}`}`,
+  rehearsed: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout }),
 });
 
@@ -35,6 +36,15 @@ const tryTimeout = 10_000;
 // systemd 239 looks at a flag that chrony clears only with `rtcsync`, and `ntpd -x` never tells the kernel.
 const askKernel = ['timedatectl', 'show', '--property=NTPSynchronized', '--value'] as const;
 const askChrony = ['chronyc', '-c', '-n', 'tracking'] as const;
+
+const unsynchronised = unmet(
+  'the clock is not synchronised',
+  'see: timedatectl timesync-status (chrony: chronyc tracking; ntpd: ntpq -p); if that is synchronised, the daemon does not tell the kernel: add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
+);
+const chronyUnsynchronised = unmet(
+  'chrony has not synchronised the clock',
+  'see which servers it reaches: chronyc -n sources',
+);
 
 async function look({ daemon, maxOffset }: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const argv = daemon ? askChrony : askKernel;
@@ -50,10 +60,7 @@ function judgeKernel({ exitCode, stdout, stderr }: CommandResult): Observation {
   const answer = exitCode === 0 ? stdout.trim() : undefined;
   if (answer === 'yes') return met('the clock is synchronised');
   if (answer !== 'no') return unknown(`timedatectl: ${firstLine(stderr) || firstLine(stdout) || 'no answer'}`);
-  return unmet(
-    'the clock is not synchronised',
-    'see: timedatectl timesync-status (chrony: chronyc tracking; ntpd: ntpq -p); if that is synchronised, the daemon does not tell the kernel: add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
-  );
+  return unsynchronised;
 }
 
 /** 127.127.1.1, the reference of `local` in chrony.conf. With it, chrony calls itself synchronised. */
@@ -68,8 +75,7 @@ function judgeChrony({ exitCode, stdout, stderr }: CommandResult, maxOffset: Mil
     const said = firstLine(stdout) || firstLine(stderr) || 'it said nothing';
     return unmet(`chronyc: ${said}`, 'chronyd is not running or does not answer; see: systemctl status chronyd');
   }
-  if (leap === 'Not synchronised')
-    return unmet('chrony has not synchronised the clock', 'see which servers it reaches: chronyc -n sources');
+  if (leap === 'Not synchronised') return chronyUnsynchronised;
   if (fields[0] === ownClock) {
     return unmet(
       'chrony follows only its own clock (`local`)',

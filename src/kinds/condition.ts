@@ -94,8 +94,13 @@ export interface Kind<Settings> {
   readonly schema: z.ZodMiniType<Settings>;
   /** How a person names it in one line: `tcp nas.example.com:2049`. */
   describe(settings: Settings, describePart: (part: PartSpec) => string): string;
+  /** What a rehearsal shows for it. Without this, it only says whether it is met. */
+  rehearsed?(settings: Settings): Rehearsed;
   condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;
 }
+
+/** `silence`: how long a check takes while it is not met. */
+export type Rehearsed = readonly [met: string, unmet: Observation, silence?: Milliseconds];
 
 /** The pauses between checks of polled kinds: from `initial` by `factor` up to `every`, with jitter. */
 export interface Polling {

@@ -40,6 +40,10 @@ export const corosyncConfig = polledKind<Settings>({
     '`corosync -t` accepts corosync.conf and all its node names, and a ring address of this node is on an interface',
   schema: z.strictObject({ 'corosync-config': z.literal('valid', { error: 'must be `valid`' }) }),
   describe: () => 'corosync-config valid',
+  rehearsed: () => [
+    `${usualConf} is valid`,
+    unmet('no interface has the ring address of this node', hintFor(undefined, false), 'no-ring-address'),
+  ],
   poll: (settings, ports) => ({
     look: createLook(settings, ports),
     tryTimeout: longest,

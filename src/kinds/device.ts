@@ -10,6 +10,7 @@ import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
+const noDisk = 'its disk or the path to it is missing; see: lsblk';
 
 const devicePath = textField({
   error: 'must be the path of a block device, such as `/dev/mapper/data`',
@@ -34,6 +35,7 @@ export const device = eventKind({
     if (count !== undefined && !device.includes('*')) refuse('count', needsPattern);
   }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
+  rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, noDisk)],
   condition({ device, count }, ports) {
     const { look, watchEach } = pathsOf(device, count, ports.files, path => observe(path, ports));
     return {
@@ -62,7 +64,7 @@ async function observe(path: string, { files, systemd }: Ports): Promise<Observa
   const type = await files.type(path);
   if (type === undefined && /[*?[]/.test(path))
     return unmet(`${path} does not exist`, 'a pattern has only `*`, and needs `count:` with the number of devices');
-  if (type === undefined) return unmet(`${path} does not exist`, 'its disk or the path to it is missing; see: lsblk');
+  if (type === undefined) return unmet(`${path} does not exist`, noDisk);
   if (type !== 'block') return unmet(`${path} is a ${type}, not a block device`);
   if ((await files.type(udevSocket)) === undefined)
     return met(`${path} exists (there is no udev to say whether it is ready)`);

@@ -7,7 +7,7 @@ import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../port
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
-import { unanswered } from './network.ts';
+import { noAnswer, unanswered } from './network.ts';
 
 const normally = 10_000;
 const example = '`https://nas.example.com:8443/health`';
@@ -77,6 +77,7 @@ export const http = polledKind({
       refuse('ca', 'means nothing without TLS: write `https://` in the URL, or leave out `ca`');
   }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
+  rehearsed: given => [`${shown(given.http)} answered`, judge(given, noAnswer), given.tryTimeout ?? normally],
   poll: ({ tryTimeout = normally, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {

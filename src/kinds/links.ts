@@ -37,6 +37,7 @@ export const link = eventKind({
   metWhen: 'the network interface is up and has a carrier',
   schema: z.strictObject({ link: interfaceName }),
   describe: ({ link }) => `link ${link}`,
+  rehearsed: ({ link }) => [`${link} is up and has a carrier`, unmet(`${link} has no carrier`, checkCarrier)],
   condition: ({ link }, ports) => localLinks.condition(ports, ({ links }) => judgeLink(link, links)),
 });
 
@@ -76,6 +77,7 @@ export const address = eventKind({
   metWhen: 'the address is on an interface that is up, and is usable (not tentative)',
   schema: z.strictObject({ address: localAddress }),
   describe: ({ address }) => `address ${address}`,
+  rehearsed: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
   condition: ({ address }, ports) => localLinks.condition(ports, ({ links }) => judgeAddress(address, links)),
 });
 
@@ -175,6 +177,7 @@ export const route = eventKind({
     given.route === 'default' ? { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] } : given,
   ),
   describe: settings => `route ${routeName(settings)}`,
+  rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
   condition(settings, ports) {
     const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
     return routes.condition(ports, hops => judgeRoute(settings, hops));

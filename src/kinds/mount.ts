@@ -60,6 +60,7 @@ export const mount = eventKind({
   schema,
   describe: ({ mount, fstype, options = [], writable }) =>
     ['mount', mount, fstype, ...options, writable && 'writable'].filter(Boolean).join(' '),
+  rehearsed: ({ mount }) => [`${mount} is mounted`, unmet(`${mount} is not mounted`)],
   condition(settings, ports) {
     const { mount, fstype, options = [], writable } = settings;
     const unit = mountUnitName(mount);

@@ -36,6 +36,8 @@ const hints: Readonly<Partial<Record<NetworkWhy, (host: string) => string>>> = {
   'name-server-failed': () => nameServers,
 };
 
+export const noAnswer: NetworkFailure = { reason: 'no answer', why: 'silent' };
+
 /** Adds a hint, unless the reason says enough. `host` is as in the file. */
 export function unanswered(name: string, { reason, why }: NetworkFailure, host = name): Observation {
   return unmet(`${name}: ${reason}`, why && hints[why]?.(host), why);
@@ -88,6 +90,11 @@ export const tcp = polledKind({
   metWhen: 'a TCP connection to the host and port opens',
   schema: z.strictObject({ tcp: tcpTarget, tryTimeout: tryTimeoutField(connectTimeout) }),
   describe: ({ tcp }) => `tcp ${hostAndPort(tcp)}`,
+  rehearsed: ({ tcp, tryTimeout = connectTimeout }) => [
+    `${hostAndPort(tcp)} is open`,
+    unanswered(hostAndPort(tcp), noAnswer, tcp.host),
+    tryTimeout,
+  ],
   poll: ({ tcp, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {
@@ -118,6 +125,7 @@ export const unix = polledKind({
   metWhen: 'a connection to the unix socket opens',
   schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(connectTimeout) }),
   describe: ({ unix }) => `unix ${unix}`,
+  rehearsed: ({ unix }) => [`${unix} is open`, unmet(`${unix}: connection refused`)],
   poll: ({ unix: path, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {
@@ -156,6 +164,7 @@ export const ping = polledKind({
   metWhen: 'the host answers `ping`',
   schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
   describe: ({ ping }) => `ping ${ping}`,
+  rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
   poll: ({ ping, tryTimeout }, ports) => ({
     tryTimeout: tryTimeout ?? echoTimeout,
     look: signal => echo(ports, ping, signal, tryTimeout),
@@ -189,7 +198,7 @@ export async function echo(
   if (exitCode === 0) return met(`${host} answers`);
   if (spawnError === 'ENOENT') return broken('ping is not installed', installHints.ping);
   if (spawnError !== undefined) return unknown(`${host}: ping could not be started (${spawnError})`);
-  const silent = unanswered(host, { reason: 'no answer', why: 'silent' });
+  const silent = unanswered(host, noAnswer);
   if (result.timedOut || exitCode === undefined) return silent;
   const said = /^From \S+ icmp_seq=\d+ (.{1,80})$/m.exec(stdout)?.[1];
   if (exitCode === 1) return said === undefined ? silent : unmet(`${host}: no answer (${said.trim()})`);
@@ -254,6 +263,11 @@ export const resolve = polledKind({
   }),
   describe: ({ resolve, to, server, type }) =>
     `resolve ${resolve}${type ? ` ${type}` : ''}${to === undefined ? '' : ` to ${to}`}${asked(server)}`,
+  rehearsed: settings => [
+    `${settings.resolve} resolves`,
+    judgeName(settings, { reason: 'the name server does not answer', why: 'name-server-silent' }),
+    settings.tryTimeout ?? resolveTimeout,
+  ],
   poll(settings, { network }) {
     const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
     // muster asks only for the wanted family, because some name servers never answer for the other one.

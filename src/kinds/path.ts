@@ -42,6 +42,10 @@ export const path = eventKind({
   }),
   describe: ({ path, absent, type, contains, count }) =>
     `path ${describePattern(path, count)}${absent ? ' absent' : ''}${type ? ` (${type})` : ''}${contains === undefined ? '' : ` with /${shorten(contains, 40)}/`}`,
+  rehearsed: ({ path, absent, type = 'file' }) =>
+    absent
+      ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
+      : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
   condition: pathCondition,
 });
 

@@ -34,6 +34,7 @@ export const peers = polledKind({
     }),
   }),
   describe: ({ peers }) => `peers ${peers}`,
+  rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
     nudges: (again, signal) => watchConf(ports, again, signal),

@@ -57,7 +57,7 @@ export function leavesOf(spec: ConditionSpec): readonly ConditionSpec[] {
 }
 
 /** TypeScript cannot follow the pairing of keys and settings through a union. */
-function kindOf({ kind }: PartSpec): Kind<unknown> {
+export function kindOf({ kind }: PartSpec): Kind<unknown> {
   return kinds[kind as KindKey];
 }
 

@@ -21,6 +21,7 @@ export const space = polledKind({
     }),
   }),
   describe: ({ space, free }) => `space ${space} with ${free} free`,
+  rehearsed: ({ space, free }) => [`${space} has at least ${free} free`, unmet(`${space} has less than ${free} free`)],
   poll: ({ space, free }, { files }) => ({
     tryTimeout: 5000,
     look: () => observe(space, free, files).catch(asUnknown(`${space} cannot be checked`)),

@@ -1,13 +1,13 @@
 /** A scenario as the answers to what a run asks. Units, bus names and combinations are the real kinds. */
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../diagnose/obstacles.ts';
 import type { Probes } from '../engine/probes.ts';
 import { met, pollingCondition, unmet, type Condition, type Polling } from '../kinds/condition.ts';
-import { conditionOf, describeSpec, kinds, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/registry.ts';
 import type { Files, Ports } from '../ports.ts';
 import { asMember } from '../services/corosync.ts';
-import { readinessOf } from '../services/known-services.ts';
+import { pcsdSocket, readinessOf } from '../services/known-services.ts';
 import { judgeNode } from '../services/pacemaker.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
@@ -56,21 +56,24 @@ function switchable(spec: ConditionSpec, { systemd }: Stage, ports: Ports): Swit
   const unit = spec.kind === 'mount' ? mountUnitName(spec.settings.mount) : undefined;
   const changes = new EventTarget();
   const announce = () => void changes.dispatchEvent(new Event('change'));
-  const observe = (isMet: boolean) =>
-    isMet ? met(`${describeSpec(spec)}: met`) : unmet(`${describeSpec(spec)}: not met in this scenario`);
-  let seen = observe(false);
-  const look = () => Promise.resolve(seen);
+  const kind = kindOf(spec);
+  const plain = [`${describeSpec(spec)}: met`, unmet(`${describeSpec(spec)}: not met in this scenario`)] as const;
+  const [reason, missing, silence = 0] = kind.rehearsed?.(spec.settings) ?? plain;
+  let seen = missing;
+  const look: Condition['look'] = async signal =>
+    seen === missing && silence > 0 ? ports.clock.sleep(silence, signal).then(() => missing) : seen;
   const watch: Condition['watch'] = (tell, signal) => {
     if (unit) systemd.watch(unit, () => tell(seen), signal);
     changes.addEventListener('change', () => tell(seen), { signal });
     queueMicrotask(() => signal.aborted || tell(seen));
   };
   // corosync-config polls, but it also hears of the address or the file that it waits for.
-  const isPolled = kinds[spec.kind].polled === true && spec.kind !== 'corosync-config';
+  const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
-    condition: polling => (isPolled ? pollingCondition({ look, tryTimeout: 0 }, polling, ports) : { look, watch }),
+    condition: polling =>
+      isPolled ? pollingCondition({ look, tryTimeout: silence }, polling, ports) : { look, watch },
     set(isMet) {
-      seen = observe(isMet);
+      seen = isMet ? met(reason) : missing;
       if (!unit) return announce();
       systemd[isMet ? 'appear' : 'vanish'](unit);
       // Another prerequisite may have brought the unit into this state already.
@@ -87,7 +90,9 @@ function scriptedCluster(stage: Stage, ports: Ports): Omit<Probes, 'condition'> 
   const waits = waitForAll && !quorate;
   const works = new Map<string, boolean>();
   for (const { unit } of config.services) {
-    const delay = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
+    const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
+    // The others tell systemd when they are ready, so their time is in `takes`. pcsd may still never answer.
+    const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
     whileActive(unit, delay, isMet => works.set(unit, isMet), stage);
   }
   const lookAt = (unit: string, requireQuorum: boolean): ReadinessLook => {
@@ -97,7 +102,8 @@ function scriptedCluster(stage: Stage, ports: Ports): Omit<Probes, 'condition'> 
       return judgeNode({ dc: online ? node.name : undefined, maintenanceMode: false, nodes }, node.name);
     }
     if (!online) return unmet('it does not answer in this scenario');
-    return unit === corosync ? asMember(1, { quorate, waitForAll: waits }, requireQuorum) : met('answers');
+    if (unit === corosync) return asMember(1, { quorate, waitForAll: waits }, requireQuorum);
+    return met(unit === pcsd ? `answers on ${pcsdSocket}` : 'answers');
   };
   return {
     readiness(unit, options) {
@@ -116,7 +122,7 @@ function scriptedCluster(stage: Stage, ports: Ports): Omit<Probes, 'condition'> 
 
 const nothing = (): Promise<undefined> => Promise.resolve(undefined);
 const refuse = (): Promise<never> => Promise.reject(new Error('a rehearsal touches nothing real'));
-const silence = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout: '', stderr: '' };
+const noOutput = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout: '', stderr: '' };
 
 export const noFiles: Files = {
   ...{ read: nothing, type: nothing, list: nothing, entry: nothing, space: nothing, digest: nothing },
@@ -127,6 +133,6 @@ export const noFiles: Files = {
 /** Logs and the tools of the diagnosis have nothing to say here. */
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
   files: noFiles,
-  commands: { run: () => Promise.resolve(silence), follow: refuse },
+  commands: { run: () => Promise.resolve(noOutput), follow: refuse },
   network: { connect: refuse, getLocal: refuse, get: refuse, resolve: refuse },
 };

@@ -19,7 +19,7 @@ export function readinessOf(unit: string, ports: Ports, options: ReadinessOption
   return known[unit]?.(ports, options);
 }
 
-const socket = '/run/pcsd.socket';
+export const pcsdSocket = '/run/pcsd.socket';
 const defaultPort = 2224;
 const timeout = 5000;
 
@@ -29,9 +29,9 @@ const timeout = 5000;
  */
 export function pcsdReadiness({ files, network }: Ports): Readiness {
   const look: Readiness['look'] = async signal => {
-    const hasSocket = (await files.type(socket).catch(() => undefined)) === 'socket';
-    const target = hasSocket ? { socket } : await readEndpoint(files);
-    const where = 'socket' in target ? socket : `port ${target.tlsPort}`;
+    const hasSocket = (await files.type(pcsdSocket).catch(() => undefined)) === 'socket';
+    const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
+    const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
     const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
     if (typeof answer === 'string') return unmet(`pcsd does not answer on ${where}: ${answer}`);
     if (answer.status >= 500) return unmet(`pcsd answers on ${where} with HTTP status ${answer.status}`);

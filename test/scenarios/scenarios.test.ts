@@ -53,16 +53,13 @@ describe('what happened to people', () => {
     const each = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
     const [real, scripted] = [await play(each, { cast: forged }), await play(each)];
     const essence = ({ outcome, exitCode, cluster, diagnosis, ...rest }: Report) => ({
-      ...{ outcome, exitCode, cluster },
-      // A scenario does not say why a prerequisite is missing.
-      cause: outcome === 'late' ? undefined : diagnosis?.cause?.code,
+      ...{ outcome, exitCode, cluster, cause: diagnosis?.cause?.code },
       findings: rest.findings.map(({ code }) => code),
       prerequisites: rest.prerequisites.map(({ state, lost }) => [state, lost]),
       services: rest.services.map(({ state, attempts }) => [state, attempts.length]),
     });
     expect(essence(scripted)).toEqual(essence(real));
-    // A scripted check answers at once, so a poll may fall on another moment.
-    expect(Math.abs(scripted.durationMs - real.durationMs)).toBeLessThanOrEqual(10_000);
+    expect(scripted.durationMs).toBe(real.durationMs);
   });
 });
 
