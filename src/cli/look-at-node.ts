@@ -13,7 +13,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
 import type { Ports } from '../ports.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/status-view.ts';
+import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/words/node.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
 import { isCalm, type ClusterFacts } from '../services/readiness.ts';

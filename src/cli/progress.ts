@@ -1,6 +1,6 @@
 import type { EventSink } from '../engine/event.ts';
 import { openScreen, startLive } from '../report/live/live.ts';
-import { createJournalLines, createProgressLines } from '../report/live/narrate.ts';
+import { createJournalLines, createProgressLines } from '../report/words/journal.ts';
 import type { Call } from './context.ts';
 
 export interface Progress {

@@ -11,7 +11,7 @@ import { explore, type Exploration } from '../rehearsal/explore.ts';
 import { rehearse as play } from '../rehearsal/rehearse.ts';
 import { readScenario, writeScenario } from '../rehearsal/scenario-file.ts';
 import { fairWeather, flapping, never, usualService, type Course, type Scenario } from '../rehearsal/scenario.ts';
-import { renderJson } from '../report/json.ts';
+import { renderJson } from '../report/report.ts';
 import { wrap } from '../report/text/layout.ts';
 import { renderText } from '../report/text/report.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';

@@ -4,17 +4,34 @@ import { count, joinNames, messageOf } from '../lib/words.ts';
 import { ToldError, wordsOf } from '../messages/catalogue.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
-import { compare, isLike, standsFor, type Comparison } from '../report/comparison.ts';
-import type { BootRecord, KeptBoot, KeptRun } from '../report/history.ts';
-import { describeBoot, findBoots, mostRuns, numberBoots, readBootName, readBoots, runsOf } from '../report/history.ts';
-import { renderJson } from '../report/json.ts';
+import {
+  describeBoot,
+  findBoots,
+  mostRuns,
+  numberBoots,
+  readBootName,
+  readBoots,
+  runsOf,
+  type BootRecord,
+  type KeptBoot,
+  type KeptRun,
+} from '../report/history.ts';
 import { renderJunit } from '../report/junit.ts';
 import { startedSomething } from '../report/key-times.ts';
-import { renderPrometheus } from '../report/prometheus.ts';
-import type { Report } from '../report/report.ts';
+import { renderPrometheus } from '../report/monitoring.ts';
+import { renderJson, type Report } from '../report/report.ts';
+import {
+  compare,
+  comparisonDocument,
+  isLike,
+  renderComparison,
+  renderRuns,
+  runsDocument,
+  standsFor,
+  type Comparison,
+} from '../report/runs.ts';
 import { wrap } from '../report/text/layout.ts';
 import { renderText } from '../report/text/report.ts';
-import { comparisonDocument, renderComparison, renderRuns, runsDocument } from '../report/text/runs.ts';
 import { describeTrigger } from '../report/words/outcome.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
 import { readLiveRun } from './live-run.ts';

@@ -9,7 +9,7 @@ import { printable } from '../lib/terminal-text.ts';
 import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { parseJson } from '../report/json.ts';
+import { parseJson } from '../report/report.ts';
 import { unitName } from '../setup/layout.ts';
 import type { Call, Lock } from './context.ts';
 

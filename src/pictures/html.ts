@@ -7,8 +7,7 @@ import { severityVerdicts } from '../report/words/outcome.ts';
 import { marksOf, stateWord } from '../report/words/stage.ts';
 import { factOf } from '../systemd/why.ts';
 import { total } from './axis.ts';
-import { markup, nothing, type Markup } from './markup.ts';
-import { htmlStyle, svgStyle } from './styles.ts';
+import { htmlStyle, markup, nothing, svgStyle, type Markup } from './markup.ts';
 import { inlineSvg, patterns } from './svg.ts';
 import { timelineOf, type Lane, type Timeline } from './timeline.ts';
 

@@ -5,8 +5,7 @@ import type { Report } from '../report/report.ts';
 import { cut, present, widthOf, wrap, type Verdict } from '../report/text/layout.ts';
 import { daemonName, stageName } from '../report/words/stage.ts';
 import { total } from './axis.ts';
-import { markup, nothing, type Markup } from './markup.ts';
-import { svgStyle } from './styles.ts';
+import { markup, nothing, svgStyle, type Markup } from './markup.ts';
 import { lookOf, lookWords, timelineOf, type Bar, type Lane, type Mark, type Timeline } from './timeline.ts';
 
 export function renderSvg(report: Report): string {

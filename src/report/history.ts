@@ -3,8 +3,7 @@ import * as z from 'zod/mini';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
 import type { Files } from '../ports.ts';
-import { parseJson } from './json.ts';
-import { reportSchema, type Report } from './report.ts';
+import { parseJson, reportSchema, type Report } from './report.ts';
 
 /** The newest runs of a boot, and the newest boots, that are kept. */
 export const mostRuns = 20;

@@ -6,8 +6,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Said } from '../messages/catalogue.ts';
 import type { Clock, Files } from '../ports.ts';
-import { parseJson } from './json.ts';
-import { reportSchema, type Known } from './report.ts';
+import { parseJson, reportSchema, type Known } from './report.ts';
 import { toReport } from './to-report.ts';
 
 export const stateFileName = 'state.json';

@@ -5,7 +5,7 @@ import type { CliContext } from '../../src/cli/context.ts';
 import { createProgram } from '../../src/cli/program.ts';
 import { numberBoots, runsOf } from '../../src/report/history.ts';
 import type { Report } from '../../src/report/report.ts';
-import { renderComparison, renderRuns } from '../../src/report/text/runs.ts';
+import { renderComparison, renderRuns } from '../../src/report/runs.ts';
 import { renderCluster } from '../../src/report/text/status.ts';
 import { node } from '../cli/support/node.ts';
 import { boot, bootId, held, inBoot, record } from '../report/support/boots.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isUsual, quartilesOf } from '../../src/report/comparison.ts';
+import { isUsual, quartilesOf } from '../../src/report/runs.ts';
 
 describe('quartiles', () => {
   test.each([

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { apply, initialState } from '../../src/engine/state.ts';
 import { formatDuration } from '../../src/lib/duration.ts';
-import { createJournalLines, createProgressLines } from '../../src/report/live/narrate.ts';
 import { toReport } from '../../src/report/to-report.ts';
+import { createJournalLines, createProgressLines } from '../../src/report/words/journal.ts';
 import { prerequisite, stream } from './support/stream.ts';
 
 const journal = (events: readonly RunEvent[]) => events.flatMap(createJournalLines());

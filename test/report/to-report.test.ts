@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { initialState } from '../../src/engine/state.ts';
-import { renderJson } from '../../src/report/json.ts';
-import { reportSchema } from '../../src/report/report.ts';
+import { renderJson, reportSchema } from '../../src/report/report.ts';
 import { toReport } from '../../src/report/to-report.ts';
 import { outcomeMeaning } from '../../src/report/words/outcome.ts';
 import { describeNow } from '../../src/report/words/run.ts';

@@ -7,10 +7,10 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/words.ts';
 import type { Clock } from '../../ports.ts';
 import { clean, cut, padEnd, Page, present, widthOf, wrap, type Style } from '../text/layout.ts';
+import { isLeftToTheReport, narrate, type Line } from '../words/journal.ts';
 import { severityVerdicts } from '../words/outcome.ts';
 import { holdUpWords, isAtTheGate, isBusy, isStarting, startHead, unmetPrerequisites, waitHead } from '../words/run.ts';
 import { describeService, lastSeen, marksOf, timeWords } from '../words/stage.ts';
-import { isLeftToTheReport, narrate, type Line } from './narrate.ts';
 
 export interface LiveOptions {
   /** What it throws ends the view, not the run. */

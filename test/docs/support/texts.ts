@@ -10,11 +10,11 @@ export interface Text {
   readonly text: string;
 }
 
-/** Of the whole product, but scripts, styles and what only virtual nodes say. */
+/** Of the whole product, but scripts, markup and what only virtual nodes say. */
 export function textsOfSources(): Text[] {
   const files = readdirSync(`${root}src`, { recursive: true, encoding: 'utf8' });
   return files
-    .filter(file => file.endsWith('.ts') && !/^rehearsal\/virtual\/|completion-|styles\.ts$/.test(file))
+    .filter(file => file.endsWith('.ts') && !/^rehearsal\/virtual\/|completion-|markup\.ts$/.test(file))
     .flatMap(file => textsOf(`src/${file}`))
     .concat(['scripts/man.ts', 'scripts/json-schema.ts'].flatMap(textsOf));
 }

@@ -1,8 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { compare, isLike, standsFor, type Comparison } from '../../../src/report/comparison.ts';
 import { numberBoots, type KeptRun } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { comparisonDocument, renderComparison } from '../../../src/report/text/runs.ts';
+import {
+  compare,
+  comparisonDocument,
+  isLike,
+  renderComparison,
+  standsFor,
+  type Comparison,
+} from '../../../src/report/runs.ts';
 import { boot, bootId, held, inBoot, kept, record } from '../support/boots.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { findBoots, numberBoots, readBootName, runsOf } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { renderRuns, runsDocument } from '../../../src/report/text/runs.ts';
+import { renderRuns, runsDocument } from '../../../src/report/runs.ts';
 import { bootId, inBoot, record } from '../support/boots.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';

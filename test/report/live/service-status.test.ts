@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
-import { createJournalLines } from '../../../src/report/live/narrate.ts';
 import { createServiceStatus, statusLine } from '../../../src/report/live/service-status.ts';
+import { createJournalLines } from '../../../src/report/words/journal.ts';
 import { describeNow } from '../../../src/report/words/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';

@@ -1,7 +1,7 @@
 /** Records of many boots, as they lie in the history. */
-import { compare, type Comparison } from '../../../src/report/comparison.ts';
 import { numberBoots, runsOf, type BootRecord, type KeptRun } from '../../../src/report/history.ts';
 import type { Report } from '../../../src/report/report.ts';
+import { compare, type Comparison } from '../../../src/report/runs.ts';
 import * as runs from './runs.ts';
 import { reportOf } from './stream.ts';
 

@@ -1,4 +1,4 @@
-import type { StatusView } from '../../../src/report/status-view.ts';
+import type { StatusView } from '../../../src/report/words/node.ts';
 import { goodBoot } from './runs.ts';
 import { reportOf } from './stream.ts';
 

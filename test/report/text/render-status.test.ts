@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { liveFrame } from '../../../src/report/live/live.ts';
-import type { BootUnit, LiveDaemon, StatusView } from '../../../src/report/status-view.ts';
 import { renderStatus } from '../../../src/report/text/status.ts';
+import type { BootUnit, LiveDaemon, StatusView } from '../../../src/report/words/node.ts';
 import * as runs from '../support/runs.ts';
 import { unknownNode } from '../support/status-view.ts';
 import { corosync, fold, gate, pacemaker, pcsd, prerequisite, reportOf, stream } from '../support/stream.ts';

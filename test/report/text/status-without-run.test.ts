@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { BootUnit, LiveDaemon, StatusView } from '../../../src/report/status-view.ts';
 import { renderStatus } from '../../../src/report/text/status.ts';
+import type { BootUnit, LiveDaemon, StatusView } from '../../../src/report/words/node.ts';
 import * as runs from '../support/runs.ts';
 import { unknownNode } from '../support/status-view.ts';
 import { reportOf } from '../support/stream.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { noCause } from '../../../src/cluster/evidence.ts';
-import { createJournalLines } from '../../../src/report/live/narrate.ts';
 import { reportSchema } from '../../../src/report/report.ts';
 import { renderText } from '../../../src/report/text/report.ts';
+import { createJournalLines } from '../../../src/report/words/journal.ts';
 import { factOf } from '../../../src/systemd/why.ts';
 import { diagnosedBoot, diagnosis, down, todo } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';

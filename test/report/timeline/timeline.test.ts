@@ -3,8 +3,7 @@ import { describe, expect, it, test } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { axisOf } from '../../../src/pictures/axis.ts';
 import { renderHtml } from '../../../src/pictures/html.ts';
-import { escape, markup } from '../../../src/pictures/markup.ts';
-import { dark, light, type Palette } from '../../../src/pictures/styles.ts';
+import { dark, escape, light, markup, type Palette } from '../../../src/pictures/markup.ts';
 import { renderSvg } from '../../../src/pictures/svg.ts';
 import { mostBars, timelineOf } from '../../../src/pictures/timeline.ts';
 import {

@@ -9,15 +9,8 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, times } from '../../lib/words.ts';
 import { factOf } from '../../systemd/why.ts';
 import { clean, prefixed, present, safeLine, timed } from '../text/layout.ts';
-import {
-  describeAttempt,
-  describeCluster,
-  outcomeMeaning,
-  stopMeaning,
-  verdictOf,
-  withCode,
-} from '../words/outcome.ts';
-import { forCorosync, gateWords, isAtTheGate } from '../words/run.ts';
+import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, verdictOf, withCode } from './outcome.ts';
+import { forCorosync, gateWords, isAtTheGate } from './run.ts';
 import {
   inBrackets,
   isForCorosync,
@@ -28,7 +21,7 @@ import {
   settledWords,
   stages,
   waitingWords,
-} from '../words/stage.ts';
+} from './stage.ts';
 
 export interface Line {
   readonly level: 'info' | 'warning' | 'error';
