@@ -144,7 +144,7 @@ export const reportSchema = z.looseObject({
   findings: z.array(finding),
   /** What muster found when the stack did not come up; null when no diagnosis was needed. */
   diagnosis: z._default(z.nullable(diagnosis), null),
-  /** Events that were out of order: a mistake in muster itself. Empty in a sound run. */
+  /** Always empty, except in stored reports of older versions, which list the events that came out of order. */
   defects: lines,
   events: z.array(event),
 });

@@ -34,7 +34,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     services: state.services.rows().map(row => reportService(row, since, end !== undefined)),
     findings: state.findings,
     diagnosis: state.diagnosis ?? null,
-    defects: state.defects.map(({ event, reason }) => `${event.type} out of order: ${reason}`),
+    defects: [],
     events: eventsOf(state).map(event => (run.at === 0 ? event : { ...event, at: round(event.at - run.at) })),
   };
 }

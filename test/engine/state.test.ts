@@ -1,10 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../src/engine/event.ts';
-import { apply, eventsOf, initialState, prerequisiteTransitions, serviceTransitions } from '../../src/engine/state.ts';
+import { apply, eventsOf, initialState } from '../../src/engine/state.ts';
 import type { RunState } from '../../src/engine/state.ts';
-import type { PrerequisiteStatus, PrerequisiteStep, ServiceStatus, ServiceStep } from '../../src/engine/transitions.ts';
+import type { PrerequisiteStatus, ServiceStatus } from '../../src/engine/transitions.ts';
 import * as runs from '../report/support/runs.ts';
 import { corosync, fold, pacemaker, prerequisite, stream } from '../report/support/stream.ts';
+import {
+  defectsOf,
+  prerequisiteTransitions,
+  serviceTransitions,
+  whyIllegal,
+  type PrerequisiteStep,
+  type ServiceStep,
+} from './support/defects.ts';
 
 const begun = () => stream([prerequisite('a', 'unit', 'unit a.service')]);
 const after = (...bodies: RunEventBody[]): RunState =>
@@ -85,11 +93,11 @@ describe('a prerequisite', () => {
 
   it.each(cases)('follows the table: $from, $step', ({ from, step }) => {
     const before = after(...toPrerequisite[from].map(way => prerequisiteEvents[way]));
-    expect([before.prerequisites.get('a')?.status, before.defects]).toEqual([from, []]);
+    expect([before.prerequisites.get('a')?.status, defectsOf(eventsOf(before))]).toEqual([from, []]);
     const next = apply(before, { at: 9, ...prerequisiteEvents[step] });
     const legal = prerequisiteTransitions[from][step];
-    expect(next.prerequisites.get('a')?.status).toBe(legal ?? from);
-    expect(next.defects.map(({ reason }) => reason)).toEqual(legal ? [] : [`a is ${from}`]);
+    if (legal) expect(next.prerequisites.get('a')?.status).toBe(legal);
+    expect(defectsOf(eventsOf(next))).toEqual(legal ? [] : [`${step} out of order: a is ${from}`]);
   });
 
   it('counts its losses and keeps the time of the last meeting', () => {
@@ -125,11 +133,11 @@ describe('a service', () => {
 
   it.each(cases)('follows the table: $from, $step', ({ from, step }) => {
     const before = after(...toService[from].map(way => serviceEvents[way]));
-    expect([before.services.get(corosync)?.status, before.defects]).toEqual([from, []]);
+    expect([before.services.get(corosync)?.status, defectsOf(eventsOf(before))]).toEqual([from, []]);
     const next = apply(before, { at: 9, ...serviceEvents[step] });
     const legal = serviceTransitions[from][step];
-    expect(next.services.get(corosync)?.status).toBe(legal ?? from);
-    expect(next.defects).toHaveLength(legal ? 0 : 1);
+    if (legal) expect(next.services.get(corosync)?.status).toBe(legal);
+    expect(defectsOf(eventsOf(next))).toHaveLength(legal ? 0 : 1);
   });
 
   it('keeps each attempt with its times, result and journal lines', () => {
@@ -171,27 +179,29 @@ describe('a run', () => {
       runs.loneNodeOfTwo(),
       runs.allUpAlready(),
     ];
-    expect(streams.flatMap(events => fold(events).defects)).toEqual([]);
+    expect(streams.flatMap(defectsOf)).toEqual([]);
   });
 
   it.each<[string, RunEventBody, string]>([
     ['a prerequisite it does not have', { type: 'prerequisite-met', name: 'b' }, 'no prerequisite is named b'],
     ['a service it does not have', { type: 'service-active', unit: 'x.service' }, 'no service is named x.service'],
     ['an event of another version', { type: 'tea-time' } as unknown as RunEventBody, 'unknown event'],
-  ])('records as a defect: %s', (_, body, reason) => {
-    expect(after(body).defects.map(defect => defect.reason)).toEqual([reason]);
+  ])('counts as a defect: %s', (_, body, reason) => {
+    expect(whyIllegal(after(), { at: 5, ...body })).toBe(reason);
+    expect(after(body).prerequisites.rows()).toEqual(after().prerequisites.rows());
+    expect(after(body).services.rows()).toEqual(after().services.rows());
   });
 
-  it('records as defects what comes before the start, after the end, and a second start', () => {
+  it('counts as defects what comes before the start, after the end, and a second start', () => {
     const [start, ...rest] = runs.heldBoot() as [RunEvent, ...RunEvent[]];
-    expect(apply(initialState, { at: 0, type: 'gate-passed' }).defects[0]?.reason).toBe('the run has not started');
-    expect(apply(fold([start]), start).defects[0]?.reason).toBe('the run has started already');
+    expect(whyIllegal(initialState, { at: 0, type: 'gate-passed' })).toBe('the run has not started');
+    expect(whyIllegal(fold([start]), start)).toBe('the run has started already');
     const ended = fold(rest, fold([start]));
-    expect(apply(ended, { at: 9999, type: 'gate-passed' }).defects[0]?.reason).toBe('the run has ended');
+    expect(whyIllegal(ended, { at: 9999, type: 'gate-passed' })).toBe('the run has ended');
   });
 
   it('passes the gate once', () => {
-    expect(after({ type: 'gate-passed' }, { type: 'gate-passed' }).defects).toHaveLength(1);
+    expect(defectsOf(eventsOf(after({ type: 'gate-passed' }, { type: 'gate-passed' })))).toHaveLength(1);
   });
 
   it('keeps the first order to stop', () => {
@@ -242,7 +252,7 @@ describe('a run', () => {
     for (const name of names) many.emit({ type: 'prerequisite-watched', name }).observe(name, 'unmet', 'inactive');
     for (const name of names) many.meet(name, 'active');
     const state = fold(many.events);
-    expect(state.defects).toEqual([]);
+    expect(defectsOf(many.events)).toEqual([]);
     expect(state.prerequisites.rows().every(({ status, metAt }) => status === 'met' && metAt === 0)).toBe(true);
   });
 });

@@ -6,6 +6,7 @@ import type { kinds } from '../../src/kinds/registry.ts';
 import { explore } from '../../src/rehearsal/explore.ts';
 import { rehearse, type Rehearsal } from '../../src/rehearsal/rehearse.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
+import { defectsOf } from '../engine/support/defects.ts';
 
 const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;
@@ -21,7 +22,7 @@ async function play(file: string, scenario = ''): Promise<Rehearsal> {
   const read = readScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);
   if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
   const rehearsal = await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt });
-  expect(rehearsal.report.defects).toEqual([]);
+  expect(defectsOf(rehearsal.report.events)).toEqual([]);
   return rehearsal;
 }
 

@@ -5,6 +5,7 @@ import { renderJson, reportSchema } from '../../src/report/report.ts';
 import { toReport } from '../../src/report/to-report.ts';
 import { outcomeMeaning } from '../../src/report/words/outcome.ts';
 import { describeNow } from '../../src/report/words/run.ts';
+import { defectsOf } from '../engine/support/defects.ts';
 import { diagnosis } from './support/diagnosis.ts';
 import * as runs from './support/runs.ts';
 import { corosync, fold, pacemaker, pcsd, prerequisite, reportOf, stream } from './support/stream.ts';
@@ -97,9 +98,9 @@ describe('the report', () => {
     expect(report?.prerequisites.map(({ waitedMs }) => waitedMs)).toEqual([2899, 2099, 800, 2299]);
   });
 
-  it('lists events that were out of order as defects', () => {
+  it('keeps events that were out of order, so that tests can find them', () => {
     const events = stream([]).emit({ type: 'service-active', unit: corosync }).events;
-    expect(reportOf(events).defects).toEqual(['service-active out of order: corosync.service is pending']);
+    expect(defectsOf(reportOf(events).events)).toEqual(['service-active out of order: corosync.service is pending']);
   });
 
   it('is not there before the run began', () => {

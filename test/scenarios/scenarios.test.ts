@@ -8,6 +8,7 @@ import { scenarioSchema } from '../../scripts/json-schema.ts';
 import { readScenario } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
 import { forged } from '../simulation/forged.ts';
+import { defectsOf } from '../engine/support/defects.ts';
 
 /** What a real case comes to: see README.md beside this file. */
 interface Case {
@@ -45,7 +46,7 @@ describe('what happened to people', () => {
     isScenario({ scenario: 1, ...each.scenario });
     expect(isScenario.errors).toBeNull();
     const report = await play(each, { cast: forged });
-    expect(report.defects).toEqual([]);
+    expect(defectsOf(report.events)).toEqual([]);
     expect(summary(report)).toEqual(each.expected);
   });
 

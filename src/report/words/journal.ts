@@ -61,8 +61,6 @@ export function isLeftToTheReport(event: RunEvent): boolean {
 
 /** The lines about one event; none where another event or an earlier line says it. */
 export function narrate(event: RunEvent, before: RunState, after: RunState): Line[] {
-  const bug = after.defects[before.defects.length];
-  if (bug) return say('warning', `a bug in muster: ${event.type} out of order: ${bug.reason}`);
   if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined) return say('info', waitWords(after));
   if ('name' in event) return prerequisiteLines(event, before, after);
   return 'unit' in event ? serviceLines(event, before, after) : runLines(event, before, after);

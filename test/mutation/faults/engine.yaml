@@ -538,32 +538,20 @@ src/engine/transitions.ts:
   test: test/engine/state.test.ts
   lost-never-met-again:
     means: what was lost and came back is told as lost
-    code: |-
-      'prerequisite-observed': 'lost',
-      'prerequisite-met': 'met',
-    becomes: |-
-      'prerequisite-observed': 'lost',
-      'prerequisite-met': 'lost',
+    code: "status: 'met', metAt"
+    becomes: "status: row.status === 'lost' ? 'lost' : 'met', metAt"
   loss-not-told:
     means: what is lost is told as met
-    code: "'prerequisite-lost': 'lost',"
-    becomes: "'prerequisite-lost': 'met',"
+    code: "status: 'lost',"
+    becomes: "status: 'met',"
   ready-and-active-swapped:
     means: a service that was proved to work is told as merely active
-    code: |-
-      'service-ready': 'ready',
-          'service-failed': 'failed',
-          'service-stopping': 'stopping',
-          'stack-retry': 'active',
-    becomes: |-
-      'service-ready': 'active',
-          'service-failed': 'failed',
-          'service-stopping': 'stopping',
-          'stack-retry': 'active',
+    code: "status: 'ready',"
+    becomes: "status: 'active',"
   retry-not-told:
     means: a service that waits for its next attempt is told as given up
-    code: "'service-retry': 'retrying',"
-    becomes: "'service-retry': 'ended',"
+    code: "status: 'retrying',"
+    becomes: "status: 'ended',"
 
 src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts

@@ -178,11 +178,7 @@ describe('the journal lines', () => {
     ],
     ['an order to stop', { type: 'stop-requested', cause: 'SIGTERM', deferred: false }, ['<4>told to stop (SIGTERM)']],
     ['a shutdown', { type: 'stop-requested', cause: 'shutdown', deferred: false }, ['<4>the system is shutting down']],
-    [
-      'something lost',
-      { type: 'prerequisite-lost', name: 'a', reason: 'refused' },
-      ['<4>a bug in muster: prerequisite-lost out of order: a is watched'],
-    ],
+    ['something lost', { type: 'prerequisite-lost', name: 'a', reason: 'refused' }, ['<4>a: lost: refused']],
     [
       'a service left out',
       { type: 'service-skipped', unit: corosync, cause: 'dry-run', detail: 'x' },
