@@ -1,7 +1,7 @@
 /** What the verbs work with: the console, the machine, and one call of a verb on them. */
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Trigger } from '../engine/event.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
+import { Stop, Stopped } from '../engine/context.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printableLines } from '../lib/terminal-text.ts';

@@ -6,7 +6,7 @@ import { exitCodeOf } from '../engine/ending.ts';
 import type { EventSink, Finding } from '../engine/event.ts';
 import * as recovery from '../engine/recover.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
-import { Stop, Stopped } from '../engine/stop.ts';
+import { Stop, Stopped } from '../engine/context.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';

@@ -6,10 +6,9 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { FindingCode, Obstacle } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
 import { isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import type { EventSink, Finding, Identity, RunEventBody } from './event.ts';
+import type { EventSink, Finding, Identity, RunEventBody, StopCause } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
 import type { Probes } from './probes.ts';
-import type { Stop } from './stop.ts';
 
 /** What the caller decides. */
 export interface RunSettings {
@@ -112,6 +111,51 @@ export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
 
 export function warn({ emit }: RunContext, code: FindingCode, message: string, remedy: string): void {
   emit({ type: 'finding', finding: { code, severity: 'warning', message, remedy } });
+}
+
+/** The order to stop, from a signal or a shutdown. It takes effect at once. The first cause wins. */
+export class Stop {
+  readonly #controller = new AbortController();
+  readonly #shutdown = new AbortController();
+  /** Aborts with the order, with a {@link Stopped} as its reason. */
+  readonly signal = this.#controller.signal;
+  /** Aborts only when the system goes down. For work that no other order may leave half done. */
+  readonly shutdown = this.#shutdown.signal;
+  readonly #onRequest: (cause: StopCause) => void;
+  #cause: StopCause | undefined;
+
+  constructor(onRequest: (cause: StopCause) => void = () => undefined) {
+    this.#onRequest = onRequest;
+  }
+
+  get cause(): StopCause | undefined {
+    return this.#cause;
+  }
+
+  /** True if the system goes down, even if another cause came first. */
+  get shuttingDown(): boolean {
+    return this.#shutdown.signal.aborted;
+  }
+
+  request(cause: StopCause): void {
+    const isFirst = this.#cause === undefined;
+    this.#cause ??= cause;
+    if (isFirst) this.#onRequest(cause);
+    const stopped = new Stopped(this.#cause);
+    if (cause === 'shutdown') this.#shutdown.abort(stopped);
+    this.#controller.abort(stopped);
+  }
+}
+
+/** Every wait of a run rejects with this when the run is stopped. It is no failure of what the run waited for. */
+export class Stopped extends Error {
+  override readonly name = 'Stopped';
+  override readonly cause: StopCause;
+
+  constructor(cause: StopCause) {
+    super(`stopped by ${cause}`);
+    this.cause = cause;
+  }
 }
 
 /** What an administrator tells a waiting run. */

@@ -8,9 +8,8 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/why.ts';
-import { isInactive, scope, unitsOf, Wakeup, type RunContext } from './context.ts';
+import { isInactive, scope, Stopped, unitsOf, Wakeup, type RunContext } from './context.ts';
 import { listing } from './ending.ts';
-import { Stopped } from './stop.ts';
 
 /** The only place that requests a start. Nothing may come between the check for an order to stop and the request. */
 export function requestStart({ stop, ports }: RunContext, unit: string): Promise<JobRequest> {

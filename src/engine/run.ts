@@ -8,6 +8,8 @@ import {
   createUnitBoard,
   Orders,
   Progress,
+  Stop,
+  Stopped,
   unitsOf,
   Wakeup,
   type RunContext,
@@ -22,7 +24,6 @@ import { Publisher } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
 import { stopLoneCorosync } from './stop-in-order.ts';
-import { Stop, Stopped } from './stop.ts';
 import { describePlan, withoutHaste } from './wait.ts';
 
 export interface RunRequest extends RunSettings {

@@ -7,7 +7,7 @@ import { qdeviceUnit } from '../config/fields.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
-import { isRestarted, stackOf, unitsOf, type RunContext } from './context.ts';
+import { isRestarted, stackOf, Stopped, unitsOf, type RunContext } from './context.ts';
 import { clauses, failedBy, listing, type Ending, type FailedService } from './ending.ts';
 import {
   awaitJob,
@@ -20,7 +20,6 @@ import {
   throwAtShutdown,
   type StartFailure,
 } from './job.ts';
-import { Stopped } from './stop.ts';
 import { hasFallen, withOwnWords } from './verify.ts';
 import type { Waits } from './wait.ts';
 

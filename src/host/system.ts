@@ -15,7 +15,7 @@ import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { isSea } from 'node:sea';
-import type { Stop } from '../engine/stop.ts';
+import type { Stop } from '../engine/context.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Program } from '../ports.ts';
 import type { Patience } from '../systemd/systemd.ts';

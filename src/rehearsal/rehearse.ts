@@ -3,7 +3,7 @@ import type { Config } from '../config/config.ts';
 import type { EventSink } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
-import type { Stop } from '../engine/stop.ts';
+import type { Stop } from '../engine/context.ts';
 import type { Report } from '../report/report.ts';
 import { toReport } from '../report/to-report.ts';
 import type { Scenario } from './scenario.ts';

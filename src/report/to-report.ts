@@ -1,6 +1,5 @@
 import { corosync } from '../cluster/units.ts';
-import { eventsOf, type RunState } from '../engine/state.ts';
-import type { PrerequisiteState, ServiceState } from '../engine/transitions.ts';
+import { eventsOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
 import { prefixed } from './text/layout.ts';

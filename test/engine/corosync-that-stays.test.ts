@@ -1,8 +1,7 @@
 /** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
 import { expect, test } from 'vitest';
-import { Wakeup, type RunContext } from '../../src/engine/context.ts';
+import { Stop, Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { stopLoneCorosync } from '../../src/engine/stop-in-order.ts';
-import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { createVirtualFiles } from '../simulation/host.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { Wakeup, type RunContext } from '../../src/engine/context.ts';
+import { Stop, Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { openGate } from '../../src/engine/gate.ts';
-import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import type { JobEnd } from '../../src/systemd/systemd.ts';
 

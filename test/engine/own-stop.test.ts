@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultService } from '../../src/config/read-entries.ts';
-import { Progress, type RunContext } from '../../src/engine/context.ts';
+import { Progress, Stop, type RunContext } from '../../src/engine/context.ts';
 import { Start } from '../../src/engine/start-service.ts';
-import { Stop } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { createVirtualFiles } from '../simulation/host.ts';
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/engine/context.ts';
+import { Stop, Stopped, type RunContext } from '../../src/engine/context.ts';
 import { requestStart } from '../../src/engine/job.ts';
-import { Stop, Stopped } from '../../src/engine/stop.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
 

@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../src/engine/event.ts';
-import { apply, eventsOf, initialState } from '../../src/engine/state.ts';
-import type { RunState } from '../../src/engine/state.ts';
-import type { PrerequisiteStatus, ServiceStatus } from '../../src/engine/transitions.ts';
+import {
+  apply,
+  eventsOf,
+  initialState,
+  type PrerequisiteStatus,
+  type RunState,
+  type ServiceStatus,
+} from '../../src/engine/state.ts';
 import * as runs from '../report/support/runs.ts';
 import { corosync, fold, pacemaker, prerequisite, stream } from '../report/support/stream.ts';
 import {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Service } from '../../src/config/config.ts';
-import type { RunContext } from '../../src/engine/context.ts';
-import { Stop } from '../../src/engine/stop.ts';
+import { Stop, type RunContext } from '../../src/engine/context.ts';
 import { Verification } from '../../src/engine/verify.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
 import { plainUnit } from '../support/unit-details.ts';

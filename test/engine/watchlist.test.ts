@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Progress, type RunContext } from '../../src/engine/context.ts';
+import { Progress, Stop, type RunContext } from '../../src/engine/context.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
-import { Stop } from '../../src/engine/stop.ts';
 import { Watchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
 import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';

@@ -2,8 +2,15 @@
 import { noCause } from '../../cluster/evidence.ts';
 import { corosync } from '../../cluster/units.ts';
 import type { RunEvent, SkipCause } from '../../engine/event.ts';
-import { apply, initialState, type RunState } from '../../engine/state.ts';
-import { isToldByAnother, toldAtOnce, type PrerequisiteEvent, type ServiceEvent } from '../../engine/transitions.ts';
+import {
+  apply,
+  initialState,
+  isToldByAnother,
+  toldAtOnce,
+  type PrerequisiteEvent,
+  type RunState,
+  type ServiceEvent,
+} from '../../engine/state.ts';
 import { withinDeadline } from '../../engine/wait.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, times } from '../../lib/words.ts';

@@ -1,6 +1,5 @@
 /** What a run is doing at this moment, and how its wait ended. */
-import { deadlineOf, type RunState } from '../../engine/state.ts';
-import type { PrerequisiteState, ServiceState } from '../../engine/transitions.ts';
+import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/words.ts';
 import { gateWait, type Settled } from '../key-times.ts';

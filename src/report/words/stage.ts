@@ -1,6 +1,5 @@
 /** The words for the stage that a run, a prerequisite or a service is in: live, in reports and in pictures. */
-import { deadlineOf, type RunState } from '../../engine/state.ts';
-import type { PrerequisiteState, ServiceState } from '../../engine/transitions.ts';
+import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, times } from '../../lib/words.ts';
 import type { ReportedAttempt, ReportedPrerequisite, ReportedService } from '../report.ts';

@@ -1,12 +1,14 @@
 /** Which event may follow which. Every run that a test plays must obey these tables. */
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
-import type {
-  PrerequisiteEvent,
-  PrerequisiteStatus,
-  ServiceEvent,
-  ServiceStatus,
-} from '../../../src/engine/transitions.ts';
+import {
+  apply,
+  initialState,
+  type PrerequisiteEvent,
+  type PrerequisiteStatus,
+  type RunState,
+  type ServiceEvent,
+  type ServiceStatus,
+} from '../../../src/engine/state.ts';
 
 export type PrerequisiteStep = PrerequisiteEvent['type'];
 

@@ -1,7 +1,6 @@
 /** A virtual node with its daemons, and what a schedule does to it. */
-import type { Orders } from '../../../src/engine/context.ts';
+import type { Orders, Stop } from '../../../src/engine/context.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
-import type { Stop } from '../../../src/engine/stop.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/stage.ts';
 import { answerForCluster, healthy, type Cluster } from '../../simulation/cluster.ts';

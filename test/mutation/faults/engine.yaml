@@ -192,6 +192,16 @@ src/engine/context.ts:
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
     code: if (manager?.job &&
     becomes: if (false &&
+  second-cause-wins:
+    test: test/engine/stop.test.ts
+    means: the exit status is that of an order that changed nothing
+    code: this.#cause ??= cause;
+    becomes: this.#cause = cause;
+  shutdown-unknown:
+    test: test/engine/stop.test.ts
+    means: a shutdown that follows another order to stop reads as that of an administrator
+    code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
+    becomes: ''
 
 src/engine/ending.ts:
   test: test/engine/waits.test.ts
@@ -522,20 +532,6 @@ src/engine/state.ts:
     means: the report names the last order to stop instead of the one that stopped it
     code: 'stop: state.stop ?? event'
     becomes: 'stop: event'
-
-src/engine/stop.ts:
-  test: test/engine/stop.test.ts
-  second-cause-wins:
-    means: the exit status is that of an order that changed nothing
-    code: this.#cause ??= cause;
-    becomes: this.#cause = cause;
-  shutdown-unknown:
-    means: a shutdown that follows another order to stop reads as that of an administrator
-    code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
-    becomes: ''
-
-src/engine/transitions.ts:
-  test: test/engine/state.test.ts
   lost-never-met-again:
     means: what was lost and came back is told as lost
     code: "status: 'met', metAt"
