@@ -146,11 +146,11 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   return Promise.all(asked);
 }
 
-/** For a rehearsal: this node is one of two, and the other one does not answer. */
-export function withoutQuorum(name: string, waits: boolean): Obstacle[] {
+/** For a rehearsal: this node is one of two, and the other one is no member. */
+export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
-  const peers = [{ name, addresses: [], answers: false, isProvenOff: false }];
+  const peers = [{ ...peer, addresses: [], isProvenOff: false }];
   const found = judge({ votes, waits, peers, view: undefined, conf: '' });
   return found ? [found] : [];
 }

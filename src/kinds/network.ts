@@ -183,7 +183,10 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkWhy])[] = [
   [/Cannot assign requested address/, 'no local address to ask from', 'no-local-address'],
 ];
 
-/** One ICMP echo. With `limit`, the answer may take all of it. Broken if `ping` is missing. Rejects only on abort. */
+/**
+ * One ICMP echo, by the `ping` of iputils. With `limit`, the answer may take all of it. Broken if `ping` is missing.
+ * Rejects only on abort.
+ */
 export async function echo(
   ports: Ports,
   host: string,
@@ -265,7 +268,7 @@ export const resolve = polledKind({
     `resolve ${resolve}${type ? ` ${type}` : ''}${to === undefined ? '' : ` to ${to}`}${asked(server)}`,
   rehearsed: settings => [
     `${settings.resolve} resolves`,
-    judgeName(settings, { reason: 'the name server does not answer', why: 'name-server-silent' }),
+    unmet(`${settings.resolve}${asked(settings.server)}: the name server does not answer`, nameServers),
     settings.tryTimeout ?? resolveTimeout,
   ],
   poll(settings, { network }) {

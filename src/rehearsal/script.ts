@@ -10,39 +10,54 @@ import { asMember } from '../services/corosync.ts';
 import { pcsdSocket, readinessOf } from '../services/known-services.ts';
 import { judgeNode } from '../services/pacemaker.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
+import { fencing, noNodes, unseen } from '../services/stop-objections.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
 import { playCourses, unitSwitch, whileActive, type Cast, type Stage, type Switch } from './stage.ts';
 
 /** From pacemaker active to its node online, unless the scenario says otherwise. */
 const joins = 2000;
 
+/** What conditions look at. Prerequisites about the same thing share it. */
+class Thing extends EventTarget {
+  isThere = false;
+}
+
+interface Scene extends Stage {
+  readonly ports: Ports;
+  /** By kind and settings. */
+  readonly things: Map<string, Thing>;
+  /** By the unit of a service. */
+  readonly works: Map<string, boolean>;
+}
+
 export function scripted(stage: Stage): Cast {
   const { clock, systemd, random, config, scenario } = stage;
   const ports = { ...emptyHost, clock, systemd, random };
-  const { quorate, waitForAll } = scenario.cluster;
+  const scene: Scene = { ...stage, ports, things: new Map(), works: new Map() };
   const findObstacles: Cast['examiner']['findObstacles'] = async ({ units }, _, signal) => {
-    if (quorate || !units.includes(corosync)) return [];
+    if (scenario.cluster.quorate || !units.includes(corosync)) return [];
+    const answers = [...scene.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
     // A real run waits this long for its peer to answer.
-    await clock.sleep(1000, signal).catch(nothing);
-    return signal.aborted ? [] : withoutQuorum('n2', waitForAll);
+    if (!answers) await clock.sleep(1000, signal).catch(nothing);
+    return signal.aborted ? [] : withoutQuorum({ name: 'n2', answers }, scenario.cluster.waitForAll);
   };
-  const probes = { condition: scriptedConditions(stage, ports), ...scriptedCluster(stage, ports) };
+  const probes = { condition: scriptedConditions(scene), ...scriptedCluster(scene) };
   return { config, ports, probes, examiner: { diagnose, findObstacles } };
 }
 
-function scriptedConditions(stage: Stage, ports: Ports): Probes['condition'] {
+function scriptedConditions(scene: Scene): Probes['condition'] {
   const bySettings = new Map<unknown, Switchable['condition']>();
-  playCourses(stage, function switchOf(spec): Switch {
-    if (spec.kind === 'unit') return unitSwitch(spec.settings, stage);
-    if (spec.kind === 'dbus') return isMet => stage.systemd.names.set(spec.settings.dbus, isMet);
+  playCourses(scene, function switchOf(spec): Switch {
+    if (spec.kind === 'unit') return unitSwitch(spec.settings, scene);
+    if (spec.kind === 'dbus') return isMet => scene.systemd.names.set(spec.settings.dbus, isMet);
     const parts = partsOf(spec).map(switchOf);
     if (spec.kind === 'not') return isMet => parts.forEach(part => part(!isMet));
     if (parts.length > 0) return (isMet, fails) => parts.forEach(part => part(isMet, fails));
-    const { set, condition } = switchable(spec, stage, ports);
+    const { set, condition } = switchable(spec, scene);
     bySettings.set(spec.settings, condition);
     return set;
   });
-  return (spec, polling) => conditionOf(spec, polling, ports, ({ settings }) => bySettings.get(settings)?.(polling));
+  return (spec, polling) => conditionOf(spec, polling, scene.ports, part => bySettings.get(part.settings)?.(polling));
 }
 
 interface Switchable {
@@ -51,49 +66,53 @@ interface Switchable {
 }
 
 /** A change is seen as the kind would see it: at once, or at the next poll. */
-function switchable(spec: ConditionSpec, { systemd }: Stage, ports: Ports): Switchable {
+function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works }: Scene): Switchable {
+  const { absent, ...subject } = { absent: false, ...spec.settings };
+  const key = `${spec.kind} ${JSON.stringify(subject)}`;
+  const thing = things.get(key) ?? new Thing();
+  things.set(key, thing);
   // muster hears of a mount from systemd, so not while the bus is away.
   const unit = spec.kind === 'mount' ? mountUnitName(spec.settings.mount) : undefined;
-  const changes = new EventTarget();
-  const announce = () => void changes.dispatchEvent(new Event('change'));
   const kind = kindOf(spec);
   const plain = [`${describeSpec(spec)}: met`, unmet(`${describeSpec(spec)}: not met in this scenario`)] as const;
   const [reason, missing, silence = 0] = kind.rehearsed?.(spec.settings) ?? plain;
-  let seen = missing;
+  const isMet = () => thing.isThere !== absent && (spec.kind !== 'resource' || works.get(pacemaker) !== false);
+  const seen = () => (isMet() ? met(reason) : missing);
   const look: Condition['look'] = async signal =>
-    seen === missing && silence > 0 ? ports.clock.sleep(silence, signal).then(() => missing) : seen;
+    !isMet() && silence > 0 ? clock.sleep(silence, signal).then(() => missing) : seen();
   const watch: Condition['watch'] = (tell, signal) => {
-    if (unit) systemd.watch(unit, () => tell(seen), signal);
-    changes.addEventListener('change', () => tell(seen), { signal });
-    queueMicrotask(() => signal.aborted || tell(seen));
+    thing.addEventListener('change', () => tell(seen()), { signal });
+    if (unit) systemd.watch(unit, () => tell(seen()), signal);
+    else queueMicrotask(() => signal.aborted || tell(seen()));
   };
+  const announce = () => void thing.dispatchEvent(new Event('change'));
   // corosync-config polls, but it also hears of the address or the file that it waits for.
   const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
     condition: polling =>
       isPolled ? pollingCondition({ look, tryTimeout: silence }, polling, ports) : { look, watch },
-    set(isMet) {
-      seen = isMet ? met(reason) : missing;
-      if (!unit) return announce();
-      systemd[isMet ? 'appear' : 'vanish'](unit);
-      // Another prerequisite may have brought the unit into this state already.
-      systemd.list([unit]).then(announce, nothing);
+    set(wanted) {
+      thing.isThere = wanted !== absent;
+      if (unit) {
+        systemd[wanted ? 'appear' : 'vanish'](unit);
+        // Another prerequisite may have brought the unit into this state already.
+        systemd.list([unit]).then(announce, nothing);
+      } else announce();
     },
   };
 }
 
 /** This node is n1. It is the only member, and runs no resources. */
-function scriptedCluster(stage: Stage, ports: Ports): Omit<Probes, 'condition'> {
-  const { config, scenario, systemd } = stage;
+function scriptedCluster(scene: Scene): Omit<Probes, 'condition'> {
+  const { config, scenario, systemd, ports, works } = scene;
   const { quorate, waitForAll, ...flags } = scenario.cluster;
   const node = { name: 'n1', pending: false, ...flags };
   const waits = waitForAll && !quorate;
-  const works = new Map<string, boolean>();
   for (const { unit } of config.services) {
     const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
     // The others tell systemd when they are ready, so their time is in `takes`. pcsd may still never answer.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
-    whileActive(unit, delay, isMet => works.set(unit, isMet), stage);
+    whileActive(unit, delay, isMet => works.set(unit, isMet), scene);
   }
   const lookAt = (unit: string, requireQuorum: boolean): ReadinessLook => {
     const online = works.get(unit) === true;
@@ -111,7 +130,10 @@ function scriptedCluster(stage: Stage, ports: Ports): Omit<Probes, 'condition'> 
       return real && { every: real.every, look: () => Promise.resolve(lookAt(unit, options.requireQuorum)) };
     },
     waitsForAll: () => Promise.resolve(waits && works.get(corosync) === true),
-    objectionToStop: nothing,
+    objectionToStop() {
+      const toBeFenced = node.unclean ? [node.name] : [];
+      return Promise.resolve((works.get(corosync) === false ? unseen(noNodes) : fencing({ toBeFenced }))?.message);
+    },
     leaveStandby() {
       if (!node.standby) return nothing();
       node.standby = false;

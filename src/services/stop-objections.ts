@@ -63,7 +63,7 @@ type Unseen = { readonly reason: string };
 export async function lookAtResources(ports: Tools, signal: AbortSignal): Promise<ResourcesHere | Unseen> {
   const [view, told] = await Promise.all([askCrmMon(ports, signal), askNodeName(ports, signal, namePatience)]);
   if ('reason' in view) return { reason: view.reason };
-  if (view.nodes.length === 0) return { reason: 'pacemaker knows no nodes, because its controller has not joined' };
+  if (view.nodes.length === 0) return noNodes;
   const name = told ?? (await nameByCorosync(ports, view, signal));
   if (!name) return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
   return { view, here: activeOn(name, view) };
@@ -117,7 +117,7 @@ function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
   return { code: 'unmanaged', message, remedy };
 }
 
-function fencing({ toBeFenced }: CrmView): Objection | undefined {
+export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection | undefined {
   if (toBeFenced.length === 0) return undefined;
   const message = `fencing of ${names(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
   const remedy = `wait until it is done (crm_mon; stonith_admin --history "*"). If it cannot succeed, first make sure that the peer is powered off, then run: stonith_admin --confirm ${toBeFenced[0] ?? 'NODE'}`;
@@ -135,7 +135,9 @@ async function locks(holders: readonly string[], ports: Tools, signal: AbortSign
   return { code: 'locks', message, remedy };
 }
 
-function unseen({ reason }: Unseen): Objection {
+export const noNodes: Unseen = { reason: 'pacemaker knows no nodes, because its controller has not joined' };
+
+export function unseen({ reason }: Unseen): Objection {
   const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
   const remedy =
     'check systemctl status corosync pacemaker, and what is running here (processes, mounts, addresses); if it may be stopped: --force';

@@ -4,9 +4,10 @@ import type { Config } from '../../src/config/config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import type { kinds } from '../../src/kinds/registry.ts';
 import { explore } from '../../src/rehearsal/explore.ts';
-import { rehearse, type Rehearsal } from '../../src/rehearsal/rehearse.ts';
+import { rehearse, type Rehearsal, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { defectsOf } from '../engine/support/defects.ts';
+import { forged } from '../simulation/forged.ts';
 
 const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;
@@ -17,11 +18,11 @@ function configOf(text: string): Config {
   return config;
 }
 
-async function play(file: string, scenario = ''): Promise<Rehearsal> {
+async function play(file: string, scenario = '', options: Pick<RehearsalOptions, 'cast'> = {}): Promise<Rehearsal> {
   const config = configOf(file);
   const read = readScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);
   if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
-  const rehearsal = await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt });
+  const rehearsal = await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options });
   expect(defectsOf(rehearsal.report.events)).toEqual([]);
   return rehearsal;
 }
@@ -236,4 +237,34 @@ describe('a unit that fails', () => {
 test('a link-local address is met beside its link', async () => {
   const { report } = await play('version: 1\nprerequisites: { a: { address: "fe80::1%eth1" }, b: { link: eth1 } }');
   expect(report.outcome).toBe('ready');
+});
+
+test.each([
+  ['stack: { attempts: 2, onFailure: stop }', 'services: { corosync: { dies: 1s } }'],
+  ['stack: { attempts: 2, onFailure: stop }', 'cluster: { unclean: true }'],
+  ['stack: { attempts: 2, onFailure: stop }', 'services: { pacemaker: { ready: never } }'],
+  ['prerequisites: { a: { mount: /x }, b: { not: { mount: /x } } }', ''],
+  ['prerequisites: { a: { path: /x }, b: { path: /x, absent: true } }', ''],
+  ['services: [corosync, pacemaker, { unit: a, ready: { resource: vip } }]', ''],
+  ['prerequisites: { a: { peers: all } }', 'cluster: { quorate: false }'],
+  [
+    'prerequisites: { a: { path: /a }, b: { mount: /x, after: [a] } }',
+    'prerequisites: { a: 2s }\nbus: { lost: 1s, back: 9s }',
+  ],
+])('scripted conditions end as the real kinds do: %s %s', async (fields, scenario) => {
+  const ending = async (options: Pick<RehearsalOptions, 'cast'>) => {
+    const rehearsal = await play(`version: 1\n${fields}`, scenario, options);
+    const { findings, services } = rehearsal.report;
+    return [story(rehearsal), rehearsal.active, findings.map(({ code }) => code), services.map(each => each.readyMs)];
+  };
+  expect(await ending({})).toEqual(await ending({ cast: forged }));
+});
+
+test('a name that must not resolve is met when all goes well', async () => {
+  expect((await play('version: 1\nprerequisites: { a: { not: { resolve: x.example } } }')).exitCode).toBe(0);
+});
+
+test('`standby: leave` takes the node out of standby', async () => {
+  const { report } = await play('version: 1\nstack: { standby: leave }', 'cluster: { standby: true }');
+  expect([report.findings.map(({ code }) => code), report.cluster?.standby]).toEqual([['standby-left'], false]);
 });
