@@ -76,7 +76,7 @@ export interface Space {
   readonly hasInodes: boolean;
 }
 
-/** Paths are absolute. A missing path gives undefined, and any other error of the system is thrown. */
+/** Paths are absolute. A missing path is no error and gives undefined. Any other error of the system is thrown. */
 export interface Files {
   /** At most `limit` bytes (default 1 MiB), read as UTF-8 unless `decode` knows better. */
   read(path: string, limit?: number, decode?: (bytes: Buffer) => string): Promise<string | undefined>;
@@ -103,7 +103,7 @@ export interface Files {
   watchMounts(changed: () => void, signal: AbortSignal): void;
   /**
    * Replaces a file as a whole: a reader, a crash and a power cut meet the old content or the new one. It is on the
-   * disk when this resolves. Creates the folders above. Default mode: 0644.
+   * disk when this resolves. Creates the folders above, readable by all. Default mode: 0644.
    */
   write(path: string, text: string, mode?: number): Promise<void>;
   /** The same with the content of another file. */

@@ -211,6 +211,7 @@ export class Call<Options = object> implements CliContext {
 
   private async connected<T>(patience: Patience, work: (ports: Ports) => Promise<T>, read?: Promise<unknown>) {
     const connecting = this.system.connect(this.bus, patience);
+    // Its error is thrown below, and only if nothing is wrong with the file.
     const toClose = connecting.catch(() => undefined);
     try {
       await read;

@@ -86,7 +86,10 @@ function startedByToday(report: Report, { host: { clock } }: Call): Report {
 async function readKept(call: Call): Promise<Boots> {
   const { history, system } = call;
   const live = await readLiveRun(call);
-  const unreadable = await call.host.files.list(history.folder).then(() => undefined, messageOf);
+  const isFile = (await call.host.files.type(history.folder).catch(() => undefined)) === 'file';
+  const unreadable = isFile
+    ? 'it is not a folder'
+    : await call.host.files.list(history.folder).then(() => undefined, messageOf);
   const records = unreadable === undefined ? await readBoots(history) : [];
   const withLive = live?.report.outcome ? addIfNotKept(records, live.report) : records;
   if (live?.report.outcome === null) {

@@ -1,4 +1,5 @@
 /** The rejoin guard, as used by a run and by `muster release`. */
+import { dirname } from 'node:path';
 import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -23,7 +24,7 @@ export const guardFiles = [runningMark, `${runningMark}.new`, cleanMark, recordN
 const pathOf = (name: string): string => `${guardFolder}/${name}`;
 
 export interface GuardOptions {
-  readonly files: Pick<Files, 'read' | 'entry' | 'write'>;
+  readonly files: Pick<Files, 'read' | 'type' | 'entry' | 'write'>;
   readonly clock: Pick<Clock, 'wallTime'>;
   readonly bootId: string;
   readonly rejoin: Rejoin;
@@ -97,6 +98,9 @@ export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advic
 type Stored = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
 
 async function read(files: GuardOptions['files']): Promise<Stored> {
+  // Below a plain file, every mark would seem to be absent.
+  for (const path of [dirname(guardFolder), guardFolder])
+    if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
   const paths = [runningMark, cleanMark, recordName].map(pathOf);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
   const record = text === undefined ? emptyRecord : parseRecord(text);

@@ -11,7 +11,10 @@ import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../system
 import { isInactive, scope, Stopped, unitsOf, Wakeup, type RunContext } from './context.ts';
 import { listing } from './ending.ts';
 
-/** The only place that requests a start. Nothing may come between the check for an order to stop and the request. */
+/**
+ * The only place that requests a start. Nothing may come between the check for an order to stop and the request.
+ * Throws `Stopped` synchronously.
+ */
 export function requestStart({ stop, ports }: RunContext, unit: string): Promise<JobRequest> {
   stop.signal.throwIfAborted();
   return ports.systemd.start(unit, stop.signal);
@@ -261,7 +264,8 @@ async function clusterServiceIn({ config, ports }: RunContext, unit: string): Pr
 /** Stops the run as soon as the system begins to go down. A run by hand gets its SIGTERM only at the very end. */
 export function stopAtShutdown({ board, stop }: RunContext): void {
   board.onChange('shutdown.target', ({ activeState, job }) => {
-    // The job of an inactive unit is a start. Do not ask systemd, because the bus may be gone before it answers.
+    // The stop of an inactive unit is never queued, so this job is a start.
+    // Do not ask systemd, because the bus may be gone before it answers.
     if (activeState === 'inactive' && job) stop.request('shutdown');
   });
   board.follow(['shutdown.target']).catch(() => undefined);

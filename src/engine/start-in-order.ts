@@ -20,7 +20,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
   const { config, emit } = context;
   const downBelow = await downBelowPacemaker(context);
   if (downBelow) return downBelow;
-  using verifying = scope();
+  using verifying = scope(context.over);
   const verification = new Verification(context, verifying.signal);
   const together = Together.isPossible(context) ? new Together(context) : undefined;
   const unverified: Service[] = [];
@@ -59,7 +59,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
 export async function startEvenIfHeld(context: RunContext): Promise<void> {
   const { config, done, emit, probes, stop } = context;
   if (context.dryRun) return;
-  using verifying = scope();
+  using verifying = scope(context.over);
   const verification = new Verification(context, verifying.signal);
   for (const service of config.services) {
     const { unit, evenIfHeld, requires } = service;

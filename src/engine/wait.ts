@@ -286,7 +286,10 @@ export function describePlan(config: Config): Plan {
 /** On a busy node, a check may take longer than a short deadline. Without this minimum, the node would never start. */
 const leastDeadline: Milliseconds = 600_000;
 
-/** A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline. */
+/**
+ * A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline.
+ * Only the deadline ends such an attempt.
+ */
 export function withoutHaste(config: Config, run: RunSettings): Config {
   if (!isRestarted(run)) return config;
   const behind = behindTheGate(config);

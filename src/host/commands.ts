@@ -53,6 +53,8 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
     timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
     cancelSignal: signal,
     killSignal: 'SIGKILL',
+    // Nothing is stronger, and the timer would keep muster alive.
+    forceKillAfterDelay: false,
     killDescendants: true,
     // It would install signal handlers beside those of muster.
     cleanup: false,
@@ -64,6 +66,7 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
   const stdout = collect(subprocess.stdout, maxOutput, line);
   const stderr = collect(subprocess.stderr, maxOutput, line);
   let draining: NodeJS.Timeout | undefined;
+  // Releases the pipes and the event loop, even if the process is stuck in the kernel.
   const letGo = (): void => {
     clearTimeout(draining);
     subprocess.stdout.destroy();

@@ -60,6 +60,7 @@ const fields = z.strictObject({
   headers: optional(headers, 'headers of the request', { examples: [{ Metadata: 'true' }] }),
   status: optional(statuses, 'the expected status, or a list; without it 200 to 299', { examples: [[200, 401]] }),
   contains: containsField('the first MiB of the body', '^state: green$'),
+  /** With it, only these authorities are trusted. */
   ca: optional(pemPath, 'a PEM file with the authorities to trust; without it, those of the system', {
     examples: ['/etc/ssl/site-ca.pem'],
   }),

@@ -15,7 +15,10 @@ const usual: Patience = { first: 25_000, later: 25_000 };
 /** In a chroot nobody will ever answer. */
 const hopeless: Patience = { first: 100, later: 100 };
 
-/** Returns at once: calls wait for the connection, which is made again whenever it is lost, until close(). */
+/**
+ * Returns at once: calls wait for the connection, which is made again whenever it is lost, until close().
+ * Throws SystemdError if the address of the bus is unknown.
+ */
 export function connectSystemd(options: { bus: Bus; address?: string; patience?: Patience }): Systemd {
   const socket = busSocket(options.bus, options.address, process.env);
   const manager = new ManagerClient(socket, lacksSystemd(socket) ? hopeless : (options.patience ?? usual));

@@ -93,6 +93,7 @@ export class Jobs {
 
   async #send(tracked: Tracked, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
     const { promise, resolve, reject } = Promise.withResolvers<JobRequest | 'lost'>();
+    // Not after the await: the job must be accepted in the order of the wire, before its JobRemoved.
     const settle = (end: CallEnd) => {
       if (end.kind === 'reply') resolve({ job: this.#accept(tracked, idOf(end.body[0])) });
       else if (end.kind === 'error') resolve({ refused: end.refused });

@@ -115,6 +115,7 @@ export class UnitWatch extends Watch<UnitState> {
       }
     });
     // systemd reports no changes of a unit before it has loaded it, so a mount or a target may be active already.
+    // Read the unit again, but later if muster's own reading has loaded it.
     manager.events.on('unitLoaded', path => {
       for (const [{ readAt = 0 }, { id }] of this.#knownAt(path)) {
         this.#loaded.add(id);

@@ -125,6 +125,12 @@ describe('what cannot be read or written', () => {
     if (exitCode === 0) expect(out).toContain('guard-failed');
   });
 
+  test('a file in the place of its folder holds a dry run too', async () => {
+    const one = node({ file: hold, units: [guard, boot] });
+    one.world.host.files.put(folder);
+    expect((await one.run('up', '--dry-run')).code).toBe(3);
+  });
+
   test.each([
     ['hold refuses', hold, 3],
     ['start begins the count anew, and says so', limited, 0],
@@ -180,6 +186,12 @@ describe('a corosync that runs without its guard', () => {
     const { code, out } = await one.run('up');
     expect([code, one.requests()]).toEqual([0, ['start muster-guard']]);
     expect(out).not.toContain('guard-failed');
+  });
+
+  test('a file in the place of its folder holds a dry run too', async () => {
+    const one = node({ file: hold, units: [guard, boot] });
+    one.world.host.files.put(folder);
+    expect((await one.run('up', '--dry-run')).code).toBe(3);
   });
 
   test.each([

@@ -73,12 +73,16 @@ export function createVolatileFolder(initial: FolderContent = {}): VolatileFolde
 }
 
 /** A store on such a folder. `step` is called after each thing that it does to the disk, and may throw: killed there. */
-export function createVolatileStore(folder: VolatileFolder, step: () => void): Pick<Files, 'read' | 'entry' | 'write'> {
+export function createVolatileStore(
+  folder: VolatileFolder,
+  step: () => void,
+): Pick<Files, 'read' | 'type' | 'entry' | 'write'> {
   const does = (action: () => void) => {
     action();
     step();
   };
   return {
+    type: () => Promise.resolve('directory'),
     entry: path => Promise.resolve(basename(path) in folder.content() ? fileEntry() : undefined),
     read: path => Promise.resolve(folder.content()[basename(path)]),
     // The steps of host/files.ts.
