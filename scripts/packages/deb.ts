@@ -48,6 +48,7 @@ export function buildDeb(description: Description, release: Release, { made, wor
 
 /** Debian 11 knows nothing newer than xz; most of the package is Node.js, on which more effort saves a fifth and costs minutes. */
 const compressions: Readonly<Record<Work['compression'], readonly string[]>> = {
+  // Not zstd, because lintian does not know it.
   small: ['-Zxz', '-z0'],
   none: ['-Znone'],
 };

@@ -68,6 +68,7 @@ export class Source {
     return null;
   }
 
+  /** Counted from 1. It is cheap, while the column of a place is counted along its whole line. */
   lineOf({ range: [start] }: Span): number {
     return this.lines.linePos(start).line;
   }

@@ -61,6 +61,8 @@ function createLook({ mayStayUnproved }: Settings, ports: Ports): (signal: Abort
   return async signal => {
     const began = ports.clock.now();
     const { limit, hasFailed } = await startOf(ports);
+    // If corosync has failed, the test was right to hang. Waiting for it brings the node up once the name server
+    // is back.
     const passes = mayStayUnproved === true && !hasFailed;
     // A test without a result holds corosync up only as long as its own start may take. A longer wait would keep a node
     // down that `systemctl start` brings up. A timer may fire a moment too early.

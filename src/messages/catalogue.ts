@@ -24,6 +24,8 @@ export function wordsOf(...[code, facts]: Said): string {
 
 /** The same with its code in front, as it is printed. */
 export function labelled(...said: Said): string {
+  // The code comes first, because many messages end with a command: in `muster up [needs-root]` it would read as
+  // an argument.
   return `${said[0]}: ${wordsOf(...said)}`;
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
+import { withDefects } from '../engine/support/defects.ts';
 import { node, type CliNode } from './support/node.ts';
 
 const folder = '/var/lib/muster/guard';
@@ -24,7 +25,7 @@ test.each([
   ['not after an orderly stop', 15, 'clean', 0],
   ['not at the first start', 15, undefined, 0],
 ] as const)('the start pauses %s', async (_, seconds, mark, gateMs) => {
-  expect(await up(booted(seconds, mark))).toMatchObject({ outcome: 'ready', gateMs, defects: [] });
+  expect(withDefects(await up(booted(seconds, mark)))).toMatchObject({ outcome: 'ready', gateMs, defects: [] });
 });
 
 test('it pauses if the records cannot be read', async () => {

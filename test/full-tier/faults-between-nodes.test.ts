@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
+import { withDefects } from '../engine/support/defects.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
@@ -68,7 +69,7 @@ describe('a ring that is cut', () => {
     const quorate = (await node.exec(['corosync-quorumtool', '-s'])).stdout.includes('Quorate:          Yes');
     const report = await readReport(node);
     expect(exitCode, await run.story()).toBe(0);
-    expect(report, await run.story()).toMatchObject({
+    expect(withDefects(report, await run.story())).toMatchObject({
       outcome: 'ready',
       exitCode: 0,
       cluster: { quorate },

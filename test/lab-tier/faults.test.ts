@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Outcome, RunEvent } from '../../src/engine/event.ts';
+import { withDefects } from '../engine/support/defects.ts';
 import { isFull } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
@@ -181,7 +182,7 @@ describe('a fault on the node', () => {
     const after = await starts(fault);
     const story = await run.story();
     expect(exitCode, story).toBe(fault.exitCode);
-    expect(report, story).toMatchObject({ outcome: fault.outcome, exitCode: fault.exitCode, defects: [] });
+    expect(withDefects(report), story).toMatchObject({ outcome: fault.outcome, exitCode: fault.exitCode, defects: [] });
     expect(report.reason, story).toMatch(fault.reason);
     if (fault.advice !== undefined) expect(report.advice).toMatch(fault.advice);
     expect(found, story).toEqual(fault.states);

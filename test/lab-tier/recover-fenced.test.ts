@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { withDefects } from '../engine/support/defects.ts';
 import { isFull } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
@@ -85,7 +86,11 @@ describe('--recover of a stalled corosync while the peer fences this node', () =
       expect((await node.muster(['status'])).stdout).toMatch(/corosync: inactive/);
       const { exitCode, stderr } = await node.muster(['up'], { timeout: 60_000 });
       expect(exitCode, `${stderr}\n${await story(node)}`).toBe(0);
-      expect(await readReport(node)).toMatchObject({ outcome: 'ready', cluster: { quorate: true }, defects: [] });
+      expect(withDefects(await readReport(node))).toMatchObject({
+        outcome: 'ready',
+        cluster: { quorate: true },
+        defects: [],
+      });
       await bothOnline();
       expect(await timesAsked(peer)).toBe(1);
     },

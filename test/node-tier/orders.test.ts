@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { withDefects } from '../engine/support/defects.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
@@ -59,7 +60,7 @@ describe('orders to a run that waits', () => {
     await node.write('/run/go', '');
     await node.waitForUnit('muster.service', 'active', 60_000);
     const report = await readReport(node);
-    expect(report).toMatchObject({ outcome: 'ready', trigger: 'boot', defects: [] });
+    expect(withDefects(report)).toMatchObject({ outcome: 'ready', trigger: 'boot', defects: [] });
     expect(report.prerequisites.find(({ name }) => name === 'san')).toMatchObject({ state: 'skipped' });
     for (const unit of await node.units(...cluster)) expect(unit.activeState).toBe('active');
   });
@@ -90,7 +91,7 @@ describe('orders to a run that waits', () => {
     await goOn(node, 'corosync.service');
     expect((await run.ended).exitCode).toBe(0);
     const report = await readReport(node);
-    expect(report).toMatchObject({ outcome: 'degraded', defects: [] });
+    expect(withDefects(report)).toMatchObject({ outcome: 'degraded', defects: [] });
     expect(report.prerequisites.find(({ name }) => name === 'san')?.detail).toContain('muster skip was run by root');
     for (const unit of await node.units(...cluster)) expect(unit.activeState).toBe('active');
   });

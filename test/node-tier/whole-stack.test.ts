@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withDefects } from '../engine/support/defects.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { tells } from '../lab/dummies/dummies.ts';
 import { HandRun } from '../lab-tier/support/hand-run.ts';
@@ -34,7 +35,7 @@ describe('the stack as a whole, on a node without quorum', () => {
     const report = await readReport(node);
     expect(serviceOf(report, 'corosync.service').attempts).toHaveLength(2);
     expect(serviceOf(report, 'pcsd.service').attempts).toHaveLength(1);
-    expect(report.defects).toEqual([]);
+    expect(withDefects(report).defects).toEqual([]);
   });
 
   it('a corosync that is killed while it settles is a failure of corosync, and what pacemaker lost is left alone', async () => {

@@ -160,14 +160,22 @@ const samples: Readonly<Record<Exclude<keyof typeof kinds, 'resource'>, string>>
 };
 
 describe('every kind can be rehearsed', () => {
-  test.each(Object.entries(samples))('%s is met when the scenario says so, and not before', async (_, sample) => {
+  const cases = Object.entries(samples).flatMap(([kind, sample]) => [
+    [`a scripted ${kind}`, sample, {}] as const,
+    [`a real ${kind}`, sample, { cast: forged }] as const,
+  ]);
+  test.each(cases)('%s is met when the scenario says so, and not before', async (_, sample, options) => {
     const file = `version: 1\nimplicit: false\nprerequisites:\n  it: ${sample}\n`;
-    expect((await play(file)).report).toMatchObject({ outcome: 'ready' });
-    const { report } = await play(file, 'prerequisites: { it: [{ met: 5s }, { lost: 5.001s }, { met: 1min }] }');
+    expect((await play(file, '', options)).report).toMatchObject({ outcome: 'ready' });
+    const { report } = await play(
+      file,
+      'prerequisites: { it: [{ met: 5s }, { lost: 5.001s }, { met: 1min }] }',
+      options,
+    );
     const [it] = report.prerequisites;
     expect([report.outcome, it?.state]).toEqual(['ready', 'met']);
     expect(it?.metMs).toBeGreaterThanOrEqual(5000);
-    const { report: unmet } = await play(file, 'prerequisites: { it: never }');
+    const { report: unmet } = await play(file, 'prerequisites: { it: never }', options);
     expect([unmet.outcome, unmet.prerequisites[0]?.state]).toEqual(['late', 'late']);
   });
 

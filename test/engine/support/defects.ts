@@ -9,6 +9,7 @@ import {
   type ServiceEvent,
   type ServiceStatus,
 } from '../../../src/engine/state.ts';
+import type { Report } from '../../../src/report/report.ts';
 
 export type PrerequisiteStep = PrerequisiteEvent['type'];
 
@@ -242,4 +243,9 @@ function serviceStep(event: ServiceEvent): ServiceStep {
     return event.status === 'met' ? 'service-observed: met' : 'service-observed: not met';
   if (event.type !== 'service-attempt-ended') return event.type;
   return event.active ? 'service-attempt-ended: active' : 'service-attempt-ended: not active';
+}
+
+/** muster leaves `defects` empty. This fills it, for tests that expect none. */
+export function withDefects(report: Report): Report {
+  return { ...report, defects: [...report.defects, ...defectsOf(report.events)] };
 }
