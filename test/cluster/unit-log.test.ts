@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/logs.ts';
 import type { Clock, CommandResult } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualHost } from '../simulation/host.ts';
 import { plainService, plainUnit } from '../support/unit-details.ts';
 

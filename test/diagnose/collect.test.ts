@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { collect, digest, toolLimit } from '../../src/diagnose/diagnosis.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
 import { createVirtualHost } from '../simulation/host.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { createVirtualSystemd } from '../simulation/systemd.ts';
 
 const services = ['corosync.service', 'pacemaker.service'];
 const question = { reason: 'why', culprit: 'corosync.service', services, since: new Date(0) };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StartScript } from '../../src/rehearsal/virtual/unit.ts';
+import type { StartScript } from '../simulation/unit.ts';
 import { event, unit } from './support/needs.ts';
 import { play, type Played, type Schedule } from './support/schedule.ts';
 import { seconds } from './support/times.ts';

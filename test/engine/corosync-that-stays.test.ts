@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { Stop, Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { stopLoneCorosync } from '../../src/engine/stop-in-order.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualFiles } from '../simulation/host.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';

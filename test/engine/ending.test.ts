@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createEmitter } from '../../src/engine/context.ts';
 import type { Finding, RunEvent } from '../../src/engine/event.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { event, polled, unit } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

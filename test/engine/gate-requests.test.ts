@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Stop, Wakeup, type RunContext } from '../../src/engine/context.ts';
 import { openGate } from '../../src/engine/gate.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import type { JobEnd } from '../../src/systemd/systemd.ts';
 
 test('a target that was asked for counts as queued before systemd has told of its job, until the job has ended', async () => {

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import type { VirtualUnit } from '../simulation/unit.ts';
 import { event, polled, slowly, unit } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

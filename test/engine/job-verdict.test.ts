@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { judgeJobEnd, judgeRefusal } from '../../src/engine/job.ts';
 import { describeFall, hasFallen } from '../../src/engine/verify.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
+import { createVirtualSystemd } from '../simulation/systemd.ts';
 import type { ServiceDetails, UnitCondition, UnitDetails } from '../../src/systemd/systemd.ts';
 
 const systemd = createVirtualSystemd(createVirtualClock(), [

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import type { VirtualUnit } from '../simulation/unit.ts';
 import { event, type Need } from './support/needs.ts';
 import { play, schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

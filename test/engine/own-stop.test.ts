@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { defaultService } from '../../src/config/read-entries.ts';
 import { Progress, Stop, type RunContext } from '../../src/engine/context.ts';
 import { Start } from '../../src/engine/start-service.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualFiles } from '../simulation/host.ts';
 
 const message =

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Stop, Stopped, type RunContext } from '../../src/engine/context.ts';
 import { requestStart } from '../../src/engine/job.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
+import { createVirtualSystemd } from '../simulation/systemd.ts';
 
 test('nothing is requested once the order to stop has taken effect, wherever the request comes from', async () => {
   const systemd = createVirtualSystemd(createVirtualClock(), [{ name: 'store.service' }]);

@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
-import type { VirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
-import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import type { VirtualClock } from '../simulation/clock.ts';
+import type { VirtualSystemd } from '../simulation/systemd.ts';
+import type { VirtualUnit } from '../simulation/unit.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { event, type Need } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { stopOrderPath } from '../../src/cluster/units.ts';
-import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import type { VirtualUnit } from '../simulation/unit.ts';
 import { unit } from './support/needs.ts';
 import { play, schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp } from './support/stories.ts';

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import type { StartScript } from '../../src/rehearsal/virtual/unit.ts';
+import type { StartScript } from '../simulation/unit.ts';
 import { event, polled } from './support/needs.ts';
 import { powerOff, signal } from './support/orders.ts';
 import { schedules } from './support/schedule.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createUnitBoard, Wakeup } from '../../src/engine/context.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import type { Systemd, UnitState } from '../../src/systemd/systemd.ts';
 
 test('a unit is followed only once systemd has told its state', async () => {

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import type { StartScript } from '../../src/rehearsal/virtual/unit.ts';
+import type { StartScript } from '../simulation/unit.ts';
 import { event, polled, unit } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

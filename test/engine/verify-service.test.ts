@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Service } from '../../src/config/config.ts';
 import { Stop, type RunContext } from '../../src/engine/context.ts';
 import { Verification } from '../../src/engine/verify.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { plainUnit } from '../support/unit-details.ts';
 
 test('a daemon that has answered and is down since is ready only once it is up again', async () => {

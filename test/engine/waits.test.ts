@@ -3,7 +3,7 @@ import { Wakeup } from '../../src/engine/context.ts';
 import { exitCodeOf } from '../../src/engine/ending.ts';
 import { backoffDelay } from '../../src/engine/start-service.ts';
 import { timedOut, within } from '../../src/lib/async.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 
 const stopped = new Error('stopped');
 

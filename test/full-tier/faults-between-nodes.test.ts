@@ -69,7 +69,7 @@ describe('a ring that is cut', () => {
     const quorate = (await node.exec(['corosync-quorumtool', '-s'])).stdout.includes('Quorate:          Yes');
     const report = await readReport(node);
     expect(exitCode, await run.story()).toBe(0);
-    expect(withDefects(report, await run.story())).toMatchObject({
+    expect(withDefects(report), await run.story()).toMatchObject({
       outcome: 'ready',
       exitCode: 0,
       cluster: { quorate },

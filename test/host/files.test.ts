@@ -17,7 +17,7 @@ import { hostCommands } from '../../src/host/commands.ts';
 import { hostFiles } from '../../src/host/files.ts';
 import { createMountWatcher, createPathWatcher } from '../../src/host/watchers.ts';
 import type { Commands, Files } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
 describe('looking at files', () => {

@@ -63,7 +63,7 @@ test('what it waits for is explained at each moment', async () => {
 test('the report has all attempts, the times of the last, and no defect', async () => {
   const state = (await restarted()).reduce(apply, initialState);
   const report = toReport(state);
-  expect(withDefects(report)).toMatchObject({ outcome: 'ready', gateMs: 17_300, defects: [] });
+  expect(withDefects(report!)).toMatchObject({ outcome: 'ready', gateMs: 17_300, defects: [] });
   expect(report?.services.map(({ unit, state, attempts, readyMs }) => [unit, state, attempts.length, readyMs])).toEqual(
     [
       ['corosync.service', 'ready', 2, 17_600],

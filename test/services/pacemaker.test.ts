@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { crmMonCommand, readCrmMon } from '../../src/cluster/crm-mon.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualCommands } from '../simulation/commands.ts';
 import { createVirtualFiles } from '../simulation/host.ts';
 import { judgeNode, pacemakerReadiness } from '../../src/services/pacemaker.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualFiles, createVirtualNetwork, type LocalAnswer, type VirtualFiles } from '../simulation/host.ts';
 import { pcsdReadiness } from '../../src/services/known-services.ts';
 

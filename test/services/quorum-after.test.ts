@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { CommandResult } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualCommands } from '../simulation/commands.ts';
 import { losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from '../../src/services/corosync.ts';
 import { corosyncs, ended, fixture, timedOut } from './fixtures.ts';

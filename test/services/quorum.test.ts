@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualCommands } from '../simulation/commands.ts';
 import { corosyncReadiness, judgeQuorum, quorumLook } from '../../src/services/corosync.ts';
 import { corosyncs, ended, fixture, notInstalled, timedOut } from './fixtures.ts';

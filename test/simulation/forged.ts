@@ -4,6 +4,7 @@ import { diagnose } from '../../src/diagnose/diagnosis.ts';
 import { findObstacles } from '../../src/diagnose/obstacles.ts';
 import type { Scenario } from '../../src/rehearsal/scenario.ts';
 import { playCourses, whileActive, type Cast, type Stage } from '../../src/rehearsal/stage.ts';
+import { withControls } from './clock.ts';
 import { answerForCluster, healthy, type Cluster } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { corosyncConf, peerAddresses, propOf, remotePort, withoutContents, type Props } from './props.ts';
@@ -12,7 +13,7 @@ export function forged(stage: Stage): Cast {
   const { clock, systemd, random, scenario } = stage;
   const config = rehearsable(stage.config);
   const host = createVirtualHost({
-    clock,
+    clock: withControls(clock),
     random,
     // Logs and the tools of diagnosis: nothing went on here that they could tell of.
     otherCommands: ([program]) => ({ exitCode: program === 'ping' ? 1 : 0 }),

@@ -12,7 +12,7 @@ import type {
   Network,
   Space,
 } from '../../src/ports.ts';
-import { createVirtualClock, type VirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock, type VirtualClock } from './clock.ts';
 import {
   createVirtualCommands,
   createVirtualLinks,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from './clock.ts';
 
 const never = new AbortController().signal;
 

@@ -1,7 +1,7 @@
 import { clusterTargets, daemons } from '../../src/rehearsal/stage.ts';
 import { answerForCluster, healthy } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { createVirtualSystemd } from './systemd.ts';
 import { describeCluster, type ClusterNode } from '../services/cluster-contract.ts';
 
 function openVirtualNode(): Promise<ClusterNode> {

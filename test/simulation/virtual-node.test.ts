@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
-import type { VirtualUnit } from '../../src/rehearsal/virtual/unit.ts';
+import { createVirtualClock } from './clock.ts';
+import { createVirtualSystemd } from './systemd.ts';
+import type { VirtualUnit } from './unit.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 
 const simple = (name: string, more: Partial<VirtualUnit> = {}): VirtualUnit => ({ name, type: 'simple', ...more });

@@ -1,5 +1,5 @@
-import { createVirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { createVirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { createVirtualClock } from './clock.ts';
+import { createVirtualSystemd } from './systemd.ts';
 import type { World } from '../systemd/world.ts';
 
 export function openVirtualWorld(): Promise<World> {

@@ -1,18 +1,11 @@
+/** As much of systemd as a rehearsal needs. test/simulation adds what only tests need. */
 import type { Milliseconds } from '../../lib/duration.ts';
-import {
-  SystemdError,
-  type Job,
-  type JobEnd,
-  type JobRequest,
-  type Systemd,
-  type UnitDetails,
-} from '../../systemd/systemd.ts';
+import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
+import { SystemdError, type Job, type JobEnd, type JobRequest, type Systemd } from '../../systemd/systemd.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
-import { createVirtualBus, createVirtualNames, createWatches, type VirtualNames } from './bus.ts';
 import type { VirtualClock } from './clock.ts';
-import { createJobs, type JobType, type VirtualJob } from './jobs.ts';
-import { createLife, type Death, type Life } from './life.ts';
-import { createLiveUnit, detailsOf, stateOf, type LiveUnit, type VirtualUnit, type World } from './unit.ts';
+import { noSuchUnit, VirtualManager, type JobType } from './jobs.ts';
+import type { VirtualUnit } from './unit.ts';
 
 /** A request that came in over the interface, when it got to systemd. */
 export interface VirtualRequest {
@@ -25,87 +18,46 @@ export interface VirtualRequest {
 /** systemd on the virtual clock, with what happens to it from outside. */
 export interface VirtualSystemd extends Systemd {
   /** All that was asked of it that changes something, in order. */
-  readonly requests: readonly VirtualRequest[];
+  readonly requests: VirtualRequest[];
   /** Those of `units` that are active, whether the bus works or not. */
   activeUnits(units: readonly string[]): readonly string[];
   /** What an administrator does with systemctl: replaces the jobs in the way. */
   readonly administrator: { start(unit: string): void; stop(unit: string): void };
-  /** Puts a unit file in place: in force with the next daemonReload(). */
-  write(unit: VirtualUnit): void;
-  erase(unit: string): void;
-  daemonReload(): void;
   /** It comes up, or goes, without a job, as mounts and devices do. */
   appear(unit: string): void;
   vanish(unit: string): void;
   fail(unit: string): void;
-  kill(unit: string, death: Death): void;
-  /** Somebody takes a name on the bus, or lets go of it; or it becomes one that the bus activates. */
-  readonly names: Pick<VirtualNames, 'set' | 'makeActivatable'>;
+  /** Somebody takes a name on the bus, or lets go of it. */
+  readonly names: { set(name: string, owned: boolean): void };
   /** From now on signals are lost and calls wait. */
   loseBus(): void;
   restoreBus(): void;
-  delaySignals(delay: Milliseconds): void;
-  /** Of `start` and `stop`: the signals of a job may come before the answer that names it. */
-  delayAnswers(delay: Milliseconds): void;
   shutDown(): void;
 }
 
-interface Awaited {
-  readonly jobId: number;
-  readonly name: string;
-  readonly ended: PromiseWithResolvers<JobEnd>;
+export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnit[]): VirtualSystemd {
+  const manager = new VirtualManager(clock);
+  for (const unit of units) manager.units.set(unit.name, manager.create(unit));
+  return serve(manager, new VirtualBus(clock));
 }
 
-export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnit[] = []): VirtualSystemd {
-  const live = new Map(units.map(unit => [unit.name, createLiveUnit(unit)]));
-  const files = new Map(units.map(unit => [unit.name, unit]));
+/** The manager as a caller sees it through the bus. */
+export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd & { readUnitsAgain(): void } {
   const requests: VirtualRequest[] = [];
-  const awaited = new Set<Awaited>();
-  const world: World = {
-    clock,
-    units: live,
-    find: name => live.get(name) ?? [...live.values()].find(({ script }) => script.aliases?.includes(name)),
-    scripts: () => [...live.values()].map(({ script }) => script),
-    changed: unit => watches.changed(unit),
-    stamp: () => Math.max(clock.now(), 0.001),
-  };
-  const bus = createVirtualBus(clock, () => {
-    watches.readAll();
-    names.readAll();
-    settleLost();
-  });
-  const names = createVirtualNames(bus);
-  const watches = createWatches(
-    bus,
-    name => stateOf(unitNamed(name), name),
-    name => world.find(name),
-  );
-  const jobs = createJobs(world, () => life, jobRemoved);
-  const life: Life = createLife(world, {
-    restart: unit => void jobs.request('start', unit, 'replace'),
-    gone: unit => {
-      for (const other of live.values()) {
-        if (other.script.bindsTo?.includes(unit.script.name)) jobs.request('stop', other, 'replace');
-      }
-    },
-  });
-  for (const unit of live.values()) {
-    if (unit.script.initially === 'starting') jobs.request('start', unit, 'replace');
-    if (unit.script.initially === 'stopping') jobs.request('stop', unit, 'replace');
-  }
+  const owned = new Set<string>();
+  const awaited = new Set<{ id: number; name: string; ended: PromiseWithResolvers<JobEnd> }>();
+  const unitNamed = (name: string) => manager.find(name) ?? manager.create({ name, loadState: 'not-found' });
+  const stateOf = (name: string) => unitNamed(name).state(name);
+  const unitWatches = createWatches(bus, stateOf, isSameState);
+  const nameWatches = createWatches(bus, name => owned.has(name), Object.is);
+  const note = (method: VirtualRequest['method'], subject: string) =>
+    requests.push({ at: manager.clock.now(), method, subject });
+  const asSignalled = (state: UnitState, last?: UnitState) => withJob({ ...state, job: last?.job }, state.job?.id);
+  const noFiles = () => Promise.reject(new Error('a rehearsal has no unit files'));
 
-  /** For a name that no file has, what systemd says of it. */
-  function unitNamed(name: string): LiveUnit {
-    return world.find(name) ?? createLiveUnit({ name, loadState: 'not-found' });
-  }
-
-  function details(name: string): UnitDetails {
-    if (!isUnitName(name)) throw new SystemdError('unit-name-invalid', { unit: name });
-    return detailsOf(unitNamed(name), name, world.scripts());
-  }
-
-  function jobRemoved(job: VirtualJob, result: string): void {
-    for (const wait of [...awaited].filter(({ jobId }) => jobId === job.id)) {
+  manager.on('changed', unit => unitWatches.changed(name => manager.find(name) === unit, asSignalled));
+  manager.on('removed', (id, result) => {
+    for (const wait of [...awaited].filter(wait => wait.id === id)) {
       // As the last signals had it, where systemd forgets the unit right after; else as it is when it is read.
       const last = details(wait.name);
       bus.deliver(() => {
@@ -117,201 +69,185 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
         });
       });
     }
-  }
+  });
 
-  /** Jobs that ended while the bus was away: only their units can tell. */
-  function settleLost(): void {
-    for (const wait of [...awaited]) {
-      if (jobs.all().some(({ id }) => id === wait.jobId)) continue;
-      awaited.delete(wait);
-      wait.ended.resolve({ result: 'lost', unit: details(wait.name) });
-    }
+  function details(name: string): UnitDetails {
+    if (!isUnitName(name)) throw new SystemdError('unit-name-invalid', { unit: name });
+    return unitNamed(name).details(name, manager.all);
   }
 
   async function request(type: JobType, name: string, signal?: AbortSignal): Promise<JobRequest> {
-    if (!bus.isUp()) await bus.ready(type);
+    if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
-    requests.push({ at: clock.now(), method: type, subject: name });
-    if (!isUnitName(name)) {
-      return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
-    }
-    const unit = world.find(name);
-    if (!unit) return { refused: { error: 'NoSuchUnit', message: `Unit ${name} not found.` } };
-    const job = jobs.request(type, unit, 'fail');
-    const answer = 'refused' in job ? job : { job: awaitJob(job.id, name) };
-    await bus.answer();
-    return answer;
+    note(type, name);
+    if (!isUnitName(name)) return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
+    const unit = manager.find(name);
+    if (!unit) return { refused: noSuchUnit(name) };
+    const refused = manager.request(type, unit, 'fail');
+    return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
-  function awaitJob(jobId: number, name: string): Job {
+  function follow(name: string): Job {
+    const id = manager.find(name)?.job?.id ?? 0;
     const ended = Promise.withResolvers<JobEnd>();
     ended.promise.catch(() => undefined);
-    awaited.add({ jobId, name, ended });
-    return { id: jobId, ended: ended.promise };
-  }
-
-  function note(method: VirtualRequest['method'], subject: string): void {
-    requests.push({ at: clock.now(), method, subject });
-  }
-
-  function known(name: string): LiveUnit {
-    const unit = world.find(name);
-    if (!unit) throw new Error(`the virtual systemd has no unit ${name}`);
-    return unit;
-  }
-
-  function daemonReload(): void {
-    for (const [name, unit] of live) {
-      const file = files.get(name);
-      if (file) unit.script = { ...file, loadState: file.loadState ?? 'loaded' };
-      else if (unit.activeState === 'inactive') live.delete(name);
-      else unit.script = { ...unit.script, loadState: 'not-found' };
-    }
-    for (const [name, file] of files) if (!live.has(name)) live.set(name, createLiveUnit(file));
-    if (bus.isUp()) watches.readAll();
-  }
-
-  function setFileStates(names: readonly string[], state: string): void {
-    for (const name of names) {
-      const unit = world.find(name);
-      if (!unit || unit.script.loadState === 'not-found') {
-        throw new SystemdError('systemd-refused', {
-          purpose: `change ${name}`,
-          reason: `Unit file ${name} does not exist.`,
-        });
-      }
-      if (unit.unitFileState === 'enabled' || unit.unitFileState === 'disabled') unit.unitFileState = state;
-    }
+    if (id === 0) ended.resolve({ result: 'lost', unit: details(name) });
+    else awaited.add({ id, name, ended });
+    return { id, ended: ended.promise };
   }
 
   return {
-    requests,
-    activeUnits: units => units.filter(name => world.find(name)?.activeState === 'active'),
-    watch: (name, tell, signal) => watches.add(name, tell, signal),
-    watchName: (name, tell, signal) => names.watch(name, tell, signal),
-    async name(name) {
-      await bus.ready('name');
-      return names.state(name);
-    },
-    async list(units) {
-      await bus.ready('list');
-      return units.map(name => stateOf(unitNamed(name), name));
-    },
-    async details(name) {
-      await bus.ready('details');
-      return details(name);
-    },
-    async unit(name) {
-      await bus.ready('unit');
-      return details(name);
-    },
-    async settings(name) {
-      await bus.ready('settings');
-      return details(name).service;
-    },
-    async order(name, direction) {
-      await bus.ready('order');
-      return details(name)[direction];
-    },
+    watch: unitWatches.add,
+    watchName: nameWatches.add,
+    name: name => bus.ready('name').then(() => ({ owned: owned.has(name), activatable: false })),
+    list: units => bus.ready('list').then(() => units.map(stateOf)),
+    details: name => bus.ready('details').then(() => details(name)),
+    unit: name => bus.ready('unit').then(() => details(name)),
+    settings: name => bus.ready('settings').then(() => details(name).service),
+    order: (name, direction) => bus.ready('order').then(() => details(name)[direction]),
     // Only the real one has anything to do ahead of a start.
     expectStarts: () => undefined,
     start: (name, signal) => request('start', name, signal),
-    async follow(name) {
-      await bus.ready('follow');
-      const job = world.find(name)?.job;
-      if (job) return awaitJob(job.id, name);
-      return { id: 0, ended: Promise.resolve({ result: 'lost', unit: details(name) }) };
-    },
+    follow: name => bus.ready('follow').then(() => follow(name)),
     stop: name => request('stop', name),
-    async cancel(jobId) {
+    async cancel(id) {
       await bus.ready('cancel');
-      note('cancel', String(jobId));
-      return jobs.cancel(jobId);
+      note('cancel', String(id));
+      const job = manager.job(id);
+      if (job) manager.finish(job, 'canceled');
+      return job !== undefined;
     },
     async resetFailed(name) {
       await bus.ready('resetFailed');
       note('resetFailed', name);
-      const unit = world.find(name);
-      if (!unit) return;
-      unit.recentStarts = [];
-      if (unit.activeState !== 'failed') return;
-      Object.assign(unit, { activeState: 'inactive', subState: 'dead' });
-      // Never in the same microsecond as the failure.
-      Object.assign(unit.record, { result: 'success', stateChangeAt: world.stamp() + 0.001 });
-      world.changed(unit);
+      manager.find(name)?.resetFailed();
     },
-    async jobsBefore(jobId) {
+    async jobsBefore(id) {
       await bus.ready('jobsBefore');
-      return jobs.before(jobId).map(job => `${job.live.script.name}/${job.type}`);
+      const job = manager.job(id);
+      return job && !job.isRunning ? manager.blockers(job).map(({ unit, type }) => `${unit.script.name}/${type}`) : [];
     },
-    async systemState() {
-      await bus.ready('systemState');
-      if (jobs.isShuttingDown()) return 'stopping';
-      const all = [...live.values()];
-      if (all.some(unit => unit.script.initially === 'starting' && unit.job)) return 'starting';
-      return all.some(({ activeState }) => activeState === 'failed') ? 'degraded' : 'running';
-    },
-    async version() {
-      await bus.ready('version');
-      return '252 (virtual)';
-    },
-    async unitFiles() {
-      await bus.ready('unitFiles');
-      return [...live.values()]
-        .filter(({ script }) => script.loadState !== 'not-found')
-        .map(({ script: { name }, unitFileState }) => ({
-          name,
-          path: `/usr/lib/systemd/system/${name}`,
-          state: unitFileState,
-        }));
-    },
-    async enable(units) {
-      await bus.ready('enable');
-      note('enable', units.join(' '));
-      setFileStates(units, 'enabled');
-    },
-    async disable(units) {
-      await bus.ready('disable');
-      note('disable', units.join(' '));
-      setFileStates(units, 'disabled');
-    },
-    async reload() {
-      await bus.ready('reload');
-      note('reload', '');
-      daemonReload();
-    },
+    systemState: () => bus.ready('systemState').then(() => manager.systemState()),
+    version: () => bus.ready('version').then(() => '252 (virtual)'),
+    ...{ unitFiles: noFiles, enable: noFiles, disable: noFiles, reload: noFiles },
     close() {
-      watches.close();
-      names.close();
-      bus.close();
+      unitWatches.close();
+      nameWatches.close();
+      bus.release(new SystemdError('bus-closed'));
       for (const { ended } of awaited) ended.reject(new SystemdError('bus-closed'));
       awaited.clear();
     },
+    requests,
+    activeUnits: units => units.filter(name => manager.find(name)?.activeState === 'active'),
     administrator: {
-      start: name => void jobs.request('start', known(name), 'replace'),
-      stop: name => void jobs.request('stop', known(name), 'replace'),
+      start: name => void manager.request('start', manager.known(name)),
+      stop: name => void manager.request('stop', manager.known(name)),
     },
-    write: unit => void files.set(unit.name, unit),
-    erase: name => void files.delete(name),
-    daemonReload,
-    appear: name => {
-      if (!world.find(name)) live.set(name, createLiveUnit({ name, loadState: 'not-found' }));
-      life.set(known(name), 'active');
+    appear: name => manager.known(name).set('active'),
+    vanish: name => manager.known(name).set('inactive'),
+    fail: name => manager.known(name).fail({ exitStatus: 1 }),
+    names: {
+      set(name, isOwned) {
+        owned[isOwned ? 'add' : 'delete'](name);
+        nameWatches.changed(watched => watched === name);
+      },
     },
-    vanish: name => life.set(known(name), 'inactive'),
-    names,
-    fail: name => life.fail(known(name), { exitStatus: 1 }),
-    kill: (name, death) => life.die(known(name), death),
     loseBus() {
-      bus.lose();
-      names.lose();
+      bus.isUp = false;
+      // The connections of all owners die with the bus.
+      owned.clear();
     },
-    restoreBus: () => bus.restore(),
-    delaySignals: delay => bus.delaySignals(delay),
-    delayAnswers: delay => bus.delayAnswers(delay),
-    shutDown: () => {
-      live.set('shutdown.target', createLiveUnit({ name: 'shutdown.target' }));
-      jobs.shutDown(known('shutdown.target'));
+    restoreBus() {
+      bus.isUp = true;
+      unitWatches.readAll();
+      nameWatches.readAll();
+      // Of jobs that ended while the bus was away, only their units can tell.
+      for (const wait of [...awaited].filter(({ id }) => !manager.job(id))) {
+        awaited.delete(wait);
+        wait.ended.resolve({ result: 'lost', unit: details(wait.name) });
+      }
+      bus.release();
     },
+    shutDown: () => manager.shutDown(),
+    readUnitsAgain: unitWatches.readAll,
+  };
+}
+
+/** The way between the virtual systemd and its caller. */
+export class VirtualBus {
+  isUp = true;
+  protected readonly clock: VirtualClock;
+  readonly #waiting = new Set<(error?: SystemdError) => void>();
+
+  constructor(clock: VirtualClock) {
+    this.clock = clock;
+  }
+
+  /** Resolves when a call gets through. Rejects when the bus stays away for 25 s, as the real one does. */
+  ready(call: string): Promise<void> {
+    if (this.isUp) return Promise.resolve();
+    return new Promise((resolve, reject) => {
+      const facts = { call, socket: '/run/dbus/system_bus_socket', waited: '25s', reason: 'it is gone' };
+      const cancel = this.clock.schedule(25_000, () => settle(new SystemdError('bus-silent', facts)));
+      const settle = (error?: SystemdError): void => {
+        cancel();
+        this.#waiting.delete(settle);
+        if (error) reject(error);
+        else resolve();
+      };
+      this.#waiting.add(settle);
+    });
+  }
+
+  /** Lets the calls that wait go on, or fail. */
+  release(error?: SystemdError): void {
+    for (const settle of this.#waiting) settle(error);
+  }
+
+  deliver(signal: () => void): void {
+    if (this.isUp) signal();
+  }
+
+  answer(answer: JobRequest): Promise<JobRequest> {
+    return Promise.resolve(answer);
+  }
+}
+
+/** Who watches which unit or name, and what each was told last: nothing is told twice. */
+interface Watches<T> {
+  readonly add: (name: string, tell: (state: T) => void, signal: AbortSignal) => void;
+  readonly changed: (concerns: (name: string) => boolean, asSignalled?: (state: T, last?: T) => T) => void;
+  /** Everything may be different: after a reload, or after signals were lost. */
+  readonly readAll: () => void;
+  readonly close: () => void;
+}
+
+function createWatches<T>(bus: VirtualBus, read: (name: string) => T, isSame: (a: T, b: T) => boolean): Watches<T> {
+  type Watch = { readonly name: string; readonly listener: (state: T) => void; last?: T };
+  const watches = new Set<Watch>();
+
+  function tell(watch: Watch, state = read(watch.name)): void {
+    if (!bus.isUp || !watches.has(watch) || (watch.last !== undefined && isSame(watch.last, state))) return;
+    watch.last = state;
+    watch.listener(state);
+  }
+
+  return {
+    add(name, listener, signal) {
+      if (signal.aborted) return;
+      const watch = { name, listener };
+      watches.add(watch);
+      signal.addEventListener('abort', () => watches.delete(watch), { once: true });
+      queueMicrotask(() => tell(watch));
+    },
+    changed(concerns, asSignalled = state => state) {
+      for (const watch of watches) {
+        if (watch.last === undefined || !concerns(watch.name)) continue;
+        const state = read(watch.name);
+        bus.deliver(() => tell(watch, asSignalled(state, watch.last)));
+      }
+    },
+    readAll: () => watches.forEach(watch => tell(watch)),
+    close: () => watches.clear(),
   };
 }

@@ -1,288 +1,266 @@
-/** A unit of the virtual systemd: its script, its state, and what systemd reports of it. */
+/** A unit of the virtual systemd: its script, its starts, stops and deaths, and what systemd reports of it. */
 import type { Milliseconds } from '../../lib/duration.ts';
-import type {
-  ActiveState,
-  LoadState,
-  QueuedJob,
-  UnitCondition,
-  UnitDetails,
-  UnitState,
-} from '../../systemd/systemd.ts';
+import { decodeDetails } from '../../systemd/properties.ts';
+import type { ActiveState, LoadState, QueuedJob, UnitDetails, UnitState } from '../../systemd/systemd.ts';
+import { unitType } from '../../systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
 
-export type ServiceType = 'simple' | 'exec' | 'forking' | 'notify' | 'oneshot';
+/** How a process ended. */
+export type Death = { readonly exitStatus?: number; readonly signal?: number };
+/** Ends the job that asked for a start or a stop. */
+export type Settle = (result: string) => void;
 
 /** How one start goes. */
 export interface StartScript {
   /** Time in `activating`. Default 0. Type=simple has none of its own: there it is that of an ExecStartPre=. */
   readonly takes?: Milliseconds;
-  /** Default `active` (for a oneshot without RemainAfterExit=: finished). `never` ends by the unit's `timeoutStart` only. */
-  readonly ends?:
-    | 'active'
-    | 'never'
-    | 'condition-unmet'
-    | 'assert-unmet'
-    | 'exec-condition'
-    | { readonly exitStatus: number }
-    | { readonly signal: number };
+  /** Default `active`, which for a oneshot is finished. `never` ends by the unit's `timeoutStart` only. */
+  readonly ends?: 'active' | 'never' | { readonly exitStatus: number } | { readonly signal: number };
   /** What becomes of it once active. */
-  readonly dies?: { readonly after: Milliseconds; readonly exitStatus?: number; readonly signal?: number };
+  readonly dies?: Death & { readonly after: Milliseconds };
 }
 
-/** A unit of the virtual systemd: what a unit file says, and how its starts go. */
+/** What a unit file says, and how the starts of the unit go. */
 export interface VirtualUnit {
   readonly name: string;
-  readonly aliases?: readonly string[];
-  readonly description?: string;
   readonly loadState?: LoadState;
-  /** `enabled`, `disabled`, … Default `disabled`; `masked` where the load state is. */
-  readonly unitFileState?: string;
-  /** Active, with a start job of the boot or with somebody's stop job from the beginning. Default none of these. */
-  readonly initially?: 'active' | 'failed' | 'starting' | 'stopping';
+  readonly initially?: 'active';
   /** Of services. Default `notify`. */
-  readonly type?: ServiceType;
-  readonly remainAfterExit?: boolean;
+  readonly type?: 'simple' | 'exec' | 'forking' | 'notify' | 'oneshot';
   /** The first start, the second, …; the last one is that of all further ones. */
   readonly starts?: readonly StartScript[];
-  readonly stopTakes?: Milliseconds;
-  /** Its stop ends `failed`, with this Result= (`timeout`, `exit-code`). */
-  readonly stopFails?: string;
   readonly after?: readonly string[];
-  readonly before?: readonly string[];
   readonly requires?: readonly string[];
-  readonly requisite?: readonly string[];
   readonly wants?: readonly string[];
-  readonly bindsTo?: readonly string[];
-  readonly conflicts?: readonly string[];
-  readonly upheldBy?: readonly string[];
-  readonly triggeredBy?: readonly string[];
-  readonly conditions?: readonly VirtualCondition[];
-  readonly refuseManualStart?: boolean;
-  readonly dropInPaths?: readonly string[];
-  readonly execStartPre?: readonly (readonly string[])[];
+  /** `type` is `ConditionPathExists` and the like. */
+  readonly conditions?: readonly { readonly type: string; readonly parameter: string; readonly negated?: boolean }[];
   /** Default: for ever for a oneshot, else 90 s. */
   readonly timeoutStart?: Milliseconds;
   readonly timeoutStop?: Milliseconds;
-  readonly jobTimeout?: Milliseconds;
-  /** Restart=on-failure after this delay. */
-  readonly restartAfter?: Milliseconds;
-  /** SuccessExitStatus=, beside 0. */
-  readonly successStatus?: number;
-  readonly startLimit?: { readonly burst: number; readonly interval: Milliseconds };
 }
 
-export interface VirtualCondition {
-  /** `ConditionPathExists` and the like. */
-  readonly type: string;
-  readonly parameter: string;
-  readonly negated?: boolean;
+export interface World {
+  readonly clock: VirtualClock;
+  /** Tells everybody who watches. */
+  changed(unit: LiveUnit): void;
 }
 
-/** What has become of a unit so far. */
-export interface LiveUnit {
+const blank = decodeDetails('', {}, { NotifyAccess: 'none', Restart: 'no' });
+const neverRan = { result: 'success', mainPid: 0, lastPid: 0, mainExitCode: 0, mainExitStatus: 0, restarts: 0 };
+const activeSubStates: Readonly<Record<string, string>> = {
+  mount: 'mounted',
+  device: 'plugged',
+  target: 'active',
+  socket: 'listening',
+  timer: 'waiting',
+  path: 'waiting',
+};
+
+export class LiveUnit {
   script: VirtualUnit;
-  unitFileState: string;
-  activeState: ActiveState;
-  subState: string;
+  activeState: ActiveState = 'inactive';
+  subState = 'dead';
   job: QueuedJob | undefined;
-  record: UnitRecord;
-  /** Starts so far: chooses the script of the next. */
-  starts: number;
-  /** When it was started lately, for the start limit. */
-  recentStarts: Milliseconds[];
-  invocations: number;
-  /** What is to happen to it next: the end of its start, its death, its restart. */
-  pending: (() => void)[];
-}
+  protected readonly world: World;
+  /** systemd forgets these two when it collects the unit. */
+  protected past = { ...blank };
+  protected process = { ...neverRan };
+  /** Chooses the script of the next start. */
+  protected starts = 0;
+  protected invocations = 0;
+  /** Who waits for the start that is under way. */
+  protected starting: Settle[] = [];
+  /** These cancel what is to happen next: the end of its start, its death. */
+  readonly #plans = new Set<() => void>();
 
-/** What systemd forgets of a unit that it collects. */
-interface UnitRecord {
-  conditionResult: boolean;
-  conditionAt: Milliseconds;
-  assertResult: boolean;
-  tested: 'untested' | 'met' | 'unmet';
-  result: string;
-  mainPid: number;
-  lastPid: number;
-  mainExitCode: number;
-  mainExitStatus: number;
-  restarts: number;
-  inactiveExitAt: Milliseconds;
-  activeEnterAt: Milliseconds;
-  activeExitAt: Milliseconds;
-  inactiveEnterAt: Milliseconds;
-  stateChangeAt: Milliseconds;
-}
+  constructor(world: World, script: VirtualUnit) {
+    this.world = world;
+    this.script = script;
+    if (script.initially) this.beginAs('active');
+  }
 
-export function emptyRecord(): UnitRecord {
-  return {
-    conditionResult: false,
-    conditionAt: 0,
-    assertResult: false,
-    tested: 'untested',
-    result: 'success',
-    mainPid: 0,
-    lastPid: 0,
-    mainExitCode: 0,
-    mainExitStatus: 0,
-    restarts: 0,
-    inactiveExitAt: 0,
-    activeEnterAt: 0,
-    activeExitAt: 0,
-    inactiveEnterAt: 0,
-    stateChangeAt: 0,
-  };
-}
+  get isDown(): boolean {
+    return this.activeState === 'inactive' || this.activeState === 'failed';
+  }
 
-const initialStates = {
-  active: 'active',
-  failed: 'failed',
-  inactive: 'inactive',
-  starting: 'inactive',
-  stopping: 'deactivating',
-} as const;
+  needs({ script }: LiveUnit): boolean {
+    return this.script.requires?.includes(script.name) ?? false;
+  }
 
-export function createLiveUnit(script: VirtualUnit): LiveUnit {
-  const activeState = initialStates[script.initially ?? 'inactive'];
-  const subState = { active: activeSubState(script), failed: 'failed', inactive: 'dead', deactivating: 'stop-sigterm' }[
-    activeState
-  ];
-  const masked = script.loadState === 'masked';
-  const record = {
-    ...emptyRecord(),
-    conditionResult: activeState !== 'inactive',
-    assertResult: activeState !== 'inactive',
-  };
-  return {
-    script,
-    unitFileState: script.unitFileState ?? (masked ? 'masked' : script.loadState === 'not-found' ? '' : 'disabled'),
-    activeState,
-    subState,
-    job: undefined,
-    record: activeState === 'failed' ? { ...record, result: 'exit-code', mainExitCode: 1, mainExitStatus: 1 } : record,
-    starts: 0,
-    recentStarts: [],
-    invocations: activeState === 'inactive' ? 0 : 1,
-    pending: [],
-  };
-}
+  isAfter({ script }: LiveUnit): boolean {
+    return this.script.after?.includes(script.name) ?? false;
+  }
 
-export function isService({ name }: VirtualUnit): boolean {
-  return name.endsWith('.service');
-}
+  refersTo(other: LiveUnit): boolean {
+    return this.needs(other) || this.isAfter(other) || (this.script.wants?.includes(other.script.name) ?? false);
+  }
 
-/** The sub-state of an active unit, by what kind of unit it is. */
-export function activeSubState(script: VirtualUnit): string {
-  const suffix = script.name.slice(script.name.lastIndexOf('.') + 1);
-  const bySuffix: Readonly<Record<string, string>> = {
-    mount: 'mounted',
-    device: 'plugged',
-    target: 'active',
-    socket: 'listening',
-    timer: 'waiting',
-    path: 'waiting',
-  };
-  return bySuffix[suffix] ?? (script.type === 'oneshot' ? 'exited' : 'running');
-}
+  start(settle: Settle): void {
+    this.starting.push(settle);
+    if (this.starting.length > 1) return;
+    this.forgetPlans();
+    this.begin(this.script.starts?.[this.starts] ?? this.script.starts?.at(-1) ?? {});
+  }
 
-export function startTimeout({ type, timeoutStart }: VirtualUnit): Milliseconds {
-  return timeoutStart ?? (type === 'oneshot' ? Infinity : 90_000);
-}
+  stop(settle: Settle): void {
+    this.forgetPlans();
+    this.starting = [];
+    if (this.isDown) settle('done');
+    else this.terminate(settle);
+  }
 
-export function stateOf(live: LiveUnit, name: string): UnitState {
-  return {
-    name,
-    id: live.script.name,
-    loadState: live.script.loadState ?? 'loaded',
-    activeState: live.activeState,
-    subState: live.subState,
-    job: live.job,
-  };
-}
+  /** It is failed from now on, whatever it was doing. */
+  fail(death: Death, result = death.signal === undefined ? 'exit-code' : 'signal'): void {
+    this.exit(death, result);
+    this.enter('failed');
+    this.settleStart('failed');
+  }
 
-/** `all` is every unit there is: dependencies are told from both ends. */
-export function detailsOf(live: LiveUnit, name: string, all: readonly VirtualUnit[]): UnitDetails {
-  const { script, record } = live;
-  const naming = (key: 'requires' | 'wants' | 'bindsTo' | 'conflicts' | 'before' | 'after') =>
-    all.filter(other => other[key]?.includes(script.name)).map(other => other.name);
-  const found = (script.loadState ?? 'loaded') === 'loaded';
-  return {
-    ...stateOf(live, name),
-    description: script.description ?? script.name,
-    unitFileState: live.unitFileState,
-    fragmentPath: found ? `/usr/lib/systemd/system/${script.name}` : '',
-    invocationId: live.invocations === 0 ? '' : invocationId(script.name, live.invocations),
-    loadError: found ? '' : loadError(script),
-    conditionResult: record.conditionResult,
-    conditionAt: record.conditionAt,
-    conditions: conditionsOf(script, record),
-    asserts: assertsOf(script, record),
-    assertResult: record.assertResult,
-    after: [...new Set([...(script.after ?? []), ...naming('before')])],
-    before: [...new Set([...(script.before ?? []), ...naming('after')])],
-    requires: script.requires ?? [],
-    requisite: script.requisite ?? [],
-    wants: script.wants ?? [],
-    bindsTo: script.bindsTo ?? [],
-    wantedBy: naming('wants'),
-    requiredBy: naming('requires'),
-    boundBy: naming('bindsTo'),
-    conflictedBy: naming('conflicts'),
-    upheldBy: script.upheldBy ?? [],
-    triggeredBy: script.triggeredBy ?? [],
-    dropInPaths: script.dropInPaths ?? [],
-    refuseManualStart: script.refuseManualStart ?? false,
-    inactiveExitAt: record.inactiveExitAt,
-    activeEnterAt: record.activeEnterAt,
-    activeExitAt: record.activeExitAt,
-    inactiveEnterAt: record.inactiveEnterAt,
-    stateChangeAt: record.stateChangeAt,
-    service: isService(script) ? serviceOf(live) : undefined,
-  };
-}
+  /** The main process of an active unit ends. */
+  die(death: Death): void {
+    this.fail(death);
+  }
 
-function serviceOf({ script, record }: LiveUnit): UnitDetails['service'] {
-  return {
-    result: record.result,
-    type: script.type ?? 'notify',
-    remainAfterExit: script.remainAfterExit ?? false,
-    restart: script.restartAfter === undefined ? 'no' : 'on-failure',
-    restarts: record.restarts,
-    mainPid: record.mainPid,
-    lastPid: record.lastPid,
-    mainExitCode: record.mainExitCode,
-    mainExitStatus: record.mainExitStatus,
-    timeoutStartMs: startTimeout(script),
-    timeoutStopMs: script.timeoutStop ?? 90_000,
-    notifyAccess: 'none',
-    mustSucceed: script.execStartPre ?? [],
-    execStartPre: script.execStartPre ?? [],
-  };
-}
+  /** It comes or goes without a job: mounts and devices do. */
+  set(activeState: 'active' | 'inactive'): void {
+    this.forgetPlans();
+    this.enter(activeState);
+  }
 
-/** The first one is the one that is not met. */
-function conditionsOf(script: VirtualUnit, { tested, conditionResult }: UnitRecord): UnitCondition[] {
-  const fails = script.starts?.some(({ ends }) => ends === 'condition-unmet') ?? false;
-  const written = script.conditions ?? (fails ? [{ type: 'ConditionPathExists', parameter: '/nonexistent' }] : []);
-  return written.map(({ type, parameter, negated = false }, i) => ({
-    type,
-    parameter,
-    negated,
-    triggering: false,
-    result: tested === 'untested' ? 'untested' : conditionResult ? 'met' : i === 0 ? 'unmet' : 'untested',
-  }));
-}
+  resetFailed(): void {
+    if (this.activeState !== 'failed') return;
+    this.process.result = 'success';
+    // Never in the same microsecond as the failure.
+    this.enter('inactive', 'dead', this.stamp() + 0.001);
+  }
 
-function assertsOf(script: VirtualUnit, { tested, assertResult, conditionResult }: UnitRecord): UnitCondition[] {
-  if (!script.starts?.some(({ ends }) => ends === 'assert-unmet')) return [];
-  const result = tested === 'untested' || !conditionResult ? 'untested' : assertResult ? 'met' : 'unmet';
-  return [{ type: 'AssertPathExists', parameter: '/nonexistent', negated: false, triggering: false, result }];
-}
+  /** systemd forgets the past of a unit that is inactive and that nobody refers to. True if it did. */
+  collect(all: readonly LiveUnit[]): boolean {
+    const isIdle = this.activeState === 'inactive' && !this.job && this.#plans.size === 0;
+    if (!isIdle || all.some(other => other.refersTo(this))) return false;
+    this.past = { ...blank };
+    this.process = { ...neverRan };
+    return true;
+  }
 
-function loadError({ name, loadState }: VirtualUnit): string {
-  if (loadState === 'masked') return `Unit ${name} is masked.`;
-  if (loadState === 'not-found') return `Unit ${name} not found.`;
-  return `Unit ${name} has a bad unit file setting.`;
+  state(name: string): UnitState {
+    const { script, activeState, subState, job } = this;
+    return { name, id: script.name, loadState: script.loadState ?? 'loaded', activeState, subState, job };
+  }
+
+  /** `all` is every unit there is: dependencies are told from both ends. */
+  details(name: string, all: readonly LiveUnit[]): UnitDetails {
+    const { name: id, loadState = 'loaded', after = [], requires = [], wants = [], conditions = [] } = this.script;
+    const { type = 'notify', timeoutStop: timeoutStopMs = 90_000 } = this.script;
+    const naming = (key: 'requires' | 'wants' | 'after') =>
+      all.filter(({ script }) => script[key]?.includes(id)).map(({ script }) => script.name);
+    const result = this.past.conditionAt > 0 ? 'met' : 'untested';
+    const service = id.endsWith('.service') ? blank.service : undefined;
+    return {
+      ...this.past,
+      ...this.state(name),
+      ...(loadState === 'loaded'
+        ? { unitFileState: 'disabled', fragmentPath: `/usr/lib/systemd/system/${id}` }
+        : { loadError: `Unit ${id} not found.` }),
+      ...{ after, requires, wants, before: naming('after'), requiredBy: naming('requires'), wantedBy: naming('wants') },
+      description: id,
+      invocationId: this.invocations === 0 ? '' : invocationId(id, this.invocations),
+      conditions: conditions.map(condition => ({ negated: false, ...condition, triggering: false, result })),
+      service: service && { ...service, ...this.process, type, timeoutStartMs: this.#startTimeout(), timeoutStopMs },
+    };
+  }
+
+  /** It was started before the clock began. */
+  protected beginAs(activeState: ActiveState): void {
+    this.activeState = activeState;
+    this.subState = this.#subStateOf(activeState);
+    this.invocations = 1;
+    Object.assign(this.past, { conditionResult: true, assertResult: true });
+  }
+
+  protected begin(start: StartScript): void {
+    const { takes = 0, ends = 'active' } = start;
+    const { name, type } = this.script;
+    this.starts += 1;
+    this.invocations += 1;
+    const lastPid = 1000 + name.length * 100 + this.invocations;
+    Object.assign(this.past, { conditionAt: this.stamp(), conditionResult: true, assertResult: true });
+    this.process = { ...neverRan, restarts: this.process.restarts, lastPid, mainPid: type === 'simple' ? 0 : lastPid };
+    if (takes === 0 && ends === 'active' && (type === 'simple' || !name.endsWith('.service'))) {
+      this.started(start);
+      return;
+    }
+    this.enter('activating', type === 'simple' ? 'start-pre' : 'start');
+    const limit = this.#startTimeout();
+    if (ends === 'never' || takes > limit) this.plan(limit, () => this.fail({ signal: 15 }, 'timeout'));
+    else this.plan(takes, () => (ends === 'active' ? this.started(start) : this.fail(ends)));
+  }
+
+  protected started({ dies }: StartScript, stays = this.script.type !== 'oneshot'): void {
+    this.process.mainPid = stays && this.script.type !== 'oneshot' ? this.process.lastPid : 0;
+    this.enter(stays ? 'active' : 'inactive');
+    if (stays && dies) this.plan(dies.after, () => this.die(dies));
+    this.settleStart('done');
+  }
+
+  protected settleStart(result: string): void {
+    for (const settle of this.starting.splice(0)) settle(result);
+  }
+
+  protected terminate(settle: Settle): void {
+    this.enter('deactivating');
+    this.plan(0, () => {
+      this.process.mainPid = 0;
+      this.enter('inactive');
+      settle('done');
+    });
+  }
+
+  protected exit({ exitStatus = 0, signal }: Death, result: string): void {
+    this.forgetPlans();
+    const mainExitCode = signal === undefined ? 1 : 2;
+    Object.assign(this.process, { result, mainPid: 0, mainExitCode, mainExitStatus: signal ?? exitStatus });
+  }
+
+  protected enter(activeState: ActiveState, subState = this.#subStateOf(activeState), now = this.stamp()): void {
+    const { past, isDown: wasDown, activeState: before } = this;
+    Object.assign(this, { activeState, subState });
+    if (wasDown !== this.isDown) past[wasDown ? 'inactiveExitAt' : 'inactiveEnterAt'] = now;
+    if (before !== 'active' && activeState === 'active') past.activeEnterAt = now;
+    if (before === 'active' && activeState !== 'active') past.activeExitAt = now;
+    past.stateChangeAt = now;
+    this.world.changed(this);
+  }
+
+  protected plan(delay: Milliseconds, action: () => void): void {
+    if (delay === Infinity) return;
+    const cancel = this.world.clock.schedule(delay, () => {
+      this.#plans.delete(cancel);
+      action();
+    });
+    this.#plans.add(cancel);
+  }
+
+  protected forgetPlans(): void {
+    for (const cancel of this.#plans) cancel();
+    this.#plans.clear();
+  }
+
+  /** The present moment as systemd stamps it: never 0, which means never. */
+  protected stamp(): Milliseconds {
+    return Math.max(this.world.clock.now(), 0.001);
+  }
+
+  #subStateOf(activeState: ActiveState): string {
+    const { name, type } = this.script;
+    const active = activeSubStates[unitType(name) ?? ''] ?? (type === 'oneshot' ? 'exited' : 'running');
+    const subStates: Partial<Record<ActiveState, string>> = { active, inactive: 'dead', deactivating: 'stop-sigterm' };
+    return subStates[activeState] ?? activeState;
+  }
+
+  #startTimeout(): Milliseconds {
+    return this.script.timeoutStart ?? (this.script.type === 'oneshot' ? Infinity : 90_000);
+  }
 }
 
 /** 32 hex digits that differ between units and between invocations, and are the same in every run of a scenario. */
@@ -290,32 +268,4 @@ function invocationId(name: string, invocation: number): string {
   let hash = 2166136261;
   for (const character of name) hash = Math.imul(hash ^ character.charCodeAt(0), 16777619) >>> 0;
   return hash.toString(16).padStart(24, '0') + invocation.toString(16).padStart(8, '0');
-}
-
-/** What the parts of the virtual systemd share. */
-export interface World {
-  readonly clock: VirtualClock;
-  /** By real name. */
-  readonly units: Map<string, LiveUnit>;
-  /** By real name or alias; undefined when there is none. */
-  find(name: string): LiveUnit | undefined;
-  scripts(): VirtualUnit[];
-  /** Tells everybody who watches. */
-  changed(live: LiveUnit): void;
-  /** The present moment as systemd stamps it: never 0, which means never. */
-  stamp(): Milliseconds;
-}
-
-/** Units that say `key=` and name this one. */
-export function dependants(
-  world: World,
-  name: string,
-  keys: readonly ('requires' | 'bindsTo' | 'requisite')[],
-): LiveUnit[] {
-  return [...world.units.values()].filter(({ script }) => keys.some(key => script[key]?.includes(name)));
-}
-
-/** Whether `later` is ordered after `earlier`, by either's file. */
-export function isAfter(later: VirtualUnit, earlier: VirtualUnit): boolean {
-  return (later.after?.includes(earlier.name) ?? false) || (earlier.before?.includes(later.name) ?? false);
 }

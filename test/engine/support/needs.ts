@@ -3,8 +3,8 @@ import type { Prerequisite } from '../../../src/config/config.ts';
 import type { ConditionSpec } from '../../../src/kinds/registry.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { VirtualHost } from '../../simulation/host.ts';
-import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
-import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import type { VirtualSystemd } from '../../simulation/systemd.ts';
+import type { VirtualUnit } from '../../simulation/unit.ts';
 import { ms } from './times.ts';
 
 type Step = (name: string, host: VirtualHost, systemd: VirtualSystemd) => void;

@@ -11,7 +11,7 @@ import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
 import type { Daemon } from '../../../src/rehearsal/stage.ts';
 import type { Cluster } from '../../simulation/cluster.ts';
-import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import type { VirtualUnit } from '../../simulation/unit.ts';
 import { defectsOf } from './defects.ts';
 import { isMetAt, prerequisiteOf, type Need } from './needs.ts';
 import { ms, seconds } from './times.ts';

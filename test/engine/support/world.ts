@@ -5,8 +5,8 @@ import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/stage.ts';
 import { answerForCluster, healthy, type Cluster } from '../../simulation/cluster.ts';
 import { createVirtualHost, type VirtualHost } from '../../simulation/host.ts';
-import { createVirtualSystemd, type VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
-import type { VirtualUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import { createVirtualSystemd, type VirtualSystemd } from '../../simulation/systemd.ts';
+import type { VirtualUnit } from '../../simulation/unit.ts';
 import type { Need } from './needs.ts';
 
 export interface WorldOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { wordsOf } from '../../../src/messages/catalogue.ts';
-import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../../simulation/clock.ts';
 import { createStateFile, parseState } from '../../../src/report/state-file.ts';
 import * as runs from '../support/runs.ts';
 

@@ -1,7 +1,7 @@
 import { setImmediate as drain } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../../simulation/clock.ts';
 import { openScreen, startLive, type FrameStyle, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
 import { createProgressLines } from '../../../src/report/words/journal.ts';
 import * as runs from '../support/runs.ts';

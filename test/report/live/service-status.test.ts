@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import { createVirtualClock } from '../../simulation/clock.ts';
 import { createServiceStatus, statusLine } from '../../../src/report/live/service-status.ts';
 import { createJournalLines } from '../../../src/report/words/journal.ts';
 import { describeNow } from '../../../src/report/words/run.ts';
