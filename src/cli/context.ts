@@ -8,8 +8,7 @@ import { printableLines } from '../lib/terminal-text.ts';
 import { labelled, ToldError, type Said } from '../messages/catalogue.ts';
 import type { Ports, Program } from '../ports.ts';
 import type { History } from '../report/history.ts';
-import type { Patience } from '../systemd/bus-link.ts';
-import type { Systemd } from '../systemd/systemd.ts';
+import type { Patience, Systemd } from '../systemd/systemd.ts';
 
 /** run-process.ts makes the real one, tests a virtual one. */
 export interface CliContext {

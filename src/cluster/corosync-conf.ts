@@ -123,11 +123,6 @@ export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): Clus
   return nodes.find(({ names }) => names.some(name => name.split('.')[0] === parts[0]));
 }
 
-/** The ring addresses, as written, of the node that has this name; empty when none has. */
-export function ringAddressesByName(conf: string, hostname: string): readonly string[] {
-  return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
-}
-
 /** What corosync.conf says of quorum, as far as it matters for what is started and who may start without whom. */
 export interface QuorumOptions {
   readonly nodes: number;

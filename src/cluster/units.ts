@@ -6,6 +6,7 @@ export const pacemaker = 'pacemaker.service';
 export const pcsd = 'pcsd.service';
 /** In place of both on a remote node: members of the cluster connect to it, and it has no vote. */
 export const pacemakerRemote = 'pacemaker_remote.service';
+/** Casts the vote of the quorum device: a node works without it, only with one vote less. */
 export const qdevice = 'corosync-qdevice.service';
 /** The second one is that of a remote node. */
 export const sbds = ['sbd.service', 'sbd_remote.service'];

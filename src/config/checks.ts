@@ -1,5 +1,5 @@
 /** Checks across the entries of all files. */
-import { behindTheCluster, corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { leavesOf } from '../kinds/registry.ts';
 import { writeDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
@@ -7,7 +7,7 @@ import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import type { Prerequisite, Service } from './config.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
-import { defaults, qdeviceUnit, type TopFields } from './fields.ts';
+import { defaults, type TopFields } from './fields.ts';
 import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
 import { didYouMean } from './validate.ts';
 
@@ -24,7 +24,7 @@ export interface Merged {
 const mostListed = 20;
 const mostCycles = 5;
 const longestShown = 12;
-const membersOnly = [corosync, qdeviceUnit, pacemaker];
+const membersOnly = [corosync, qdevice, pacemaker];
 /** muster starts these in their order, or they start each other. None may start before the prerequisites are met. */
 const clusterUnits = [...membersOnly, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 

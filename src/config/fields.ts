@@ -1,4 +1,5 @@
 /** The fields of the file that do not depend on a kind, with every default. */
+import { qdevice } from '../cluster/units.ts';
 import * as z from 'zod/mini';
 import type { Polling } from '../kinds/condition.ts';
 import { servicePattern } from '../kinds/fields.ts';
@@ -8,9 +9,6 @@ import { duration, noted } from '../lib/schema.ts';
 import type { Backoff, Rejoin, Service, Stack } from './config.ts';
 
 const minute: Milliseconds = 60_000;
-
-/** Casts the vote of the quorum device: a node works without it, only with one vote less. */
-export const qdeviceUnit = 'corosync-qdevice.service';
 
 export const defaults = {
   deadline: 10 * minute,
@@ -248,7 +246,7 @@ export function pollingFrom({ every, backoff }: z.infer<typeof pollingFields>): 
 
 /** `unit` is the complete name. */
 export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: Service['ready']): Service {
-  const own = unit === qdeviceUnit ? defaults.qdevice : undefined;
+  const own = unit === qdevice ? defaults.qdevice : undefined;
   return {
     unit,
     attempts: given.attempts ?? own?.attempts ?? defaults.attempts,
@@ -258,7 +256,7 @@ export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: S
     readyTimeout: given.readyTimeout ?? own?.readyTimeout ?? defaults.readyTimeout,
     requires: given.requires ?? [],
     // A node with one vote less is better than no node, so pacemaker must not wait for the quorum device.
-    required: given.required ?? unit !== qdeviceUnit,
+    required: given.required ?? unit !== qdevice,
     evenIfHeld: given.evenIfHeld ?? unit === 'pcsd.service',
   };
 }

@@ -1,11 +1,11 @@
 /** Texts to one valid, frozen Config, or all problems with their place. Pure. */
 import { isMap } from 'yaml';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import { kinds as registry, type ConditionSpec } from '../kinds/registry.ts';
 import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
 import type { Diagnostic } from './diagnostic.ts';
-import { defaults, qdeviceUnit, topFields, withDefaults, type TopFields } from './fields.ts';
+import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
 import { defaultService, readPrerequisites, readServices, type KindTable } from './read-entries.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
 import { adviceForTop, validate } from './validate.ts';
@@ -104,7 +104,7 @@ function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Mer
 /** Only corosync-qdevice casts the vote of a quorum device. It stands where `pcs cluster start` has it. */
 function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
   const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
-  return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdeviceUnit, unit] : unit));
+  return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdevice, unit] : unit));
 }
 
 /** muster waits for this unasked: corosync fails on a broken configuration or before its ring address exists. */

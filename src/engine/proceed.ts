@@ -1,6 +1,5 @@
 /** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
-import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { qdeviceUnit } from '../config/fields.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { unmetKernelCondition } from '../systemd/kernel-command-line.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
@@ -14,7 +13,7 @@ import { takeBack } from './stop-in-order.ts';
 import { unusableService, Waits } from './wait.ts';
 
 /** The stack is the file's services up to the last of these. pcsd and later services are no part of it. */
-const daemons = [corosync, qdeviceUnit, pacemaker, pacemakerRemote];
+const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
 export async function proceed(context: RunContext, inquiry: Inquiry): Promise<Ending> {

@@ -1,7 +1,6 @@
 /** Starts the services of the file one after the other, and comes to a verdict on all of them. */
-import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
-import { qdeviceUnit } from '../config/fields.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { lookAt } from '../systemd/why.ts';
@@ -114,7 +113,7 @@ function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly F
   const unmet = [...missing].filter(name => !done.leftOut.has(name));
   const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);
   const flaws = clauses(listing('skipped on request:', without), listing('missing but optional:', unmet), ...idle);
-  const looks = lacking.map(({ unit }) => (unit === qdeviceUnit ? qdeviceAdvice : lookAt(unit)));
+  const looks = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : lookAt(unit)));
   const advice = clauses(seeMissing([...without, ...unmet]), ...looks);
   return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
 }

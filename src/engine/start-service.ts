@@ -1,9 +1,8 @@
 /** The attempts to start one service, and the one request for corosync and pacemaker together. */
 import pRetry, { AbortError, type RetryContext } from 'p-retry';
 import { invocationOf, lastLog } from '../cluster/logs.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
-import { qdeviceUnit } from '../config/fields.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
@@ -262,7 +261,7 @@ export class Together {
     const [own, other] = [done.facts.get(corosync), done.facts.get(pacemaker)];
     const [first, last] = [unitsOf(config).indexOf(corosync), unitsOf(config).indexOf(pacemaker)];
     if (!own || !other || last < first || isUp(board.get(pacemaker))) return false;
-    const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdeviceUnit && !one.required);
+    const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
     const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
     // With `nocluster` on the kernel command line, the run does not get this far.
     const isNeverSkipped = own.conditions.every(
@@ -283,7 +282,7 @@ export class Together {
   /** Requests both, and resolves with the job of corosync. */
   async request(): Promise<JobRequest> {
     const { done, board, ports } = this.#context;
-    this.#bringsDevice = !isUp(board.get(qdeviceUnit));
+    this.#bringsDevice = !isUp(board.get(qdevice));
     this.joined = stackOf(this.#context) === 'starting';
     const asked = requestStart(this.#context, pacemaker);
     done.requested.add(corosync).add(pacemaker);
@@ -303,7 +302,7 @@ export class Together {
 
   /** True if the start of the unit came with that of corosync. If it is up, this run has started it. */
   holds(unit: string): boolean {
-    return (unit === pacemaker && this.#job !== undefined) || (unit === qdeviceUnit && this.#bringsDevice);
+    return (unit === pacemaker && this.#job !== undefined) || (unit === qdevice && this.#bringsDevice);
   }
 
   /** Hands out pacemaker's job, once. */

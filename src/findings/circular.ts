@@ -1,7 +1,7 @@
 /** Things that both the cluster and something before it claim. */
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, pcsd } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../kinds/registry.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
@@ -12,7 +12,6 @@ import { clusterProvides, isBelow, readDrbd, type Provided } from './cluster-pro
 import { collect, factsOfThoseDown, startersOf, type Sight } from './sight.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
-const pcsd = 'pcsd.service';
 
 /** Prerequisites that need the running cluster: resources in the CIB on disk, and units that start with its daemons. */
 export async function checkCircular(sight: Sight): Promise<Finding[]> {

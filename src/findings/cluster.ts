@@ -10,8 +10,7 @@ import {
   usualConf,
 } from '../cluster/corosync-conf.ts';
 import { addQuorumDevice, addQuorumProvider, correctHosts, hasOnlyCrmsh } from '../cluster/remedies.ts';
-import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { qdeviceUnit } from '../config/fields.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { behindTheGate } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -53,7 +52,7 @@ export async function checkRequireQuorum(sight: Sight): Promise<Finding[]> {
 export async function checkQuorumDevice(sight: Sight): Promise<Finding[]> {
   if (!sight.services.includes(corosync)) return [];
   const { hasDevice } = await sight.quorum();
-  if (hasDevice === sight.services.includes(qdeviceUnit)) return [];
+  if (hasDevice === sight.services.includes(qdevice)) return [];
   const message = hasDevice
     ? 'corosync.conf has a quorum device, but services: lacks corosync-qdevice. Without the vote of the device, this node loses quorum sooner'
     : 'services: has corosync-qdevice, but corosync.conf has no quorum device, so corosync-qdevice exits at once';

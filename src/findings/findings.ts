@@ -7,7 +7,7 @@ import type { Ports } from '../ports.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
-import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './disk.ts';
+import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { collect, look, type Check, type Sight, type SightPorts } from './sight.ts';
 import { fullDisk } from './space.ts';
 import * as units from './units.ts';

@@ -18,7 +18,7 @@ import { conditionPath, startsFolder, startsTarget } from '../cluster/enabled.ts
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { checkVersions } from '../findings/disk.ts';
+import { checkVersions } from '../findings/programs.ts';
 import { loadEnabled, look } from '../findings/sight.ts';
 import { autostart, checkDeadlock, checkServiceUnits, howToKeep } from '../findings/units.ts';
 import { joinNames } from '../lib/words.ts';

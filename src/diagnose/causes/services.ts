@@ -1,6 +1,6 @@
 /** Why the other services fail, and failures that any service can have. */
 import { addListenAddress, addQuorumDevice, fixErrorIn } from '../../cluster/remedies.ts';
-import { qdevice, sbds } from '../../cluster/units.ts';
+import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { downs, factOf, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
 import {
@@ -100,7 +100,6 @@ function inState(names: readonly string[], field: 'result' | 'activeState', valu
   };
 }
 
-const pcsd = 'pcsd.service';
 const ruby = 'pcsd-ruby.service';
 const withoutPcsd = {
   of: [pcsd],

@@ -1,6 +1,5 @@
 import type { Clock } from '../../../src/ports.ts';
-import type { Patience } from '../../../src/systemd/bus-link.ts';
-import { SystemdError, type Systemd } from '../../../src/systemd/systemd.ts';
+import { SystemdError, type Patience, type Systemd } from '../../../src/systemd/systemd.ts';
 
 interface Connection {
   readonly patience: Patience;

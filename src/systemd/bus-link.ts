@@ -1,1 +1,0 @@
-export type { Patience } from './systemd.ts';
