@@ -102,6 +102,13 @@ describe('a denial of the kernel is only a cause when it befell the daemon that 
     ],
   ])('%s', (_, line) => expect(told(line)).toBe('access-denied'));
 
+  it('with a name that the kernel has cut to 15 characters', () => {
+    const culprit = 'corosync-qdevice.service';
+    const units = [{ ...denied.units[0]!, unit: culprit, activeState: 'failed' }];
+    const outputs = [output('journalctl --dmesg', [apparmor('corosync-qdevic', '/etc/corosync/qdevice')])];
+    expect(recognise({ ...denied, culprit, units, outputs })?.code).toBe('access-denied');
+  });
+
   it('told by auditd, which has it alone where it runs', () => {
     const line = 'type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey"';
     const outputs = [output('journalctl --dmesg', []), output('ausearch --input-logs', ['----', line])];

@@ -152,7 +152,6 @@ const notUp = { of: 'any', why: 'the service is down, and anything that needs it
 
 /** The kernel's names for the processes of a unit, where they differ from its own. At most 15 characters. */
 const processNames: Readonly<Record<string, string>> = {
-  'corosync-qdevice.service': 'corosync-qdevi',
   'pacemaker.service': '(?:pacemakerd|pacemaker-\\w+)',
   'pacemaker_remote.service': 'pacemaker-remot',
   'sbd_remote.service': 'sbd',
