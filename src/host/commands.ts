@@ -164,7 +164,7 @@ export function outsideArgv(argv: readonly string[], { unit, timeout, environmen
 
 const ending = /^Finished with result: (\S+)\nMain processes terminated with: code=(\w+)(?:\/|, )status=(\S+)\n/;
 
-/** What the program itself would have answered; what systemd-run says of it is in its stderr, after the program's own. */
+/** What the program itself would have answered. systemd-run reports on stderr, after the program's own. */
 export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
   const own = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
   // The last that is said, so that no program makes up its own end.

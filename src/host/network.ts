@@ -87,7 +87,7 @@ async function tryOne(target: NetConnectOpts, address: string, signal: AbortSign
   return answer === 'open' ? { open: true, address } : { open: false, ...answer };
 }
 
-/** TCP connects a socket to itself if nobody listens on a local port, and the kernel gives the socket that very port. */
+/** TCP connects a socket to itself if nobody listens on a local port, and the kernel gives it that very port. */
 function isOwnEcho({ localAddress, localPort, remoteAddress, remotePort }: Socket): boolean {
   return localPort !== undefined && localPort === remotePort && localAddress === remoteAddress;
 }

@@ -1,13 +1,14 @@
 /**
- * The machine as it is, for muster in the sandbox of its boot unit. There /tmp, /home, /dev and /proc are others than outside, so
- * the unit shows the whole tree once more, read-only, below one folder (BindReadOnlyPaths=), and tells where by $MUSTER_VIEW.
+ * The machine as it is, for muster in the sandbox of its boot unit. There /tmp, /home, /dev and /proc are others than
+ * outside, so the unit shows the whole tree once more, read-only, below one folder (BindReadOnlyPaths=), and tells
+ * where by $MUSTER_VIEW.
  */
 import { readlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 
 /**
- * Empty: muster is in no sandbox, and paths mean what they say. Only systemd is believed: a shell inherits much. Asked for each time,
- * since the executable has been loaded long before it is started.
+ * Empty: muster is in no sandbox, and paths mean what they say. Only systemd is believed: a shell inherits much. Asked
+ * for each time, since the executable has been loaded long before it is started.
  */
 export function nodeView(): string {
   return (isBootUnit() && process.env['MUSTER_VIEW']) || '';
@@ -16,8 +17,9 @@ export function nodeView(): string {
 const mostLinks = 40;
 
 /**
- * The path by which muster sees what is at `path`. Links on the way are followed here, since the kernel would follow an absolute
- * one out of the view; the last one only with `followLast`. Never throws: what is not there will not be there by the new path either.
+ * The path by which muster sees what is at `path`. Links on the way are followed here, since the kernel would follow an
+ * absolute one out of the view; the last one only with `followLast`. Never throws: what is not there will not be there
+ * by the new path either.
  */
 export async function seenPath(path: string, followLast = true, view = nodeView()): Promise<string> {
   if (view === '') return path;

@@ -73,7 +73,10 @@ function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: str
   return { runtime: `${runtime}/muster`, boots: `${state}/muster/boots` };
 }
 
-/** One line on the machine's console, or nothing when there is none, or one that takes nothing. Never waits, never throws. */
+/**
+ * One line on the machine's console, or nothing when there is none, or one that takes nothing. Never waits, never
+ * throws.
+ */
 async function tellConsole(line: string): Promise<void> {
   // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
@@ -85,9 +88,9 @@ const notifyLimit = 5000;
 type Notify = (assignments: readonly string[]) => Promise<void>;
 
 /**
- * sd_notify(3) for the service that this process is the main process of; undefined when systemd does not listen. Resolves when
- * systemd has taken the message, or will not; never rejects. Takes the variable out of `environment`, so that no program
- * that muster runs can speak for it.
+ * sd_notify(3) for the service that this process is the main process of; undefined when systemd does not listen.
+ * Resolves when systemd has taken the message, or will not; never rejects. Takes the variable out of `environment`, so
+ * that no program that muster runs can speak for it.
  */
 export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
   const { NOTIFY_SOCKET } = environment;
@@ -118,9 +121,9 @@ export type Lock =
   | { readonly acquired: false; readonly holder: string };
 
 /**
- * One run at a time. Node has no flock(2): the program `flock` takes the lock on a descriptor that it shares with us, so
- * it is still ours when that program has ended, and it dies with this process, however that dies.
- * `holder` tells others who has the lock and since when. Throws if locking itself fails.
+ * One run at a time. Node has no flock(2): the program `flock` takes the lock on a descriptor that it shares with us,
+ * so it is still ours when that program has ended, and it dies with this process, however that dies. `holder` tells
+ * others who has the lock and since when. Throws if locking itself fails.
  */
 export async function acquireLock(path: string, holder: string): Promise<Lock> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });

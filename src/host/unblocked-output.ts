@@ -15,8 +15,9 @@ export interface Output {
 }
 
 /**
- * Output to a terminal or pipe that does not block muster. Node writes to both synchronously, so after Ctrl-S or in an idle pager the whole program
- * would stop, perhaps between corosync and pacemaker. Undefined for a file, which never blocks, and for a socket, which cannot be opened again.
+ * Output to a terminal or pipe that does not block muster. Node writes to both synchronously, so after Ctrl-S or in an
+ * idle pager the whole program would stop, perhaps between corosync and pacemaker. Undefined for a file, which never
+ * blocks, and for a socket, which cannot be opened again.
  */
 export function unblockedOutput(descriptor: number): Output | undefined {
   const opened = openAgain(descriptor);

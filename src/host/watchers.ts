@@ -99,7 +99,9 @@ export function createPathWatcher(mounts: MountWatcher, lookEvery = 2000): Files
   };
 }
 
-/** findmnt does not say when it has begun to listen: a change in that gap is found by telling anyway after these delays. */
+/**
+ * findmnt does not say when it has begun to listen: a change in that gap is found by telling anyway after these delays.
+ */
 const tellAnywayAfter = [1000, 4000];
 /** Without findmnt, or when it dies: so often it is tried again, and paths are looked at as if a mount had changed. */
 const startAgainAfter = 2000;

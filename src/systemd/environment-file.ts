@@ -1,4 +1,4 @@
-/** The settings of a daemon in /etc/default (Debian, Ubuntu) or /etc/sysconfig, as systemd reads an EnvironmentFile=. */
+/** The settings of a daemon in /etc/default (Debian, Ubuntu) or /etc/sysconfig, read like an EnvironmentFile=. */
 import type { Files } from '../ports.ts';
 
 export interface DaemonSettings {
@@ -33,7 +33,9 @@ function valueOf(quoted: string, rest: string): string {
   return unquoted.join('') + unescaped(rest).trimEnd();
 }
 
-/** A backslash before a line end continues the line. In double quotes it stays before all but the `special` characters. */
+/**
+ * A backslash before a line end continues the line. In double quotes it stays before all but the `special` characters.
+ */
 function unescaped(text: string, special?: string): string {
   return text.replace(/\\([^])/g, (both, next: string) => {
     if (next === '\n') return '';

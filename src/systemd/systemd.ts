@@ -92,11 +92,11 @@ export interface Systemd {
    */
   expectStarts(units: readonly string[]): void;
   /**
-   * Requests a start in job mode `fail`; resolves as soon as systemd has queued the job. While the bus is away the request waits: it is not
-   * sent once `signal` has fired, and rejects with its reason.
+   * Requests a start in job mode `fail`; resolves as soon as systemd has queued the job. While the bus is away the
+   * request waits: it is not sent once `signal` has fired, and rejects with its reason.
    */
   start(unit: string, signal?: AbortSignal): Promise<JobRequest>;
-  /** The current job of a unit, which another start may have made. A job that has already ended is reported as `lost`. */
+  /** The current job of a unit, which another start may have made. One that has already ended is `lost`. */
   follow(unit: string): Promise<Job>;
   /** Requests a stop in job mode `fail`. */
   stop(unit: string): Promise<JobRequest>;
@@ -127,7 +127,10 @@ export function isDevice({ name }: UnitState): boolean {
   return name.endsWith('.device');
 }
 
-/** In the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart` and similar states on the way. */
+/**
+ * In the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart` and similar states on the
+ * way.
+ */
 export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean {
   return subState.startsWith('auto-restart') || subState.endsWith('-before-auto-restart');
 }

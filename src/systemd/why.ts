@@ -1,6 +1,6 @@
 /**
- * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere else.
- * A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
+ * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere
+ * else. A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
  */
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
@@ -273,8 +273,8 @@ export function whyKeptByKernel(condition: UnitCondition): WhyDown {
 }
 
 /**
- * The conditions and asserts that kept it from starting: `ConditionPathExists=/etc/x`. Empty when none did. After a daemon-reload
- * systemd no longer knows which of them it was, so all possible ones are named.
+ * The conditions and asserts that kept it from starting: `ConditionPathExists=/etc/x`. Empty when none did. After a
+ * daemon-reload systemd no longer knows which of them it was, so all possible ones are named.
  */
 export function unmetConditions(unit: UnitFacts): string {
   const asked = [
@@ -308,8 +308,8 @@ export interface JobInTheWay {
 }
 
 /**
- * Which job a TransactionIsDestructive is about: only systemd's message tells, since 239 in the words of 252 and 257. Undefined: another
- * refusal, or other words.
+ * Which job a TransactionIsDestructive is about: only systemd's message tells, since 239 in the words of 252 and 257.
+ * Undefined: another refusal, or other words.
  */
 export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefined {
   if (error !== 'TransactionIsDestructive') return undefined;
