@@ -1,9 +1,8 @@
 /** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
 import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
-import { unmetKernelCondition } from '../systemd/kernel-command-line.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
-import { whyKeptByKernel } from '../systemd/why.ts';
+import { unmetKernelCondition, whyKeptByKernel } from '../systemd/why.ts';
 import { stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
 import { clauses, endsWell, listing, seeMissing, type Ending, type Inquiry } from './ending.ts';
 import { heldAsDisabled, openGate } from './gate.ts';

@@ -11,10 +11,9 @@ import {
 } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits, unitsUnderTheCluster } from '../config/plan.ts';
 import type { Finding } from '../messages/findings.ts';
-import { unmetKernelCondition } from '../systemd/kernel-command-line.ts';
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import { isUnitName, typed } from '../systemd/unit-name.ts';
-import { whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
+import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
 import { clusterProvides } from './cluster-provides.ts';
 import { collect, factsOfThoseDown, startersOf, stopsAfter, walk, waysFrom, type Sight, type Ways } from './sight.ts';
 

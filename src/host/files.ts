@@ -5,7 +5,7 @@ import * as fs from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Files, FileType, Space } from '../ports.ts';
-import { hasCode, isAbsence, seenPath } from './node-view.ts';
+import { codeOf, isAbsence, seenPath } from './node-view.ts';
 import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
@@ -43,7 +43,7 @@ export const hostFiles: Files = {
   remove: path => fs.rm(path, { force: true }),
   removeFolder: path =>
     fs.rmdir(path).catch((error: unknown) => {
-      if (!isAbsence(error) && !hasCode(error, 'ENOTEMPTY') && !hasCode(error, 'EEXIST')) throw error;
+      if (!isAbsence(error) && !['ENOTEMPTY', 'EEXIST'].includes(codeOf(error))) throw error;
     }),
   syncFolder: path => unlessAbsent(() => syncFolder(path)),
 };

@@ -62,7 +62,3 @@ export function isAbsence(error: unknown): boolean {
 export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : '';
 }
-
-export function hasCode(error: unknown, code: string): boolean {
-  return codeOf(error) === code;
-}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failureOf } from '../../src/host/network-reason.ts';
+import { failureOf } from '../../src/host/network.ts';
 import type { Observation } from '../../src/kinds/condition.ts';
 import { echo } from '../../src/kinds/network.ts';
 import { unlessBlind } from '../../src/kinds/registry.ts';

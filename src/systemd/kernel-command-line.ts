@@ -1,1 +1,0 @@
-export { unmetKernelCondition } from './why.ts';
