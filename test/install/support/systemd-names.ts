@@ -30,6 +30,7 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
   },
   ProtectProc: { since: 247, without: 'muster sees the processes of other users in /proc' },
   OnSuccess: { since: 249, without: 'nothing is missing, because docs/install.md only advises against it' },
+  Upholds: { since: 249, without: 'nothing is missing, because docs/design.md only says why muster does not use it' },
 };
 
 /** These are no directives, but answers of `systemctl show`. */
