@@ -119,3 +119,9 @@ function pacemakerWith(nodes: readonly string[]) {
   const ports: Partial<Ports> = { clock, commands, files };
   return { readiness: pacemakerReadiness(ports as Ports), clock, commands, files };
 }
+
+test('a node does not count as online because another one is', () => {
+  const nodes = '<nodes><node name="n2" online="true"/><node name="n1" online="false"/></nodes>';
+  expect(look(dc + nodes)).toMatchObject({ status: 'unmet', why: 'offline' });
+  expect(look(dc + nodes, 'n3')).toMatchObject({ status: 'unmet', why: 'not-listed' });
+});
