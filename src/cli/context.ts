@@ -1,6 +1,6 @@
 /** What the verbs work with: the console, the machine, and one call of a verb on them. */
 import { exitCodeOf } from '../engine/ending.ts';
-import type { Trigger } from '../engine/event.ts';
+import type { Identity } from '../engine/event.ts';
 import { Stop, Stopped } from '../engine/context.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -54,14 +54,6 @@ export interface System {
   stopOnSignals(stop: Stop, onHangup?: () => void): void;
   /** SIGTSTP (Ctrl-Z) does nothing but call `refused`, until the function that is returned is called. */
   refuseSuspend(refused: () => void): () => void;
-}
-
-export interface Identity {
-  readonly host: string;
-  readonly bootId: string;
-  readonly trigger: Trigger;
-  readonly pid: number;
-  readonly version: string;
 }
 
 export type Lock = { readonly acquired: true; release(): void } | { readonly acquired: false; readonly holder: string };

@@ -1,6 +1,14 @@
 /** The files that `muster install` writes: the program, the stop order, and the drop-ins of the daemons. */
 import { conditionPath, dropInOf, linksOf, startsFolder, startsTarget } from '../cluster/enabled.ts';
-import { corosync, lastOfTheCluster, pacemaker, pacemakerRemote, qdevice, stopOrderPath } from '../cluster/units.ts';
+import {
+  corosync,
+  lastOfTheCluster,
+  pacemaker,
+  pacemakerRemote,
+  pcsd,
+  qdevice,
+  stopOrderPath,
+} from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { collect, look, type Sight } from '../findings/sight.ts';
@@ -113,7 +121,6 @@ const stays = '[Unit]\nIgnoreOnIsolate=yes\n';
 // `systemctl rescue` and `systemctl emergency` stop that target, and must still stop the cluster.
 const staysUntilRepair = `${stays}PartOf=multi-user.target\n`;
 const watchdogs: Record<string, string> = { [corosync]: 'sbd.service', [pacemakerRemote]: 'sbd_remote.service' };
-export const pcsd = 'pcsd.service';
 
 /** Units that muster starts if they are enabled; pacemaker is last. pcsd starts by itself. */
 export function startedByMuster({ services }: Pick<Config, 'services'>): string[] {

@@ -15,7 +15,7 @@
  * hand is removed: first its units, so that those of the package take effect, and then its program.
  */
 import { conditionPath, startsFolder, startsTarget } from '../cluster/enabled.ts';
-import { lastOfTheCluster } from '../cluster/units.ts';
+import { lastOfTheCluster, pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { checkVersions } from '../findings/programs.ts';
@@ -27,7 +27,6 @@ import { example } from './embedded.ts';
 import {
   condition,
   linksOnDisk,
-  pcsd,
   presetPath,
   programFiles,
   pulledInBy,

@@ -5,11 +5,11 @@
  * starts corosync alone.
  */
 import { conditionPath, startsTarget } from '../cluster/enabled.ts';
-import { lastOfTheCluster } from '../cluster/units.ts';
+import { lastOfTheCluster, pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { CommandResult } from '../ports.ts';
 import { byHand, unitName } from './layout.ts';
-import { condition, linksOnDisk, pcsd, redirections, startedByMuster, targetStep } from './files.ts';
+import { condition, linksOnDisk, redirections, startedByMuster, targetStep } from './files.ts';
 import { planFile, readRecord, recordSteps, runSteps, stepsOf, writeRecord, type InstallContext } from './steps.ts';
 
 type Offline = Pick<InstallContext, 'files' | 'commands' | 'say'>;

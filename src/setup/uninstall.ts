@@ -4,13 +4,13 @@
  * run can be repeated.
  */
 import { conditionPath, linksOf, startsFolder, startsTarget } from '../cluster/enabled.ts';
-import { corosync, lastOfTheCluster, pacemaker, stopOrderFolder } from '../cluster/units.ts';
+import { corosync, lastOfTheCluster, pacemaker, pcsd, stopOrderFolder } from '../cluster/units.ts';
 import { lastValidPath } from '../config/load-config.ts';
 import { guardFiles, guardFolder, guardUnit } from '../engine/guard.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { byHand, recordPath, replacedFolder, unitName } from './layout.ts';
-import { pcsd, presetPath, pulledInBy, redirectedBy, targetPath, unrecorded } from './files.ts';
+import { presetPath, pulledInBy, redirectedBy, targetPath, unrecorded } from './files.ts';
 import type { FileChange, FileRecord, InstallContext, InstallRecord, Step } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, stepsOf, unitStep } from './steps.ts';
 
