@@ -185,7 +185,9 @@ describe('muster init on a node with sbd, virtual machines, containers and SAP',
     // A container has no disks, so files stand in for them.
     await node.write('/etc/default/sbd', 'SBD_DEVICE="/srv/sbd1;/srv/sbd2;/srv/sbd3"\n');
     for (const disk of ['/srv/sbd1', '/srv/sbd2', '/srv/sbd3']) await node.write(disk, '');
-    await node.write('/etc/fstab', '/var/lib /usr/sap/trans none bind,_netdev 0 0\n');
+    // It comes as late as a real network mount. systemd takes it for local until mount has recorded `_netdev`, and
+    // forgets a job of local-fs.target that waits for it in that instant.
+    await node.write('/etc/fstab', '/var/lib /usr/sap/trans none bind,_netdev,x-systemd.after=local-fs.target 0 0\n');
     await node.write('/etc/multipath/wwids', '/3600a0980/\n');
     await node.write('/etc/systemd/system/sbd.service', `${runs}[Install]\nRequiredBy=corosync.service\n`);
     await node.write(
