@@ -156,9 +156,10 @@ export class LabNode {
   async waitForBoot(timeout = 60_000): Promise<string> {
     const { stdout, timedOut } = await this.exec(['systemctl', 'is-system-running', '--wait'], { timeout });
     const state = stdout.trim();
-    if (!['running', 'degraded'].includes(state))
-      throw new Error(`${this.name} has not booted${timedOut ? ` after ${timeout} ms` : ''}: ${state}`);
-    return state;
+    if (['running', 'degraded'].includes(state)) return state;
+    const jobs = await this.exec(['systemctl', 'list-jobs', '--no-pager']);
+    const journal = (await this.journal().catch(String)).slice(-4_000);
+    throw new Error(`${this.name} has not booted${timedOut ? ' in time' : `: ${state}`}\n${jobs.stdout}\n${journal}`);
   }
 
   /** The messages of a unit in this boot, or of the whole boot; times are seconds on the monotonic clock. */
