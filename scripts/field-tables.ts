@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { commonFields, pollingFields } from '../src/config/fields.ts';
 import { fileSchema, type JsonSchema } from './json-schema.ts';
-import { kinds } from '../src/kinds/registry.ts';
+import { kinds } from '../src/kinds/spec.ts';
 
 export const pages = ['docs/file.md', 'docs/prerequisites.md'] as const;
 const table = /<!-- ([\w ]+): written by scripts\/field-tables\.ts -->\n.*?<!-- end -->/gs;

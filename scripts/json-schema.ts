@@ -4,7 +4,7 @@
  */
 import * as z from 'zod/mini';
 import type { Kind } from '../src/kinds/condition.ts';
-import { kinds as registry } from '../src/kinds/registry.ts';
+import { kinds as allKinds } from '../src/kinds/spec.ts';
 import { writeDuration } from '../src/lib/duration.ts';
 import { noteOf } from '../src/lib/schema.ts';
 import {
@@ -32,7 +32,7 @@ interface ObjectSchema extends JsonSchema {
 const draft = 'draft-07';
 const draftAddress = 'http://json-schema.org/draft-07/schema#';
 
-export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = registry): JsonSchema {
+export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {
   const all = Object.values(kinds);
   const prerequisiteKinds = all.filter(({ onlyReady = false }) => !onlyReady);
   const top = objectSchema(topFields);

@@ -8,7 +8,7 @@ import {
   type OptionDefinition,
   type VerbDefinition,
 } from '../src/cli/verbs.ts';
-import { kinds } from '../src/kinds/registry.ts';
+import { kinds } from '../src/kinds/spec.ts';
 import { durationPattern } from '../src/lib/duration.ts';
 import { fileSchema, type JsonSchema } from './json-schema.ts';
 

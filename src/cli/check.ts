@@ -1,7 +1,7 @@
 import type { Prerequisite } from '../config/config.ts';
 import { prerequisiteFindings } from '../findings/findings.ts';
 import { withHint } from '../kinds/condition.ts';
-import { conditionOf, describeSpec } from '../kinds/registry.ts';
+import { conditionOf, describeSpec } from '../kinds/spec.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/status.ts';
 import type { Call } from './context.ts';

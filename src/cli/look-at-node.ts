@@ -7,7 +7,7 @@ import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { isFull } from '../findings/space.ts';
-import { conditionOf } from '../kinds/registry.ts';
+import { conditionOf } from '../kinds/spec.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';

@@ -7,7 +7,7 @@ import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
 import { unitTimeouts } from '../findings/delays.ts';
 import { findingsByHand } from '../findings/findings.ts';
-import { look } from '../findings/sight.ts';
+import { look } from '../findings/node-facts.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { planDocument, planDot, renderPlan } from '../report/plan.ts';
@@ -170,9 +170,9 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
   return call.withPortsToLook(async ports => {
     if (fix) await applyStopOrder(config, installContext(call, ports, call.say)).catch(throwInWords);
     return call.interruptible(async signal => {
-      const sight = look(config, ports, { signal });
-      const finding = findingsByHand(sight, ports.commands, signal);
-      const [found, timeouts] = await Promise.all([finding, unitTimeouts(sight).catch(() => undefined)]);
+      const node = look(config, ports, { signal });
+      const finding = findingsByHand(node, ports.commands, signal);
+      const [found, timeouts] = await Promise.all([finding, unitTimeouts(node).catch(() => undefined)]);
       signal.throwIfAborted();
       const ok = found.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
       call.print(planRun(config, timeouts), {

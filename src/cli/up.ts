@@ -12,7 +12,7 @@ import { run } from '../engine/run.ts';
 import { apply, initialState } from '../engine/state.ts';
 import { unitTimeouts } from '../findings/delays.ts';
 import { findings } from '../findings/findings.ts';
-import { look } from '../findings/sight.ts';
+import { look } from '../findings/node-facts.ts';
 import { oneAtATime, timedOut } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { count, joinNames } from '../lib/words.ts';
@@ -118,9 +118,9 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     },
     findings: async known => {
       // Ask only now, so that this does not delay the start.
-      const sight = look(config, ports, { known });
-      if (status) limits = await unitTimeouts(sight).catch(() => noneKnown);
-      return [file.finding, recovered, ...(await findings(sight))].filter(finding => finding !== undefined);
+      const node = look(config, ports, { known });
+      if (status) limits = await unitTimeouts(node).catch(() => noneKnown);
+      return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
     },
   }).finally(() => over.abort(new Error('the run is over')));
   await Promise.all([progress.close(), status?.close(), stateFile?.close()]);

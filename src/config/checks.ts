@@ -1,6 +1,6 @@
 /** Checks across the entries of all files. */
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
-import { leavesOf } from '../kinds/registry.ts';
+import { leavesOf } from '../kinds/spec.ts';
 import { writeDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
 import { nearest } from '../lib/nearest.ts';

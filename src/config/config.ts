@@ -1,6 +1,6 @@
 /** The prerequisites file once read: frozen, complete, valid. Every default has been filled in; nothing downstream asks again. */
 import type { Polling } from '../kinds/condition.ts';
-import type { ConditionSpec } from '../kinds/registry.ts';
+import type { ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 export interface Config {

@@ -1,6 +1,6 @@
 /** What a run will do, in which order, and how long each part can take. Pure. */
 import { behindTheCluster, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { describeSpec, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { layersOf, namesOf, type Chain } from '../lib/graph.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';

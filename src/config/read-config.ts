@@ -1,7 +1,7 @@
 /** Texts to one valid, frozen Config, or all problems with their place. Pure. */
 import { isMap } from 'yaml';
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
-import { kinds as registry, type ConditionSpec } from '../kinds/registry.ts';
+import { kinds as allKinds, type ConditionSpec } from '../kinds/spec.ts';
 import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
 import type { Diagnostic } from './diagnostic.ts';
@@ -26,7 +26,7 @@ export interface Surroundings {
 /** The first text is the file itself, the others are drop-ins in the order in which they win. */
 export function readConfig(
   texts: readonly SourceText[],
-  kinds: KindTable = registry,
+  kinds: KindTable = allKinds,
   surroundings: Surroundings = { quorumDevice: false, pcsd: true },
 ): ReadResult {
   const sources = texts.map(text => new Source(text));

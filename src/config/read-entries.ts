@@ -1,7 +1,7 @@
 /** The entries of `prerequisites` and `services`, each with its kind. Null stands for a value reported as wrong. */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { Kind } from '../kinds/condition.ts';
-import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
+import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
@@ -270,7 +270,7 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
   const settings = validate(kind.schema, map, source, { only: key => own.includes(key) });
   const parts = kind.parts && readParts(kind.parts, map, { ...scope, depth: depth + 1 });
   if (settings === null || parts === null || unknown.length > 0) return null;
-  // The key and the settings come from the same line of the registry, which TypeScript cannot see through a table.
+  // The key and the settings come from the same kind, which TypeScript cannot see through a table.
   return { kind: kind.key, settings: parts ? { ...settings, parts } : settings } as ConditionSpec;
 }
 

@@ -1,7 +1,7 @@
 /** A YAML node against a schema: its value, or each of zod's issues as a sentence with its place and advice. */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type * as z from 'zod/mini';
-import { kinds } from '../kinds/registry.ts';
+import { kinds } from '../kinds/spec.ts';
 import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';

@@ -2,7 +2,7 @@
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import type { Condition, Polling } from '../kinds/condition.ts';
-import { conditionOf, type ConditionSpec } from '../kinds/registry.ts';
+import { conditionOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { hasWaitForAll, notQuorate, quorumLook } from '../services/corosync.ts';

@@ -1,5 +1,5 @@
 /**
- * A run of muster: its set-up, and all that follows its verdict. proceed.ts leads to that verdict through wait.ts,
+ * A run of muster: its set-up, and all that follows its verdict. bring-up.ts leads to that verdict through wait.ts,
  * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
  */
 import { SystemdError } from '../systemd/systemd.ts';
@@ -19,7 +19,7 @@ import { clauses, endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, listing, 
 import { wayOut, type EventSink } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
-import { proceed } from './proceed.ts';
+import { bringUp } from './bring-up.ts';
 import { Publisher } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
@@ -86,7 +86,7 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, over: AbortS
 
 async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Ending> {
   const { emit, done } = context;
-  const verdict = await proceed(context, inquiry).catch((error: unknown) => endingOf(context, error));
+  const verdict = await bringUp(context, inquiry).catch((error: unknown) => endingOf(context, error));
   context.orders.accept([]);
   const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, verdict);
   const cause = context.dryRun ? 'dry-run' : ending.outcome === 'interrupted' ? 'stopped' : 'outcome';

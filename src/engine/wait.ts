@@ -5,7 +5,7 @@
 import { corosync } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
-import { describeSpec } from '../kinds/registry.ts';
+import { describeSpec } from '../kinds/spec.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed } from '../lib/words.ts';
 import { isUp } from '../systemd/systemd.ts';

@@ -3,28 +3,28 @@ import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { corosync, pacemaker, pcsd } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
-import { describeSpec, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Finding } from '../messages/findings.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { isUnitName, mountUnitName, typed } from '../systemd/unit-name.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from './cluster-provides.ts';
-import { collect, factsOfThoseDown, startersOf, type Sight } from './sight.ts';
+import { collect, factsOfThoseDown, startersOf, type NodeFacts } from './node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 
 /** Prerequisites that need the running cluster: resources in the CIB on disk, and units that start with its daemons. */
-export async function checkCircular(sight: Sight): Promise<Finding[]> {
-  const [together, cib] = await Promise.all([startedTogether(sight), readCib(sight.files)]);
-  const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(sight.files) : [];
+export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
+  const [together, cib] = await Promise.all([startedTogether(node), readCib(node.files)]);
+  const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
   const provided = clusterProvides(cib, drbd);
-  const behind = behindTheGate(sight.config);
+  const behind = behindTheGate(node.config);
   const circlesIn = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
     if (spec.kind === 'not') return [];
     const parts = partsOf(spec);
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
     if (parts.length > 0) return collect(parts, part => circlesIn(name, part, needsEach));
-    if (await waitsForLaterPcsd(spec, sight)) {
+    if (await waitsForLaterPcsd(spec, node)) {
       const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
       return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
     }
@@ -32,7 +32,7 @@ export async function checkCircular(sight: Sight): Promise<Finding[]> {
     const here = provided.find(one => isProvidedHere(spec, one));
     const host = canonicalAddress(serverOf(spec)?.host ?? mainSetting(spec)) ?? '';
     const by = (here ?? provided.find(({ addresses }) => addresses.includes(host)))?.by;
-    if (!by || (here && (await systemdStarts(spec, sight)))) return [];
+    if (!by || (here && (await systemdStarts(spec, node)))) return [];
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here
       ? `${describeSpec(spec)}, which only ${provides}. ${neverMet}`
@@ -40,7 +40,7 @@ export async function checkCircular(sight: Sight): Promise<Finding[]> {
     const advice = `or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`;
     return circle(name, needed && here !== undefined, what, advice);
   };
-  const awaited = sight.config.prerequisites.filter(({ name }) => !behind.has(name));
+  const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
   return [...together, ...(await collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required)))];
 }
 
@@ -60,10 +60,10 @@ function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {
 }
 
 /** True if systemd starts this unit at boot. Then it is up before the cluster, and nothing is circular. */
-async function systemdStarts({ kind, settings }: ConditionSpec, sight: Sight): Promise<boolean> {
+async function systemdStarts({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
   const mount = kind === 'mount' ? mountUnitName(settings.mount) : undefined;
   const unit = kind === 'unit' ? settings.unit : mount;
-  return unit !== undefined && startersOf(await sight.unit(unit)).length > 0;
+  return unit !== undefined && startersOf(await node.unit(unit)).length > 0;
 }
 
 function serverOf({ kind, settings }: ConditionSpec): { readonly host: string; readonly port: number } | undefined {
@@ -78,17 +78,17 @@ function mainSetting({ kind, settings }: ConditionSpec): string {
   return typeof value === 'string' ? value : '';
 }
 
-async function waitsForLaterPcsd(spec: ConditionSpec, sight: Sight): Promise<boolean> {
-  if (!sight.services.includes(pcsd) || !(await isOwnPcsd(spec, sight))) return false;
+async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<boolean> {
+  if (!node.services.includes(pcsd) || !(await isOwnPcsd(spec, node))) return false;
   // pcsd and pcsd-ruby pull each other in, which starts neither at boot.
   const helper = 'pcsd-ruby.service';
-  const starters = startersOf(await sight.unit(pcsd));
-  if (starters.includes(helper)) starters.push(...startersOf(await sight.unit(helper)));
-  return starters.every(unit => unit === helper || sight.services.includes(unit));
+  const starters = startersOf(await node.unit(pcsd));
+  if (starters.includes(helper)) starters.push(...startersOf(await node.unit(helper)));
+  return starters.every(unit => unit === helper || node.services.includes(unit));
 }
 
 /** Recognises a wait for the socket or port of this node's pcsd. A wait for its unit is a `deadlock`. */
-async function isOwnPcsd(spec: ConditionSpec, { files }: Sight): Promise<boolean> {
+async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
   if (spec.kind === 'unix') return /^(\/var)?\/run\/pcsd\.socket$/.test(spec.settings.unix);
   const server = serverOf(spec);
   if (!server) return false;
@@ -100,19 +100,19 @@ async function isOwnPcsd(spec: ConditionSpec, { files }: Sight): Promise<boolean
 }
 
 /** Units such as sbd, which start only together with a daemon that muster starts. */
-async function startedTogether(sight: Sight): Promise<Finding[]> {
-  const daemons = [...sight.services, corosync, pacemaker];
-  const behind = behindTheGate(sight.config);
-  const prerequisites = prerequisiteUnits(sight.config);
+async function startedTogether(node: NodeFacts): Promise<Finding[]> {
+  const daemons = [...node.services, corosync, pacemaker];
+  const behind = behindTheGate(node.config);
+  const prerequisites = prerequisiteUnits(node.config);
   if (prerequisites.length === 0) return [];
   const names = prerequisites.map(({ unit }) => unit);
-  const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, sight), ...daemons.map(sight.unit)]);
+  const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
   // There may be many prerequisites that are up, so only those that a daemon pulls in are checked further.
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
   return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative }) => {
     if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
-    const starters = [...new Set(startersOf(await sight.unit(unit)))];
+    const starters = [...new Set(startersOf(await node.unit(unit)))];
     if (starters[0] === undefined || !starters.every(each => daemons.includes(each))) return [];
     const what = `${unit}, which starts only together with ${starters.join(' and ')}. ${neverMet}`;
     const advice = `because systemd starts ${unit} when muster starts ${starters[0]}`;
@@ -121,9 +121,9 @@ async function startedTogether(sight: Sight): Promise<Finding[]> {
 }
 
 /** Units that are resources of the cluster, and that systemd starts at boot as well. */
-export async function checkResourceUnits(sight: Sight): Promise<Finding[]> {
-  return collect(clusterProvides(await readCib(sight.files)), async ({ by, units: [unit = ''] }) => {
-    if (!isUnitName(unit) || (await sight.unit(unit)).unitFileState !== 'enabled') return [];
+export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
+  return collect(clusterProvides(await readCib(node.files)), async ({ by, units: [unit = ''] }) => {
+    if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];
     const effect = by.isCloned ? 'before the resources that it needs' : 'on two nodes at once';
     const message = `${unit} is enabled, but the cluster resource ${by.id} (${by.agent}) starts it too. After a boot it may run ${effect}`;
     const remedy = `leave its start to the cluster: systemctl disable ${typed(unit)}`;

@@ -19,10 +19,10 @@ import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { Sight } from './sight.ts';
+import type { NodeFacts } from './node-facts.ts';
 
 /** corosync accepts a file without a quorum provider, but pacemaker's controller exits again and again. */
-export async function checkQuorumProvider({ services, files }: Sight): Promise<Finding[]> {
+export async function checkQuorumProvider({ services, files }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(corosync) || !services.includes(pacemaker)) return [];
   const conf = await readCorosyncConf(files);
   if (conf === undefined || quorumOptions(conf).provider === 'corosync_votequorum') return [];
@@ -36,9 +36,9 @@ export async function checkQuorumProvider({ services, files }: Sight): Promise<F
  * With wait_for_all, a node has no quorum until it has seen all others. `requireQuorum` then lets the first node fail,
  * and `attempts` or `onFailure: stop` ask muster to stop a healthy node.
  */
-export async function checkRequireQuorum(sight: Sight): Promise<Finding[]> {
-  const { requireQuorum, attempts, onFailure } = sight.config.stack;
-  if (!requireQuorum || !(await sight.quorum()).waitForAll) return [];
+export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
+  const { requireQuorum, attempts, onFailure } = node.config.stack;
+  if (!requireQuorum || !(await node.quorum()).waitForAll) return [];
   const wouldStop = attempts > 1 || onFailure === 'stop';
   const leads = wouldStop
     ? 'muster does not restart it for that, whatever attempts: and onFailure: say'
@@ -49,10 +49,10 @@ export async function checkRequireQuorum(sight: Sight): Promise<Finding[]> {
 }
 
 /** corosync.conf and `services:` must agree on whether there is a quorum device. */
-export async function checkQuorumDevice(sight: Sight): Promise<Finding[]> {
-  if (!sight.services.includes(corosync)) return [];
-  const { hasDevice } = await sight.quorum();
-  if (hasDevice === sight.services.includes(qdevice)) return [];
+export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
+  if (!node.services.includes(corosync)) return [];
+  const { hasDevice } = await node.quorum();
+  if (hasDevice === node.services.includes(qdevice)) return [];
   const message = hasDevice
     ? 'corosync.conf has a quorum device, but services: lacks corosync-qdevice. Without the vote of the device, this node loses quorum sooner'
     : 'services: has corosync-qdevice, but corosync.conf has no quorum device, so corosync-qdevice exits at once';
@@ -63,11 +63,13 @@ export async function checkQuorumDevice(sight: Sight): Promise<Finding[]> {
 }
 
 /** Debian's corosync package installs a corosync.conf with a loopback address, which no other node can reach. */
-export async function checkRingLoopback({ services, files }: Sight): Promise<Finding[]> {
+export async function checkRingLoopback({ services, files }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(corosync)) return [];
   const isLoopback = (address: string) => /^(127\.\d+\.\d+\.\d+|::1|localhost)$/i.test(address);
   const nodes = clusterNodes((await readCorosyncConf(files)) ?? '');
-  const addresses = nodes.flatMap(node => node.addresses.filter(isLoopback).map(each => `${each} (${node.name})`));
+  const addresses = nodes.flatMap(member =>
+    member.addresses.filter(isLoopback).map(each => `${each} (${member.name})`),
+  );
   if (addresses.length > 0) {
     const message = `corosync.conf has the ring address ${shortList(addresses)}, which no other node can reach. This looks like the sample file of the package`;
     const remedy =
@@ -77,7 +79,7 @@ export async function checkRingLoopback({ services, files }: Sight): Promise<Fin
   // A cluster of one node needs no other address.
   if (nodes.length < 2) return [];
   const hosts = ((await files.read('/etc/hosts')) ?? '').toLowerCase();
-  const names = nodes.flatMap(node => node.addresses);
+  const names = nodes.flatMap(member => member.addresses);
   return names.flatMap(name => {
     const address = addressesInHosts(name.toLowerCase(), hosts).find(isLoopback);
     if (address === undefined) return [];
@@ -102,10 +104,10 @@ const atOnce = 8;
 type Answer = { readonly peer: string; readonly conf: string } | { readonly problem: string };
 
 /** Compares corosync.conf with that of all nodes that pcs can ask. pcs 0.11 and 0.12 compare nothing themselves. */
-export async function checkPeers(sight: Sight, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
-  const own = await sight.files.read(usualConf);
+export async function checkPeers(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
+  const own = await node.files.read(usualConf);
   if (own === undefined) return [];
-  const left = (await peersOf(own, sight)).entries();
+  const left = (await peersOf(own, node)).entries();
   const answers: Answer[] = [];
   const askOnAndOn = async () => {
     for (const [i, peer] of left) answers[i] = await ask(peer, commands, signal);
@@ -128,13 +130,13 @@ export async function checkPeers(sight: Sight, commands: Commands, signal: Abort
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
 }
 
-async function peersOf(own: string, { files }: Sight): Promise<string[]> {
+async function peersOf(own: string, { files }: NodeFacts): Promise<string[]> {
   const text = await files.read(knownHostsPath);
   if (text === undefined || (await hasOnlyCrmsh(files))) return [];
   const known = knownHosts(text);
   const nodes = clusterNodes(own);
   const itself = nodeNamed((await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '', nodes);
-  return nodes.filter(node => node !== itself && Object.hasOwn(known, node.name)).map(({ name }) => name);
+  return nodes.filter(member => member !== itself && Object.hasOwn(known, member.name)).map(({ name }) => name);
 }
 
 function knownHosts(text: string): Readonly<Record<string, unknown>> {
@@ -168,11 +170,11 @@ const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/coros
  * over, quorate nodes fence every node that they have not seen. Also checks that pacemaker has more time than that to
  * become ready.
  */
-export async function checkFencing(sight: Sight): Promise<Finding[]> {
-  const { config } = sight;
+export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
+  const { config } = node;
   const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
   if (readyTimeout === undefined) return [];
-  const [{ nodes, waitForAll }, cib] = await Promise.all([sight.quorum(), readCib(sight.files)]);
+  const [{ nodes, waitForAll }, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
   if (cib === undefined) return [];
   const deadTime = pacemakerTime(cib.options.get('dc-deadtime') ?? '') ?? defaultDeadTime;
   const found: Finding[] = [];
@@ -206,15 +208,15 @@ export function isFencingOn({ options }: Cib): boolean {
 }
 
 /** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. */
-export async function checkSbd(sight: Sight): Promise<Finding[]> {
-  const isRemote = sight.services.includes(pacemakerRemote);
+export async function checkSbd(node: NodeFacts): Promise<Finding[]> {
+  const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
-  const { unitFileState, loadState, before } = await sight.unit(unit);
+  const { unitFileState, loadState, before } = await node.unit(unit);
   if (loadState !== 'loaded' || unitFileState !== 'enabled') return [];
-  const { file: place = '', values } = await daemonSettings('sbd', sight.files);
+  const { file: place = '', values } = await daemonSettings('sbd', node.files);
   const delay = delayOf(values);
   if (delay === undefined || delay === 0) return [];
-  const limit = (await sight.settings(unit))?.timeoutStartMs ?? Infinity;
+  const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
   const waits = `sbd waits ${formatDuration(delay)} before it starts (SBD_DELAY_START in ${place})`;
   if (delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
@@ -222,8 +224,8 @@ export async function checkSbd(sight: Sight): Promise<Finding[]> {
     return [{ code: 'timeouts', severity: 'error', message, remedy }];
   }
   // A remote node does not vote, and neither does a corosync that waits for sbd.
-  if (isRemote || before.includes(corosync) || (await sight.order(corosync, 'after')).includes(unit)) return [];
-  const { waitForAll } = await sight.quorum();
+  if (isRemote || before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return [];
+  const { waitForAll } = await node.quorum();
   const [danger, andWait] = waitForAll ? ['', ''] : [', so this node may be fenced', `, and ${addWaitForAll}`];
   const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
   // A virtual machine may be back before its peers know that it was fenced. There, crmsh sets the delay and checks it.
@@ -243,17 +245,17 @@ function delayOf(settings: ReadonlyMap<string, string>): Milliseconds | undefine
 }
 
 /** Without a disk, sbd depends on the quorum, which a quorum device can delay by its `sync_timeout`. */
-export async function checkSbdQuorum(sight: Sight): Promise<Finding[]> {
-  const { deviceTimeout } = await sight.quorum();
-  const { unitFileState, loadState } = await sight.unit('sbd.service');
+export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
+  const { deviceTimeout } = await node.quorum();
+  const { unitFileState, loadState } = await node.unit('sbd.service');
   if (deviceTimeout === undefined || loadState !== 'loaded' || unitFileState !== 'enabled') return [];
-  const { file, values: settings } = await daemonSettings('sbd', sight.files);
+  const { file, values: settings } = await daemonSettings('sbd', node.files);
   if (file === undefined || settings.has('SBD_DEVICE')) return [];
   const watchdog = pacemakerTime(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultWatchdogTimeout;
   if (deviceTimeout <= watchdog) return [];
   const enough = Math.ceil(deviceTimeout / 1000) + 5;
   // pacemaker ends for good if its time is shorter than that of sbd. Without one, or below 0, nothing must be raised.
-  const options = (await readCib(sight.files))?.options;
+  const options = (await readCib(node.files))?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
   const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
   const raiseFirst = isShort ? `first run: crm_attribute --name ${name} --update ${2 * enough}; then ` : '';
@@ -263,9 +265,9 @@ export async function checkSbdQuorum(sight: Sight): Promise<Finding[]> {
 }
 
 /** `rejoin:` needs the guard unit, which records how the cluster went down. */
-export async function checkGuard({ config, ...sight }: Sight): Promise<Finding[]> {
+export async function checkGuard({ config, ...node }: NodeFacts): Promise<Finding[]> {
   if (!usesGuard(config.rejoin)) return [];
-  const { loadState, unitFileState } = await sight.unit(guardUnit);
+  const { loadState, unitFileState } = await node.unit(guardUnit);
   if (loadState === 'loaded' && unitFileState.startsWith('enabled')) return [];
   const notLoaded = loadState === 'not-found' ? 'not installed' : loadState;
   const state = loadState === 'loaded' ? unitFileState || 'not enabled' : notLoaded;
@@ -276,9 +278,9 @@ export async function checkGuard({ config, ...sight }: Sight): Promise<Finding[]
 }
 
 /** The guard starts with corosync, so it misses a cluster that ran before `muster install`. A run starts it. */
-export async function checkGuardWatches(sight: Sight): Promise<Finding[]> {
-  if (sight.config.rejoin.pause === 0) return [];
-  const [guard, ring] = await Promise.all([sight.unit(guardUnit), sight.unit(corosync)]);
+export async function checkGuardWatches(node: NodeFacts): Promise<Finding[]> {
+  if (node.config.rejoin.pause === 0) return [];
+  const [guard, ring] = await Promise.all([node.unit(guardUnit), node.unit(corosync)]);
   if (guard.unitFileState !== 'enabled' || isUp(guard) || !isUp(ring)) return [];
   const message = `${guardUnit} does not watch the running cluster yet, so there would be no pause after the next crash`;
   return [{ code: 'guard-missing', severity: 'warning', message, remedy: `systemctl start ${guardUnit}` }];

@@ -5,14 +5,14 @@ import { behindTheGate, planRun, servicesBehindTheCluster, waitsInFront, type Un
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, mostNamed, shortList } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
-import { collect, type Sight } from './sight.ts';
+import { collect, type NodeFacts } from './node-facts.ts';
 
 /** Between corosync and pacemaker a node votes but cannot act, so nothing may delay pacemaker there. */
-export async function checkGap(sight: Sight): Promise<Finding[]> {
-  const [from, to] = [sight.services.indexOf(corosync), sight.services.indexOf(pacemaker)];
+export async function checkGap(node: NodeFacts): Promise<Finding[]> {
+  const [from, to] = [node.services.indexOf(corosync), node.services.indexOf(pacemaker)];
   if (from < 0 || to < 0) return [];
   // A sleep has a finding of its own.
-  const programs = ((await sight.settings(pacemaker))?.mustSucceed ?? []).filter(argv => !isSleep(argv));
+  const programs = ((await node.settings(pacemaker))?.mustSucceed ?? []).filter(argv => !isSleep(argv));
   // The arguments are left out, because they may hold a password.
   const found = programs.map(([program = '']): Finding => {
     const message = `pacemaker.service first runs ${program} (ExecStartPre=), while corosync already votes. If the program fails, pacemaker does not start`;
@@ -20,7 +20,7 @@ export async function checkGap(sight: Sight): Promise<Finding[]> {
       'replace the line with a `command` prerequisite, or write `ExecStartPre=-` if it may fail; to find the line: systemctl cat pacemaker.service';
     return { code: 'gap', severity: 'warning', message, remedy };
   });
-  const between = sight.services.slice(from + 1, to).filter(unit => unit !== 'corosync-qdevice.service');
+  const between = node.services.slice(from + 1, to).filter(unit => unit !== 'corosync-qdevice.service');
   if (between.length === 0) return found;
   const message = `muster starts ${shortList(between)} between corosync and pacemaker. Until pacemaker runs, this node votes but cannot manage resources, and may be fenced`;
   const remedy = `move ${shortList(between)} after pacemaker in services:, or make it a prerequisite`;
@@ -28,21 +28,21 @@ export async function checkGap(sight: Sight): Promise<Finding[]> {
 }
 
 /** Sleeps that an administrator added because a daemon started too early. A prerequisite replaces them. */
-export function checkSleeps(sight: Sight): Promise<Finding[]> {
-  return collect(sight.services, async unit => {
-    const sleeps = ((await sight.settings(unit))?.execStartPre ?? []).filter(isSleep);
+export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
+  return collect(node.services, async unit => {
+    const sleeps = ((await node.settings(unit))?.execStartPre ?? []).filter(isSleep);
     if (sleeps.length === 0) return [];
-    const dropInPaths = (await sight.unit(unit)).dropInPaths.filter(path => path !== dropInOf(unit));
+    const dropInPaths = (await node.unit(unit)).dropInPaths.filter(path => path !== dropInOf(unit));
     return sleeps.map(argv => {
       const message = `${unit} sleeps before it starts (ExecStartPre=${argv.join(' ')}). This delays every start, and a node that waits between corosync and pacemaker may be fenced`;
-      const remedy = `${inItsPlace(unit, argv, sight)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;
+      const remedy = `${inItsPlace(unit, argv, node)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;
       return { code: 'sleep-drop-in', severity: 'warning', message, remedy };
     });
   });
 }
 
 /** Guides for clouds have a sleep, because a fenced virtual machine may be back before its fencing is confirmed. */
-function inItsPlace(unit: string, argv: readonly string[], { config }: Sight): string {
+function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts): string {
   const prerequisite = 'add a prerequisite for what it waited for';
   if (![corosync, pacemaker].includes(unit) || config.rejoin.pause > 0) return `${prerequisite}, if there is none`;
   const [, amount = '60', suffix] = /sleep\s+(\d+(?:\.\d+)?)(m)?/.exec(argv.join(' ')) ?? [];
@@ -57,7 +57,7 @@ export function isSleep([program = '', ...words]: readonly string[]): boolean {
 }
 
 /** No service between corosync and pacemaker waits for its `requires:`. A later one does, and delays those after it. */
-export function checkRequires({ config, services }: Sight): Finding[] {
+export function checkRequires({ config, services }: NodeFacts): Finding[] {
   const behind = servicesBehindTheCluster(config);
   const notAtTheGate = behindTheGate(config);
   return config.services.flatMap((service, place): Finding[] => {
@@ -80,7 +80,7 @@ export function checkRequires({ config, services }: Sight): Finding[] {
 }
 
 /** Optional prerequisites without a `timeout` can delay corosync until the deadline. */
-export function checkOptional({ config }: Sight): Finding[] {
+export function checkOptional({ config }: NodeFacts): Finding[] {
   const behind = behindTheGate(config);
   const patient = config.prerequisites.filter(({ required, timeout }) => !required && timeout === undefined);
   const names = patient.map(({ name }) => name).filter(name => !behind.has(name));
@@ -91,11 +91,11 @@ export function checkOptional({ config }: Sight): Finding[] {
 }
 
 /** Whether systemd could kill muster while it still waits, or a starting daemon before its `startTimeout`. */
-export async function checkTimeouts(sight: Sight): Promise<Finding[]> {
-  const own = await ownTimeout(sight);
-  const ofDaemons: Finding[] = await collect(sight.config.services, async ({ unit, startTimeout }) => {
+export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
+  const own = await ownTimeout(node);
+  const ofDaemons: Finding[] = await collect(node.config.services, async ({ unit, startTimeout }) => {
     if (startTimeout === undefined) return [];
-    const service = await sight.settings(unit);
+    const service = await node.settings(unit);
     // A service with Type=simple starts at once. Its limit applies to ExecStartPre= only.
     if (!service || service.type === 'simple') return [];
     if (service.timeoutStartMs === 0 || service.timeoutStartMs >= startTimeout) return [];
@@ -106,11 +106,11 @@ export async function checkTimeouts(sight: Sight): Promise<Finding[]> {
   return [...own, ...ofDaemons];
 }
 
-async function ownTimeout(sight: Sight): Promise<Finding[]> {
-  const { loadState } = await sight.unit('muster.service');
-  const service = loadState === 'loaded' ? await sight.settings('muster.service') : undefined;
+async function ownTimeout(node: NodeFacts): Promise<Finding[]> {
+  const { loadState } = await node.unit('muster.service');
+  const service = loadState === 'loaded' ? await node.settings('muster.service') : undefined;
   if (!service) return [];
-  const plan = planRun(sight.config, await unitTimeouts(sight));
+  const plan = planRun(node.config, await unitTimeouts(node));
   // muster asks for more time through a child process, so systemd must accept messages from all processes of the unit.
   if (service.notifyAccess === 'all' || service.timeoutStartMs >= plan.longest.total) return [];
   const message = `systemd kills muster.service after ${formatDuration(service.timeoutStartMs)} (TimeoutStartSec), but a run with this file can take ${formatDuration(plan.longest.total)}. muster cannot ask for more time (NotifyAccess=${service.notifyAccess || 'none'})`;
@@ -126,12 +126,12 @@ function inMinutes(duration: Milliseconds): string {
  * The start and stop limits of the services, and the start limit of an sbd that starts with them. The engine has its
  * own limit for units without one.
  */
-export async function unitTimeouts(sight: Sight): Promise<UnitTimeouts> {
-  const { services } = sight;
-  const inFront = await Promise.all(services.flatMap(unit => waitsInFront.get(unit) ?? []).map(sight.unit));
+export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
+  const { services } = node;
+  const inFront = await Promise.all(services.flatMap(unit => waitsInFront.get(unit) ?? []).map(node.unit));
   const enabled = inFront.filter(({ unitFileState }) => unitFileState === 'enabled').map(({ name }) => name);
   const limits = async (units: readonly string[], key: 'timeoutStartMs' | 'timeoutStopMs') => {
-    const all = await Promise.all(units.map(async unit => [unit, (await sight.settings(unit))?.[key] ?? 0] as const));
+    const all = await Promise.all(units.map(async unit => [unit, (await node.settings(unit))?.[key] ?? 0] as const));
     return new Map(all.filter(([, limit]) => limit > 0 && Number.isFinite(limit)));
   };
   const start = await limits([...services, ...enabled], 'timeoutStartMs');

@@ -8,7 +8,7 @@ import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
-import { collect, look, type Check, type Sight, type SightPorts } from './sight.ts';
+import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { fullDisk } from './space.ts';
 import * as units from './units.ts';
 
@@ -47,27 +47,27 @@ const starsAsErrors = [checkStars('error'), 'patterns'] as const;
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** The worst first. A check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
-export function findings(sight: Sight): Promise<Finding[]> {
-  return run([...checks, [checkStars('warning'), 'patterns']], sight);
+export function findings(node: NodeFacts): Promise<Finding[]> {
+  return run([...checks, [checkStars('warning'), 'patterns']], node);
 }
 
 /** Also runs programs and asks the peers. A boot must not wait for that, because a peer that is down costs seconds. */
-export function findingsByHand(sight: Sight, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
+export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
     [({ services, files }) => fullDisk(services, files), 'free space'],
     [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
-    [() => checkVersions(sight, commands, signal), 'the versions of systemd, corosync and pacemaker'],
-    [() => cluster.checkPeers(sight, commands, signal), 'whether the peers have the same corosync.conf'],
+    [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
+    [() => cluster.checkPeers(node, commands, signal), 'whether the peers have the same corosync.conf'],
   ];
-  return run([...checks, ...byHand], sight);
+  return run([...checks, ...byHand], node);
 }
 
 /** Only findings that explain why one of these prerequisites cannot be met at boot, even if it is met now. */
 export async function prerequisiteFindings(
   config: Config,
   names: readonly string[],
-  ports: SightPorts,
+  ports: NodeFactsPorts,
   signal?: AbortSignal,
 ): Promise<Finding[]> {
   const ofPrerequisites = checks.filter(([check]) => check === units.checkDeadlock || check === checkCircular);
@@ -75,12 +75,12 @@ export async function prerequisiteFindings(
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
-async function run(wanted: typeof checks, sight: Sight): Promise<Finding[]> {
+async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
   const reasons = new Map<string, string>();
-  const withOwnTool = async (one: Finding) => ({ ...one, remedy: await inOwnTool(one.remedy, sight.files) });
+  const withOwnTool = async (one: Finding) => ({ ...one, remedy: await inOwnTool(one.remedy, node.files) });
   const found = await collect(wanted, async ([check, subject]) => {
     try {
-      return await Promise.all((await check(sight)).map(withOwnTool));
+      return await Promise.all((await check(node)).map(withOwnTool));
     } catch (error) {
       reasons.set(subject, messageOf(error));
       return [];

@@ -2,17 +2,17 @@
 import { usualConf } from '../cluster/corosync-conf.ts';
 import { installHints } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { leavesOf, type ConditionSpec } from '../kinds/registry.ts';
+import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
 import { misreading } from '../lib/saved-text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import { drbdFiles } from './cluster-provides.ts';
-import { collect, type Check, type Sight } from './sight.ts';
+import { collect, type Check, type NodeFacts } from './node-facts.ts';
 
 const folders = ['/usr/sbin', '/usr/bin', '/usr/local/sbin', '/usr/local/bin', '/sbin', '/bin'];
 
 /** Programs that muster runs itself, and those that `command:` prerequisites name by an absolute path. */
-export async function checkPrograms({ config, services, files }: Sight): Promise<Finding[]> {
+export async function checkPrograms({ config, services, files }: NodeFacts): Promise<Finding[]> {
   const leaves = config.prerequisites.flatMap(({ name, spec }) => leavesOf(spec).map(leaf => ({ name, leaf })));
   const uses = (...kinds: ConditionSpec['kind'][]) => leaves.some(({ leaf }) => kinds.includes(leaf.kind));
   const clocks = leaves.flatMap(({ leaf }) => (leaf.kind === 'clock' ? [leaf.settings.daemon] : []));
@@ -44,13 +44,13 @@ export async function checkPrograms({ config, services, files }: Sight): Promise
 }
 
 /** Finds programs that are too old for muster. Only for commands run by hand, because each answer takes a process. */
-export async function checkVersions(sight: Sight, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
-  const has = (...units: string[]) => units.some(unit => sight.services.includes(unit));
+export async function checkVersions(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
+  const has = (...units: string[]) => units.some(unit => node.services.includes(unit));
   // None of these commands asks a daemon.
   const versionBy = async (argv: readonly string[], pattern: RegExp) =>
     pattern.exec((await commands.run(argv, { timeout: 5000, signal })).stdout)?.[1];
   // If systemd has loaded the unit, its version does not matter.
-  const isAccepted = (await sight.unit('muster.service')).loadState === 'loaded';
+  const isAccepted = (await node.unit('muster.service')).loadState === 'loaded';
   const [ofSystemd, ofCorosync, ofPacemaker] = await Promise.all([
     !isAccepted && versionBy(['systemctl', '--version'], /^systemd (?:\d+ \()?(\d[^ )\n]*)/),
     has(corosync) && versionBy(['corosync', '-v'], /version '(\d[\d.]*)/),
@@ -80,7 +80,7 @@ export async function checkVersions(sight: Sight, commands: Commands, signal: Ab
 // Text that a program reads in another way than its author meant.
 
 /** Comments in an old encoding, such as Latin-1. */
-export function checkComments({ config }: Sight): Finding[] {
+export function checkComments({ config }: NodeFacts): Finding[] {
   return (config.foreignComments ?? []).map(({ file, line }) => ({
     code: 'old-encoding',
     severity: 'warning',
@@ -93,7 +93,7 @@ const daemons = ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd', 'sbd'];
 const daemonFiles = ['default', 'sysconfig'].flatMap(folder => daemons.map(name => `/etc/${folder}/${name}`));
 
 /** Files that were saved in a way that their own program misreads. */
-export async function checkSavedText({ saved }: Sight): Promise<Finding[]> {
+export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
   return collect([usualConf, '/etc/fstab', '/etc/hosts', ...daemonFiles, ...(await drbdFiles(saved))], async path => {
     const wrong = misreading(path, (await saved.read(path)) ?? '');
     const severity = wrong?.isRefused ? 'error' : 'warning';

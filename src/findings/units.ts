@@ -15,15 +15,24 @@ import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import { isUnitName, typed } from '../systemd/unit-name.ts';
 import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
 import { clusterProvides } from './cluster-provides.ts';
-import { collect, factsOfThoseDown, startersOf, stopsAfter, walk, waysFrom, type Sight, type Ways } from './sight.ts';
+import {
+  collect,
+  factsOfThoseDown,
+  startersOf,
+  stopsAfter,
+  walk,
+  waysFrom,
+  type NodeFacts,
+  type Ways,
+} from './node-facts.ts';
 
 /** Services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
-export async function checkUnits(sight: Sight): Promise<Finding[]> {
-  const behind = behindTheGate(sight.config);
-  const prerequisites = prerequisiteUnits(sight.config);
+export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
+  const behind = behindTheGate(node.config);
+  const prerequisites = prerequisiteUnits(node.config);
   const names = prerequisites.map(({ unit }) => unit);
-  const [services, down] = await Promise.all([checkServiceUnits(sight), factsOfThoseDown(names, sight)]);
-  const later = down.size > 0 ? await startedLater(sight) : [];
+  const [services, down] = await Promise.all([checkServiceUnits(node), factsOfThoseDown(names, node)]);
+  const later = down.size > 0 ? await startedLater(node) : [];
   const found = prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative, ...wanted }) => {
     const facts = down.get(unit);
     // A unit that must not run may be masked or missing.
@@ -41,12 +50,12 @@ export async function checkUnits(sight: Sight): Promise<Finding[]> {
 }
 
 /** A wait for one of these is `circular`. That check also reports a CIB that cannot be read. */
-async function startedLater({ files }: Sight): Promise<string[]> {
+async function startedLater({ files }: NodeFacts): Promise<string[]> {
   return clusterProvides(await readCib(files).catch(() => undefined)).flatMap(({ units }) => units);
 }
 
-export function checkServiceUnits(sight: Sight): Promise<Finding[]> {
-  return collect(sight.config.services, async one => notLoaded(await sight.unit(one.unit), 'a service', one.required));
+export function checkServiceUnits(node: NodeFacts): Promise<Finding[]> {
+  return collect(node.config.services, async one => notLoaded(await node.unit(one.unit), 'a service', one.required));
 }
 
 function notLoaded(facts: UnitFacts, role: string, needed: boolean): Finding[] {
@@ -76,12 +85,12 @@ const waitForMuster = ['muster.service', 'multi-user.target'];
  * Prerequisites that wait for a service of muster, or for a unit that systemd starts only after muster. A unit that is
  * only ordered after a service is fine: it waits only while both have a job, and that service has none yet.
  */
-export async function checkDeadlock(sight: Sight): Promise<Finding[]> {
-  const prerequisites = prerequisiteUnits(sight.config).filter(({ state }) => state !== 'inactive');
-  const behind = behindTheGate(sight.config);
-  const { services } = sight;
+export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
+  const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
+  const behind = behindTheGate(node.config);
+  const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);
-  const ways = await waysFrom(waitForMuster, units, sight);
+  const ways = await waysFrom(waitForMuster, units, node);
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
     // The run continues without it, through an alternative or after its timeout.
     const severity = alternative || !required ? 'warning' : 'error';
@@ -119,15 +128,15 @@ function removeOrder(way: readonly string[]): string {
 const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
 
 /** Storage and network units that systemd could stop while pacemaker still stops its resources. */
-export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
-  const units = unitsUnderTheCluster(sight.config);
-  const manager = sight.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
+export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
+  const units = unitsUnderTheCluster(node.config);
+  const manager = node.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
   if (units.length === 0 || manager === undefined) return [];
-  const safe = await stopsAfter(manager, units, sight);
+  const safe = await stopsAfter(manager, units, node);
   const exposed = units.filter(unit => !safe.has(unit));
   if (exposed.length === 0) return [];
-  const ordered = await unitsToStopLater(sight);
-  const states = await sight.states(exposed.filter(unit => ordered.includes(unit)));
+  const ordered = await unitsToStopLater(node);
+  const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
   return [...states.values()].filter(canRun).map(({ name: unit }) => ({
     code: 'stop-order',
     severity: 'warning',
@@ -137,9 +146,9 @@ export async function checkStopOrder(sight: Sight): Promise<Finding[]> {
 }
 
 /** Units of `stopAfterPacemaker` for which the setting has no effect. */
-export async function checkStopAfterPacemaker(sight: Sight): Promise<Finding[]> {
-  const units = sight.config.stopAfterPacemaker;
-  const [ways, ...facts] = await Promise.all([afterTheCluster(units, sight), ...units.map(sight.unit)]);
+export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[]> {
+  const units = node.config.stopAfterPacemaker;
+  const [ways, ...facts] = await Promise.all([afterTheCluster(units, node), ...units.map(node.unit)]);
   const role = 'which is in stopAfterPacemaker';
   return facts.flatMap((unit): Finding[] => {
     const load = canRun(unit) ? [] : notLoaded(unit, role, false);
@@ -155,15 +164,15 @@ export async function checkStopAfterPacemaker(sight: Sight): Promise<Finding[]> 
 }
 
 /** Units that can be ordered before pacemaker. */
-export async function unitsToStopLater(sight: Sight): Promise<string[]> {
-  const units = unitsUnderTheCluster(sight.config);
-  const later = await afterTheCluster(units, sight);
+export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
+  const units = unitsUnderTheCluster(node.config);
+  const later = await afterTheCluster(units, node);
   return units.filter(unit => !later.has(unit));
 }
 
 /** Units that muster has ordered earlier, and that have become resources or have got another order since. */
-export async function checkWrittenOrder(sight: Sight): Promise<Finding[]> {
-  const wrong = await afterTheCluster(await writtenStopOrder(sight.files), sight);
+export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
+  const wrong = await afterTheCluster(await writtenStopOrder(node.files), node);
   return [...wrong.keys()].map(unit => ({
     code: 'stop-order',
     severity: 'warning',
@@ -176,10 +185,10 @@ export async function checkWrittenOrder(sight: Sight): Promise<Finding[]> {
  * Ordered before pacemaker, these would make a cycle or wait for muster. pacemaker stops its resources through
  * systemd, so the stop of a resource would wait for that of pacemaker, fail, and get the node fenced.
  */
-async function afterTheCluster(units: readonly string[], sight: Sight): Promise<Ways> {
-  const resources = units.length === 0 ? [] : (await startedLater(sight)).filter(isUnitName);
+async function afterTheCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
+  const resources = units.length === 0 ? [] : (await startedLater(node)).filter(isUnitName);
   const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
-  return waysFrom([...waitForMuster, ...sight.services, ...resources, ...withNfs, stopOrderTarget], units, sight);
+  return waysFrom([...waitForMuster, ...node.services, ...resources, ...withNfs, stopOrderTarget], units, node);
 }
 
 /** Another check reports the other units. A mount can exist without a unit file. */
@@ -215,25 +224,25 @@ const staysEnabled = /^(sbd|sbd_remote|muster)\.service$/;
  * this order. pacemaker comes last: as long as it is enabled, it pulls in corosync, and the node still starts whole.
  * Only units that systemd has loaded are found: see `loadEnabled`.
  */
-export async function autostart(sight: Sight): Promise<AutostartUnit[]> {
+export async function autostart(node: NodeFacts): Promise<AutostartUnit[]> {
   // Only muster may start these. corosync without pacemaker, or the reverse, is a danger to the peers.
-  const daemons = [corosync, pacemaker, ...sight.services.filter(unit => unit === pacemakerRemote)];
+  const daemons = [corosync, pacemaker, ...node.services.filter(unit => unit === pacemakerRemote)];
   const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, staysEnabled].some(names => names.test(unit));
-  const above = async (unit: string) => startersOf(await sight.unit(unit)).filter(counts);
+  const above = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
   const ways = await walk(daemons, level => Promise.all(level.map(above)));
-  const own = sight.services.filter(unit => unit !== 'pcsd.service' && !ways.has(unit));
+  const own = node.services.filter(unit => unit !== 'pcsd.service' && !ways.has(unit));
   // The list of unit files does not name instances of templates, so each unit is asked.
-  const started = await collect([...own, ...ways.keys()], unit => atBoot(unit, ways.get(unit) ?? [unit], sight));
+  const started = await collect([...own, ...ways.keys()], unit => atBoot(unit, ways.get(unit) ?? [unit], node));
   const rank = ({ unit }: AutostartUnit) => Number(unit === pacemaker) - Number(unit === corosync);
   return started.sort((a, b) => rank(a) - rank(b));
 }
 
-async function atBoot(unit: string, way: readonly string[], sight: Sight): Promise<AutostartUnit[]> {
-  const { unitFileState, loadState, wantedBy, requiredBy, upheldBy, dropInPaths } = await sight.unit(unit);
+async function atBoot(unit: string, way: readonly string[], node: NodeFacts): Promise<AutostartUnit[]> {
+  const { unitFileState, loadState, wantedBy, requiredBy, upheldBy, dropInPaths } = await node.unit(unit);
   const one = { unit, starts: way[0] ?? unit, chain: way.toReversed() };
   const pulledInBy = [...requiredBy, ...wantedBy, ...upheldBy].find(other => reachedAtBoot.test(other));
   if (unitFileState === 'enabled') {
-    const isByMuster = wantedBy.includes(pacemaker) || (await sight.files.type(`${startsFolder}/${unit}`));
+    const isByMuster = wantedBy.includes(pacemaker) || (await node.files.type(`${startsFolder}/${unit}`));
     return isByMuster && !pulledInBy ? [] : [{ ...one, isPastMuster: dropInPaths.includes(dropInOf(unit)) }];
   }
   // A link under /usr/lib or a drop-in of the target starts a unit that systemd does not count as enabled.
@@ -241,11 +250,11 @@ async function atBoot(unit: string, way: readonly string[], sight: Sight): Promi
 }
 
 /** Reports units that start the cluster without muster. If there are none, checks that muster starts it. */
-export async function checkAutostart(sight: Sight): Promise<Finding[]> {
-  const found = await autostart(sight);
-  if (found.length === 0) return await whyNobodyStarts(sight);
+export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
+  const found = await autostart(node);
+  if (found.length === 0) return await whyNobodyStarts(node);
   // Before `muster install` it is how the node is meant to start.
-  const severity = (await sight.unit('muster.service')).unitFileState === 'enabled' ? 'error' : 'warning';
+  const severity = (await node.unit('muster.service')).unitFileState === 'enabled' ? 'error' : 'warning';
   return found.map(one => ({ code: 'autostart', message: howItStarts(one), remedy: howToEnd(one), severity }));
 }
 
@@ -273,12 +282,12 @@ export function howToKeep(unit: string): string {
   return `if you need it, add it to services: ${place}`;
 }
 
-async function whyNobodyStarts(sight: Sight): Promise<Finding[]> {
-  const { unitFileState, loadState, loadError } = await sight.unit('muster.service');
+async function whyNobodyStarts(node: NodeFacts): Promise<Finding[]> {
+  const { unitFileState, loadState, loadError } = await node.unit('muster.service');
   if (unitFileState !== 'enabled') {
     const isInstalled = loadState !== 'not-found';
     // An administrator has enabled the cluster and expects it to start.
-    const isWanted = (await sight.files.type(`${startsFolder}/${managerOf(sight.config)}`)) !== undefined;
+    const isWanted = (await node.files.type(`${startsFolder}/${managerOf(node.config)}`)) !== undefined;
     const message = `muster.service is ${isInstalled ? 'not enabled' : 'not installed'}, so nothing starts the cluster at boot${isWanted ? ', although its daemons are enabled' : ''}`;
     const remedy = `to start it at boot: ${isWanted && isInstalled ? 'systemctl enable muster' : 'muster install'}`;
     return [{ code: 'not-at-boot', severity: isWanted ? 'error' : 'note', message, remedy }];
@@ -288,17 +297,17 @@ async function whyNobodyStarts(sight: Sight): Promise<Finding[]> {
     const remedy = 'find and correct the setting, which may be in a drop-in: systemctl cat muster.service';
     return [{ code: 'not-at-boot', severity: 'error', message, remedy }];
   }
-  if (!(await isClusterDisabled(sight.config, sight.files))) return [];
+  if (!(await isClusterDisabled(node.config, node.files))) return [];
   const message = 'the cluster is disabled on this node, so nothing starts it at boot';
   const remedy = 'to start it at boot: systemctl enable pacemaker corosync';
   return [{ code: 'not-at-boot', severity: 'note', message, remedy }];
 }
 
 /** Finds units that systemd starts at boot and that stop a service by `Conflicts=`. */
-export function checkConflicts(sight: Sight): Promise<Finding[]> {
-  return collect(sight.services, async service =>
-    collect((await sight.unit(service)).conflictedBy, async other => {
-      const { name: unit, unitFileState, conditionAt, conditionResult } = await sight.unit(other);
+export function checkConflicts(node: NodeFacts): Promise<Finding[]> {
+  return collect(node.services, async service =>
+    collect((await node.unit(service)).conflictedBy, async other => {
+      const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
       // A unit whose condition was not met at this boot has nothing to do on this node.
       if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return [];
       const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
@@ -309,9 +318,9 @@ export function checkConflicts(sight: Sight): Promise<Finding[]> {
 }
 
 /** `nocluster` on the kernel command line: a boot in which this node is not to join. */
-export function checkKernelCommandLine(sight: Sight): Promise<Finding[]> {
-  return collect(sight.services, async unit => {
-    const condition = await unmetKernelCondition(await sight.unit(unit), sight.files);
+export function checkKernelCommandLine(node: NodeFacts): Promise<Finding[]> {
+  return collect(node.services, async unit => {
+    const condition = await unmetKernelCondition(await node.unit(unit), node.files);
     const why = condition && whyKeptByKernel(condition);
     return why ? [{ code: 'nocluster', severity: 'error', message: `${unit} ${why.fact}`, remedy: why.remedy }] : [];
   });

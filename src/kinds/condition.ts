@@ -79,7 +79,7 @@ export interface PartSpec {
   readonly settings: unknown;
 }
 
-/** An entry of the registry: the key in the file, its schema, and the condition. */
+/** An entry of list.ts: the key in the file, its schema, and the condition. */
 export interface Kind<Settings> {
   readonly key: string;
   /** `met when …`, for the schema, the docs and completion. */

@@ -4,7 +4,7 @@ import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../diagnose/obstacles.ts';
 import type { Probes } from '../engine/probes.ts';
 import { met, pollingCondition, unmet, type Condition, type Polling } from '../kinds/condition.ts';
-import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Files, Ports } from '../ports.ts';
 import { asMember } from '../services/corosync.ts';
 import { pcsdSocket, readinessOf } from '../services/known-services.ts';

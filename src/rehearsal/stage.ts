@@ -1,7 +1,7 @@
 /** The virtual node of a rehearsal: its units, and the times at which things come and go. */
 import type { Config, Service } from '../config/config.ts';
 import type { RunRequest } from '../engine/run.ts';
-import { leavesOf, partsOf, type ConditionSpec } from '../kinds/registry.ts';
+import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
 import { metAtOnce, usualService, type Course, type Scenario } from './scenario.ts';

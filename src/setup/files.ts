@@ -11,7 +11,7 @@ import {
 } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { collect, look, type Sight } from '../findings/sight.ts';
+import { collect, look, type NodeFacts } from '../findings/node-facts.ts';
 import { unitsToStopLater } from '../findings/units.ts';
 import type { Files } from '../ports.ts';
 import { guardProgram, guardUnit as guardUnitText, schemas, unit as bootUnitText } from './embedded.ts';
@@ -73,8 +73,8 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
 }
 
 /** The drop-in that makes systemd stop storage and network after pacemaker, if it is needed. */
-export async function stopOrderFiles(sight: Sight): Promise<DesiredFile[]> {
-  const lines = (await unitsToStopLater(sight)).map(name => `After=${name}`);
+export async function stopOrderFiles(node: NodeFacts): Promise<DesiredFile[]> {
+  const lines = (await unitsToStopLater(node)).map(name => `After=${name}`);
   const text = `# Written by muster from its prerequisites file: at power-off systemd
 # stops these only after pacemaker, which may need them to stop its resources.
 [Unit]

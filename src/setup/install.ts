@@ -19,7 +19,7 @@ import { lastOfTheCluster, pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { checkVersions } from '../findings/programs.ts';
-import { loadEnabled, look } from '../findings/sight.ts';
+import { loadEnabled, look } from '../findings/node-facts.ts';
 import { autostart, checkDeadlock, checkServiceUnits, howToKeep } from '../findings/units.ts';
 import { joinNames } from '../lib/words.ts';
 import type { Files } from '../ports.ts';
@@ -59,18 +59,18 @@ const ownUnits = [guardUnit, unitName];
 /** Idempotent. `config` comes from the node's file, or from the starter file if there is none. Throws InstallError. */
 export async function install(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd, commands, say } = context;
-  const sight = look(config, context);
+  const node = look(config, context);
   // If a prerequisite waits for muster itself, the node could never start its cluster, so the previous autostart stays.
-  const deadlock = (await checkDeadlock(sight)).find(({ severity }) => severity === 'error');
+  const deadlock = (await checkDeadlock(node)).find(({ severity }) => severity === 'error');
   if (deadlock) throw new InstallError('install-deadlock', { deadlock: deadlock.message, remedy: deadlock.remedy });
   // A version number does not prove anything, so systemd decides later whether it accepts the units.
-  const tooOld = await checkVersions(sight, commands, new AbortController().signal);
+  const tooOld = await checkVersions(node, commands, new AbortController().signal);
   for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
   const layout = await layoutOf(files, context.program);
   const record = (await readRecord(files)) ?? { ...emptyRecord, complete: false };
   await refuseOther(layout, record, files);
 
-  const stopOrder = await stopOrderFiles(sight);
+  const stopOrder = await stopOrderFiles(node);
   const desired = [...(layout === packaged ? [] : await programFiles(context)), ...redirections(config), ...stopOrder];
   await loadEnabled(systemd);
   const links = await planLinks(config, record, context);
@@ -166,14 +166,14 @@ interface Links {
 /** Finds the links that have to change so that muster starts the cluster at boot. Changes nothing. */
 async function planLinks(config: Config, record: InstallRecord, context: InstallContext): Promise<Links> {
   const { files, systemd } = context;
-  const sight = look(config, context);
-  const enabled = (await autostart(sight)).filter(({ pulledInBy }) => pulledInBy === undefined);
+  const node = look(config, context);
+  const enabled = (await autostart(node)).filter(({ pulledInBy }) => pulledInBy === undefined);
   const found = enabled.map(({ unit }) => unit);
   const own = startedByMuster(config);
   const facts = new Map(await Promise.all([...own, pcsd].map(async unit => [unit, await systemd.unit(unit)] as const)));
   const linked = (await files.list(startsFolder)) ?? [];
   const isFirst = (await files.type(conditionPath)) === undefined;
-  const known = new Set([...record.units, ...sight.services]);
+  const known = new Set([...record.units, ...node.services]);
   const isLoaded = (unit: string) => facts.get(unit)?.loadState === 'loaded';
   const isDisabled = (unit: string) => isLoaded(unit) && facts.get(unit)?.unitFileState === 'disabled';
   // After the first installation, a disabled unit was disabled on purpose.
@@ -207,7 +207,7 @@ async function planLinks(config: Config, record: InstallRecord, context: Install
       `${last} is missing or masked, so muster starts the cluster even if it is disabled; once it is there, run muster install again`,
     );
   for (const { unit, starts } of others) {
-    if (unit === starts || sight.services.includes(unit)) continue;
+    if (unit === starts || node.services.includes(unit)) continue;
     notes.push(`${unit} pulls in ${starts}, so it is disabled too; ${howToKeep(unit)}`);
   }
   return { found, decider, steps, notes };

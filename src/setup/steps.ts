@@ -1,7 +1,7 @@
 /** The steps that change a node, and the record by which they can be undone. */
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
-import type { SightPorts } from '../findings/sight.ts';
+import type { NodeFactsPorts } from '../findings/node-facts.ts';
 import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';
@@ -9,7 +9,7 @@ import type { Systemd } from '../systemd/systemd.ts';
 import { recordPath, replacedFolder } from './layout.ts';
 
 export interface InstallContext {
-  readonly systemd: SightPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload'>;
+  readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload'>;
   readonly files: Files;
   readonly commands: Commands;
   readonly program: Program;

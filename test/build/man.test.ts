@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { bold, escaped, filePage, musterPage, prose, verbatim } from '../../scripts/man.ts';
 import { verbs, visibleOptions, type VerbDefinition } from '../../src/cli/verbs.ts';
 import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
-import { kinds } from '../../src/kinds/registry.ts';
+import { kinds } from '../../src/kinds/spec.ts';
 
 describe('words in a man page', () => {
   test.each([

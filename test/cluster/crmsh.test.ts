@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { codeGroups } from '../../src/cli/explain.ts';
 import { hasOnlyCrmsh, inBothTools, inOwnTool } from '../../src/cluster/remedies.ts';
-import { conditionOf } from '../../src/kinds/registry.ts';
+import { conditionOf } from '../../src/kinds/spec.ts';
 import type { Explanation } from '../kinds/support/explain.ts';
 import { createWorld, polling } from '../kinds/support/world.ts';
 import { textsOfSources } from '../docs/support/texts.ts';

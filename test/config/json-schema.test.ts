@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import * as z from 'zod/mini';
 import { fileSchema, type JsonSchema } from '../../scripts/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/registry.ts';
+import { kinds } from '../../src/kinds/spec.ts';
 import { parseDuration } from '../../src/lib/duration.ts';
 
 const project = `${import.meta.dirname}/../..`;

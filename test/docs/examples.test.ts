@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
 import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { leavesOf } from '../../src/kinds/registry.ts';
+import { leavesOf } from '../../src/kinds/spec.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { CliContext } from '../../src/cli/context.ts';
 import { createProgram } from '../../src/cli/program.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/registry.ts';
+import { kinds } from '../../src/kinds/spec.ts';
 import { blocks, pages, read, root, section } from './support/pages.ts';
 
 const readme = read('README.md');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { autostart, howToKeep } from '../../src/findings/units.ts';
-import { loadEnabled, look } from '../../src/findings/sight.ts';
+import { loadEnabled, look } from '../../src/findings/node-facts.ts';
 import { fakeSystemd, type FakeUnit } from './support/fake-systemd.ts';
 import { config, files, node } from './support/node.ts';
 

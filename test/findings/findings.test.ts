@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findings, findingsByHand } from '../../src/findings/findings.ts';
-import { look as lookAt } from '../../src/findings/sight.ts';
+import { look as lookAt } from '../../src/findings/node-facts.ts';
 import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualCommands } from '../simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';

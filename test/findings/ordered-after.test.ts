@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { look, stopsAfter } from '../../src/findings/sight.ts';
+import { look, stopsAfter } from '../../src/findings/node-facts.ts';
 import { fakeSystemd } from './support/fake-systemd.ts';
 import { config, node } from './support/node.ts';
 
@@ -11,6 +11,6 @@ it('counts what pacemaker pulls in although systemd has not loaded pacemaker and
     order: systemd.order,
     list: systemd.list,
   };
-  const sight = look(config(), { systemd: forgetful, files: {} as never });
-  expect(await stopsAfter('pacemaker.service', ['store.service'], sight)).toEqual(new Set(['store.service']));
+  const facts = look(config(), { systemd: forgetful, files: {} as never });
+  expect(await stopsAfter('pacemaker.service', ['store.service'], facts)).toEqual(new Set(['store.service']));
 });

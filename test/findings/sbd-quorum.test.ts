@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { checkSbdQuorum } from '../../src/findings/cluster.ts';
-import { look } from '../../src/findings/sight.ts';
+import { look } from '../../src/findings/node-facts.ts';
 import { cib } from './support/cib.ts';
 import { fakeSystemd } from './support/fake-systemd.ts';
 import { config, files, node } from './support/node.ts';
@@ -18,6 +18,6 @@ it.each([
     '/etc/corosync/corosync.conf': 'quorum {\n  device {\n    model: net\n  }\n}\n',
     '/var/lib/pacemaker/cib/cib.xml': cib('', { 'stonith-watchdog-timeout': value }),
   };
-  const sight = look(config(), { systemd: fakeSystemd(node()), files: files(content) });
-  expect(await checkSbdQuorum(sight)).toMatchObject([{ code: 'timeouts', remedy }]);
+  const facts = look(config(), { systemd: fakeSystemd(node()), files: files(content) });
+  expect(await checkSbdQuorum(facts)).toMatchObject([{ code: 'timeouts', remedy }]);
 });

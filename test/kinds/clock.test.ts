@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/registry.ts';
+import { kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { chronySays, clocks, kernelSays, tracking } from './explanations/clock.ts';
 import { specOf, testExplanations } from './support/explain.ts';

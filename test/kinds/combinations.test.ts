@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec } from '../../src/kinds/registry.ts';
+import { conditionOf, describeSpec } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { all, any, atLeast, not } from './explanations/combinations.ts';
 import { specOf, testExplanations } from './support/explain.ts';

@@ -1,7 +1,7 @@
 /** What every kind promises, whatever it watches. A kind's test gives the world in which each case is so. */
 import { describe, expect, it } from 'vitest';
 import { isPolled } from '../../src/config/read-entries.ts';
-import { conditionOf, kinds, type ConditionSpec } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds, type ConditionSpec } from '../../src/kinds/spec.ts';
 import { createWorld, leftovers, nothing, polling, record, type World } from './support/world.ts';
 
 export interface ContractCases {

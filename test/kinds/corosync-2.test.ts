@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../src/kinds/condition.ts';
-import { conditionOf } from '../../src/kinds/registry.ts';
+import { conditionOf } from '../../src/kinds/spec.ts';
 import { fixture } from '../services/fixtures.ts';
 import { memberLists, multicast, twoRings, unicast, unicastByName } from '../support/corosync-2.ts';
 import { whichFolders } from './explanations/corosync-config.ts';

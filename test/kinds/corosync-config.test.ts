@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../src/kinds/condition.ts';
-import { conditionOf } from '../../src/kinds/registry.ts';
+import { conditionOf } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../simulation/commands.ts';
 import type { UnitDetails } from '../../src/systemd/systemd.ts';
 import { corosyncs, fixture } from '../services/fixtures.ts';

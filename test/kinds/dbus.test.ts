@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { busName, names } from './explanations/dbus.ts';
 import { specOf, testExplanations } from './support/explain.ts';

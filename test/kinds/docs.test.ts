@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { fileSchema } from '../../scripts/json-schema.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { kinds } from '../../src/kinds/registry.ts';
+import { kinds } from '../../src/kinds/spec.ts';
 import { blocks, section } from '../docs/support/pages.ts';
 import type { Explanation } from './support/explain.ts';
 

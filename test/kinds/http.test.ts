@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeSpec, kinds } from '../../src/kinds/registry.ts';
+import { describeSpec, kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { http } from './explanations/http.ts';
 import { specOf, testExplanations } from './support/explain.ts';

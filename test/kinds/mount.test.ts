@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { mountUnitName } from '../../src/systemd/unit-name.ts';
 import { testContract } from './contract.ts';
 import { mount, mountedAs, mountedHow } from './explanations/mount.ts';

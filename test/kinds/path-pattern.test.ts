@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record, type World } from './support/world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { ping, pingOf } from './explanations/ping.ts';

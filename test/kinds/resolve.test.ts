@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeSpec, kinds } from '../../src/kinds/registry.ts';
+import { describeSpec, kinds } from '../../src/kinds/spec.ts';
 import type { ScriptedName } from '../simulation/host.ts';
 import { testContract } from './contract.ts';
 import { resolve } from './explanations/resolve.ts';

@@ -5,7 +5,7 @@ import { clusterNodes, nodeNamed } from '../../src/cluster/corosync-conf.ts';
 function ringAddressesByName(conf: string, hostname: string): readonly string[] {
   return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
 }
-import { conditionOf } from '../../src/kinds/registry.ts';
+import { conditionOf } from '../../src/kinds/spec.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record } from './support/world.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, describeSpec, kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
 import { routes } from './explanations/route.ts';
 import { specOf, testExplanations } from './support/explain.ts';

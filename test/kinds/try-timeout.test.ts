@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds, type ConditionSpec } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds, type ConditionSpec } from '../../src/kinds/spec.ts';
 import { createWorld, polling, type World } from './support/world.ts';
 
 interface Case {

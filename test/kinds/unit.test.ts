@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/registry.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { plainService } from '../support/unit-details.ts';
 import { testContract } from './contract.ts';
 import { active, finished, inactive } from './explanations/unit.ts';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import type { kinds } from '../../src/kinds/registry.ts';
+import type { kinds } from '../../src/kinds/spec.ts';
 import { explore } from '../../src/rehearsal/explore.ts';
 import { rehearse, type Rehearsal, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';

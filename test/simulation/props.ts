@@ -1,5 +1,5 @@
 /** What each kind looks at, put on the stage of a virtual node: a prop that can be there or not. */
-import { partsOf, type ConditionSpec } from '../../src/kinds/registry.ts';
+import { partsOf, type ConditionSpec } from '../../src/kinds/spec.ts';
 import { bytesOf } from '../../src/kinds/space.ts';
 import type { Milliseconds } from '../../src/lib/duration.ts';
 import type { FileType } from '../../src/ports.ts';

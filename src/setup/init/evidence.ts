@@ -2,7 +2,7 @@
 import { cibPath, readCib, type Cib } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
 import { clusterProvides, drbdFolder, type Provided } from '../../findings/cluster-provides.ts';
-import { collect } from '../../findings/sight.ts';
+import { collect } from '../../findings/node-facts.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
 import { messageOf } from '../../lib/words.ts';

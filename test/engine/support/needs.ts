@@ -1,6 +1,6 @@
 /** The prerequisites of a schedule: what becomes of each, and when. */
 import type { Prerequisite } from '../../../src/config/config.ts';
-import type { ConditionSpec } from '../../../src/kinds/registry.ts';
+import type { ConditionSpec } from '../../../src/kinds/spec.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { VirtualHost } from '../../simulation/host.ts';
 import type { VirtualSystemd } from '../../simulation/systemd.ts';

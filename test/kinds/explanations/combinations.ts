@@ -1,4 +1,4 @@
-import type { ConditionSpec } from '../../../src/kinds/registry.ts';
+import type { ConditionSpec } from '../../../src/kinds/spec.ts';
 import type { Connection } from '../../../src/ports.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';

@@ -1,7 +1,7 @@
 /** Tables of explanations. Each row has a state of the node and the words that muster gives for it. */
 import { expect, it } from 'vitest';
 import type { ObservationStatus } from '../../../src/kinds/condition.ts';
-import { conditionOf, type ConditionSpec } from '../../../src/kinds/registry.ts';
+import { conditionOf, type ConditionSpec } from '../../../src/kinds/spec.ts';
 import { createWorld, polling, type World } from './world.ts';
 
 export interface Explanation {

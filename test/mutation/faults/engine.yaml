@@ -332,7 +332,7 @@ src/engine/stop-in-order.ts:
     code: const leftAlone = config.stack.stopLoneCorosync
     becomes: const leftAlone = true
 
-src/engine/proceed.ts:
+src/engine/bring-up.ts:
   test: test/engine/waiting.test.ts
   kernel-condition-not-read:
     test: test/engine/hopeless.test.ts

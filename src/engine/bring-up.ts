@@ -15,7 +15,7 @@ import { unusableService, Waits } from './wait.ts';
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
-export async function proceed(context: RunContext, inquiry: Inquiry): Promise<Ending> {
+export async function bringUp(context: RunContext, inquiry: Inquiry): Promise<Ending> {
   const { config, board, done, stop } = context;
   const held =
     (await untilAborted(preflight(context), stop.signal)) ?? (await untilAborted(heldByGuard(context), stop.signal));

@@ -1,4 +1,4 @@
-/** The kinds of list.ts as the schema of the file, the pages and the engine use them. */
+/** A spec is a kind of list.ts with its settings. This describes it, takes it apart and makes its condition. */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
 import { isBlind } from '../lib/why.ts';

@@ -7,7 +7,7 @@ import type { Ports } from '../ports.ts';
 import type { ServiceSettings, Systemd, UnitFacts, UnitState } from '../systemd/systemd.ts';
 
 /** What the checks can read. systemd is asked for each fact once, however many checks need it. */
-export interface Sight {
+export interface NodeFacts {
   readonly config: Config;
   /** The units of `services:`, in the order of their start. */
   readonly services: readonly string[];
@@ -25,12 +25,12 @@ export interface Sight {
   states(units: readonly string[]): Promise<ReadonlyMap<string, UnitState>>;
 }
 
-export type SightPorts = Pick<Ports, 'files'> & {
+export type NodeFactsPorts = Pick<Ports, 'files'> & {
   readonly systemd: Pick<Systemd, 'unit' | 'settings' | 'order' | 'list'>;
 };
 
 /** One check. It may throw if it cannot read something; the caller reports that. */
-export type Check = (sight: Sight) => Promise<readonly Finding[]> | readonly Finding[];
+export type Check = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
 
 interface LookOptions {
   /** After it, no new question is asked, and a running check ends with the reason of the signal. */
@@ -39,7 +39,11 @@ interface LookOptions {
   readonly known?: ReadonlyMap<string, UnitFacts> | undefined;
 }
 
-export function look(config: Config, { systemd, files }: SightPorts, { signal, known }: LookOptions = {}): Sight {
+export function look(
+  config: Config,
+  { systemd, files }: NodeFactsPorts,
+  { signal, known }: LookOptions = {},
+): NodeFacts {
   const units = new Map(Array.from(known ?? [], ([unit, facts]) => [unit, Promise.resolve(facts)]));
   const settings = new Map<string, Promise<ServiceSettings | undefined>>();
   const orders = new Map<string, Promise<readonly string[]>>();
@@ -89,10 +93,10 @@ export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredB
  * All facts about the `units` that are not up. A unit that is up is loaded, and its neighbours know its order. So one
  * call is enough for all of those: 1,000 prerequisites cost the checks 30 calls instead of 2,029.
  */
-export async function factsOfThoseDown(units: readonly string[], sight: Sight): Promise<Map<string, UnitFacts>> {
-  const states = await sight.states(units);
+export async function factsOfThoseDown(units: readonly string[], node: NodeFacts): Promise<Map<string, UnitFacts>> {
+  const states = await node.states(units);
   const down = [...states.values()].filter(state => state.activeState !== 'active' || state.loadState !== 'loaded');
-  return new Map(await Promise.all(down.map(async ({ name }) => [name, await sight.unit(name)] as const)));
+  return new Map(await Promise.all(down.map(async ({ name }) => [name, await node.unit(name)] as const)));
 }
 
 /**
@@ -112,13 +116,13 @@ const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|
 export type Ways = Map<string, readonly string[]>;
 
 /** Those of the `units` that systemd starts only after one of `firsts`, each with the shortest way from there. */
-export async function waysFrom(firsts: readonly string[], units: readonly string[], sight: Sight): Promise<Ways> {
+export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
   const found: Ways = new Map();
   if (units.length === 0) return found;
   // Before= leads to few units. After= of an ordinary unit leads to nearly all of the boot.
-  const next = async (name: string) => (await sight.order(name, 'before')).filter(other => !shutdownTarget.test(other));
+  const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
   const orders = await Promise.all(firsts.map(first => walk([first], level => Promise.all(level.map(next)))));
-  const down = await factsOfThoseDown(units, sight);
+  const down = await factsOfThoseDown(units, node);
   for (const unit of units) {
     for (const order of orders) {
       // systemd forgets a unit that nothing pulls in, and then only the After= of that unit shows the order.
@@ -135,28 +139,32 @@ export async function waysFrom(firsts: readonly string[], units: readonly string
  * Targets that nothing pulls in are left out, because a unit that is down has no part in the stop order. What `unit`
  * pulls in counts even if systemd has not loaded `unit` yet.
  */
-export async function stopsAfter(unit: string, units: readonly string[], sight: Sight): Promise<ReadonlySet<string>> {
-  const { wants, requires } = await sight.unit(unit);
+export async function stopsAfter(
+  unit: string,
+  units: readonly string[],
+  node: NodeFacts,
+): Promise<ReadonlySet<string>> {
+  const { wants, requires } = await node.unit(unit);
   const pulledIn = new Set([...wants, ...requires]);
   const passed = new Set<string>();
   const next = async (level: readonly string[]) => {
-    const targets = await sight.states(level.filter(name => name.endsWith('.target')));
+    const targets = await node.states(level.filter(name => name.endsWith('.target')));
     const isUsed = async (name: string) => {
       if (pulledIn.has(name) || targets.get(name)?.activeState === 'active') return true;
-      const { wantedBy, requiredBy } = await sight.unit(name);
+      const { wantedBy, requiredBy } = await node.unit(name);
       return wantedBy.length > 0 || requiredBy.length > 0;
     };
     const beyond = level.map(async name => {
       if (name !== unit && !(name.endsWith('.target') && (await isUsed(name)))) return [];
       passed.add(name);
-      return sight.order(name, 'after');
+      return node.order(name, 'after');
     });
     return Promise.all(beyond);
   };
   const ways = await walk([unit], next, found => units.every(name => found.has(name)));
   // systemd forgets a unit that nothing pulls in, and then only the Before= of that unit shows the order.
   const others = units.filter(name => !ways.has(name));
-  const down = await factsOfThoseDown(others, sight);
+  const down = await factsOfThoseDown(others, node);
   return new Set(units.filter(name => ways.has(name) || down.get(name)?.before.some(other => passed.has(other))));
 }
 
