@@ -1,10 +1,11 @@
 /** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
 import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { clauses, listing } from '../lib/words.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/why.ts';
 import { stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
-import { clauses, endsWell, listing, seeMissing, type Ending, type Inquiry } from './ending.ts';
+import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
 import { heldAsDisabled, openGate } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';

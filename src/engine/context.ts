@@ -2,6 +2,7 @@
 import type { Diagnosis, Question, Remedy, Running } from '../cluster/evidence.ts';
 import { corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
+import { scope } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { FindingCode, Obstacle } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
@@ -290,11 +291,4 @@ export class Wakeup {
       if (at !== Infinity) clock.sleep(Math.max(0, at - clock.now()), sleeping.signal).then(resolve, reject);
     });
   }
-}
-
-/** For `using`: a signal that aborts at the end of the block, or earlier with one of `signals`. */
-export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
-  const own = new AbortController();
-  const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);
-  return { signal, [Symbol.dispose]: () => own.abort(new Error('no longer needed')) };
 }

@@ -1,12 +1,13 @@
 /** How a run ends: its outcome, the exit status for that, and the inquiry that improves its advice. */
 import { pacemaker } from '../cluster/units.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
+import { listing } from '../lib/words.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { lookAt } from '../systemd/why.ts';
-import { isBoot, scope, unitsOf, type RunContext } from './context.ts';
+import { isBoot, unitsOf, type RunContext } from './context.ts';
 import type { Finding, Outcome } from './event.ts';
 
 /** `reason` is one sentence, the fact first. `advice` is what to do next, or empty. */
@@ -50,14 +51,6 @@ export function goesOn(context: RunContext, { outcome, mayGoOn = false }: Ending
 }
 
 export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';
-
-/** Joins the parts of a reason or an advice, without the empty ones. */
-export const clauses = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('; ');
-
-/** The label followed by the names; empty without names. */
-export function listing(label: string, names: readonly string[], separator = ', '): string {
-  return names.length === 0 ? '' : `${label} ${names.join(separator)}`;
-}
 
 export const seeMissing = (names: readonly string[]): string =>
   listing('see what is missing: muster check', names, ' ');

@@ -3,13 +3,13 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
 import type { UnitToStart } from '../kinds/condition.ts';
-import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
+import { listing } from '../lib/words.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/why.ts';
-import { isInactive, scope, Stopped, unitsOf, Wakeup, type RunContext } from './context.ts';
-import { listing } from './ending.ts';
+import { isInactive, Stopped, unitsOf, Wakeup, type RunContext } from './context.ts';
 
 /**
  * The only place that requests a start. Nothing may come between the check for an order to stop and the request.

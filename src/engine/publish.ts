@@ -1,12 +1,12 @@
 /** Publishes the run to all nodes, as transient attributes in pacemaker. Nothing here can fail or hold up a run. */
 import { attributes } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { scope, warn, type RunContext } from './context.ts';
+import { warn, type RunContext } from './context.ts';
 import type { Outcome, RunEvent } from './event.ts';
 import { apply, initialState } from './state.ts';
 

@@ -2,6 +2,7 @@
  * A run of muster: its set-up, and all that follows its verdict. bring-up.ts leads to that verdict through wait.ts,
  * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
  */
+import { clauses, listing } from '../lib/words.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import {
   createEmitter,
@@ -15,7 +16,7 @@ import {
   type RunContext,
   type RunSettings,
 } from './context.ts';
-import { clauses, endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, listing, type Ending } from './ending.ts';
+import { endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, type Ending } from './ending.ts';
 import { wayOut, type EventSink } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';

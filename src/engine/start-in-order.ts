@@ -1,11 +1,13 @@
 /** Starts the services of the file one after the other, and comes to a verdict on all of them. */
 import { corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
+import { scope } from '../lib/async.ts';
+import { clauses, listing } from '../lib/words.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { lookAt } from '../systemd/why.ts';
-import { scope, unitsOf, type RunContext } from './context.ts';
-import { clauses, listing, seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
+import { unitsOf, type RunContext } from './context.ts';
+import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
 import { unmetOf } from './probes.ts';
 import { Start, Together } from './start-service.ts';
 import { Verification } from './verify.ts';

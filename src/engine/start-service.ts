@@ -5,9 +5,10 @@ import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { clauses, listing } from '../lib/words.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
 import { isRestarted, stackOf, Stopped, unitsOf, type RunContext } from './context.ts';
-import { clauses, failedBy, listing, type Ending, type FailedService } from './ending.ts';
+import { failedBy, type Ending, type FailedService } from './ending.ts';
 import {
   awaitJob,
   hasStopped,

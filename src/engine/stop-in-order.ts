@@ -1,12 +1,12 @@
 /** Stops services in reverse order, as `down` and a run that takes back its own start do. */
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
 import { isUp, restartIsDue, type UnitState } from '../systemd/systemd.ts';
-import { isInactive, scope, unitsOf, type RunContext } from './context.ts';
+import { isInactive, unitsOf, type RunContext } from './context.ts';
 
 export interface StoppedService {
   readonly unit: string;

@@ -86,3 +86,10 @@ export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined 
     return undefined;
   };
 }
+
+/** For `using`: a signal that aborts at the end of the block, or earlier with one of `signals`. */
+export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
+  const own = new AbortController();
+  const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);
+  return { signal, [Symbol.dispose]: () => own.abort(new Error('no longer needed')) };
+}

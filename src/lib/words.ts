@@ -30,3 +30,11 @@ export function shortList(names: readonly string[], most = 5, separator = ', '):
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Joins the parts of a reason or an advice, without the empty ones. */
+export const clauses = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('; ');
+
+/** The label followed by the names; empty without names. */
+export function listing(label: string, names: readonly string[], separator = ', '): string {
+  return names.length === 0 ? '' : `${label} ${names.join(separator)}`;
+}
