@@ -87,17 +87,20 @@ describe('running a command', () => {
 
   it('lets 1 GB of output pass without keeping it', async () => {
     // In a process of its own: in this one the tests before it count too.
+    // Left to itself, V8 lets 65 to 115 MB of garbage pile up, which says nothing of what is kept.
     const program = `const { hostCommands } = await import(process.argv[1]);
       const options = { timeout: 60_000, signal: new AbortController().signal };
       await hostCommands.run(['true'], options);
+      setInterval(gc, 5, { type: 'minor' }).unref();
       const before = process.resourceUsage().maxRSS;
       const { exitCode, stdout } = await hostCommands.run(['head', '-c', '1000000000', '/dev/zero'], options);
       console.log(JSON.stringify([exitCode, stdout.length, process.resourceUsage().maxRSS - before]));`;
     const source = new URL('../../src/host/commands.ts', import.meta.url).href;
-    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program, source]);
+    const argv = ['--expose-gc', '--input-type=module', '-e', program, source];
+    const { stdout } = await promisify(execFile)(process.execPath, argv);
     const [exitCode, kept, grownBy] = JSON.parse(stdout) as [number, number, number];
     expect([exitCode, kept]).toEqual([0, 1024 * 1024]);
-    expect(grownBy / 1e3).toBeLessThan(100);
+    expect(grownBy / 1e3).toBeLessThan(50);
   });
 
   it('does not wait for a daemon in a session of its own, and leaves it alone', async () => {
