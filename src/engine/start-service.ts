@@ -6,7 +6,15 @@ import type { Backoff, Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, listing } from '../lib/words.ts';
-import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
+import {
+  isUp,
+  SystemdError,
+  type Job,
+  type JobEnd,
+  type JobRequest,
+  type Refusal,
+  type UnitState,
+} from '../systemd/systemd.ts';
 import { isRestarted, stackOf, Stopped, unitsOf, type RunContext } from './context.ts';
 import { failedBy, type Ending, type FailedService } from './ending.ts';
 import {
@@ -144,7 +152,8 @@ export class Start {
     // A start that systemd skipped has no invocation, and so no log of its own.
     const invocation = { ...invocationOf(end.unit, context.identity.bootId), since };
     const log = end.unit.conditionResult ? await lastLog(ports, invocation, context.over) : [];
-    const culprits = end.result === 'dependency' ? await failedDependencies(context, end) : [];
+    const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
+    const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
     const detail = withOwnWords(clauses(verdict.detail + listing(':', culprits), besides), unit, log);
     return this.#fail(end.result, { ...verdict, detail }, log);
   }
@@ -217,10 +226,17 @@ export function backoffDelay(backoff: Backoff, attempt: number, random: () => nu
 }
 
 /** systemd says only that a dependency did not start, but not which one. */
-async function failedDependencies({ ports }: RunContext, { unit }: JobEnd): Promise<string[]> {
+async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd): Promise<UnitState[]> {
   const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
   const states = await ports.systemd.list(required).catch(() => []);
-  return states.filter(state => !isUp(state)).map(({ id, activeState }) => `${id} (${activeState})`);
+  return states.filter(state => !isUp(state));
+}
+
+/** If corosync or its sbd exits at once, the job may end before muster asks for it. The units still show why. */
+async function missedResult(context: RunContext, end: JobEnd): Promise<string> {
+  if (end.unit.activeState === 'failed') return 'failed';
+  const down = isUp(end.unit) ? [] : await dependenciesDown(context, end);
+  return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
 }
 
 function endingOf(unit: string, { is, detail, outcome = 'failed', why }: StartFailure, unmet?: Ending): Ending {
@@ -295,8 +311,7 @@ export class Together {
     this.#job = request.job;
     const job = await ports.systemd.follow(corosync);
     if (job.id !== 0) return { job };
-    // On a busy node, a corosync that exits at once has lost its job before muster asks for it.
-    const ended = job.ended.then(end => (end.unit.activeState === 'failed' ? { ...end, result: 'failed' } : end));
+    const ended = job.ended.then(async end => ({ ...end, result: await missedResult(this.#context, end) }));
     ended.catch(() => undefined);
     return { job: { ...job, ended } };
   }

@@ -71,11 +71,17 @@ test('pacemaker counts as requested once corosync is active, as its own time beg
   expect(requestedAt).toEqual([1000, 1300]);
 });
 
-test('a corosync that has failed before muster asks for its job has the result failed', async () => {
-  const one = node({ daemons: { corosync: { starts: [{ takes: 10, ends: { exitStatus: 8 } }, {}] } } });
+const exitsAtOnce = [{ takes: 10, ends: { exitStatus: 8 } }, {}];
+
+test.each([
+  ['failed', { starts: exitsAtOnce }, /exited with an error/],
+  ['dependency', { requires: ['sbd.service'], after: ['sbd.service'] }, /did not start: sbd\.service \(failed\)$/],
+])('a job of corosync that has ended before muster asks for it has the result %s', async (result, daemon, detail) => {
+  const one = node({ daemons: { corosync: daemon }, units: [{ name: 'sbd.service', starts: exitsAtOnce }] });
   const { systemd, host } = one.world;
   const follow = systemd.follow.bind(systemd);
   systemd.follow = unit => host.clock.sleep(50, new AbortController().signal).then(() => follow(unit));
   const { services } = JSON.parse((await one.run('up', '--format', 'json')).out) as Report;
-  expect(services[0]?.attempts[0]?.jobResult).toBe('failed');
+  expect(services[0]?.attempts[0]?.jobResult).toBe(result);
+  expect(services[0]?.attempts[0]?.detail).toMatch(detail);
 });
