@@ -1,8 +1,8 @@
 /** What the daemons have logged, in the journal and in their own files. */
-import type { CommandOptions, Files, Ports } from '../ports.ts';
+import type { Clock, CommandOptions, Files, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 import { confSections, readCorosyncConf } from './corosync-conf.ts';
-import { corosync, pacemaker, pacemakerRemote, qdevice } from './units.ts';
+import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from './units.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -64,11 +64,13 @@ export interface Invocation {
   readonly pid?: number;
   /** Earlier lines belong to another run. Needed to read the daemon's file. Limits the journal if `id` is unknown. */
   readonly since?: Date;
+  /** systemd logs each failure, so the log is not complete without that line. */
+  readonly hasFailed?: boolean;
 }
 
 /** The last one of a unit. */
-export function invocationOf({ name, invocationId, service }: UnitDetails, bootId: string): Invocation {
-  return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0 };
+export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId: string): Invocation {
+  return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0, hasFailed: activeState === 'failed' };
 }
 
 /** On a busy node, the journal can be a second late. */
@@ -89,10 +91,12 @@ export async function lastLog(
     const began = ports.clock.now();
     const { lines, isWhole } = await readLog(ports, invocation, signal);
     log = lines;
+    const isBehind = !log.some(line => systemdEnds.test(line));
+    const mayGrow = invocation.unit in known ? mayYetSpeak(invocation.unit, log) : invocation.hasFailed && isBehind;
     // If the journal cannot be read, waiting does not help.
-    if (!isWhole || !mayYetSpeak(invocation.unit, log)) break;
-    // Without systemd's own last line, the journal is behind. The time of a read shows how busy the node is.
-    const pause = log.some(line => systemdEnds.test(line)) ? 0 : Math.min(100, 10 * (ports.clock.now() - began));
+    if (!isWhole || !mayGrow) break;
+    // The time of a read shows how busy the node is.
+    const pause = isBehind ? Math.min(100, 10 * (ports.clock.now() - began)) : 0;
     if (pause > 0) await ports.clock.sleep(pause, signal);
   }
   return log;
@@ -142,7 +146,31 @@ export async function linesInOwnFile(
   return lines.flatMap(line => file.form.exec(line)?.[1] ?? []);
 }
 
-export function journalctl(lines: number, ...match: readonly string[]): string[] {
+/** The names under which daemons log by syslog(3). */
+const identifiers: Readonly<Record<string, readonly string[]>> = {
+  [corosync]: ['corosync'],
+  [qdevice]: ['corosync-qdevice'],
+  [pacemaker]: ['pacemakerd', 'pacemaker-based', 'pacemaker-controld'],
+  [pacemakerRemote]: ['pacemaker-remoted'],
+  ...Object.fromEntries(sbds.map(unit => [unit, ['sbd']])),
+};
+
+/**
+ * Finds the lines that `readLog` misses, because their process had exited when the journal took them. Such a line has
+ * no invocation id. From standard output it still has its unit, and from syslog(3) only the name of the daemon.
+ */
+export function strayLinesCommand(unit: UnitDetails, since: Date, clock: Clock): string[] {
+  const { id, subState, inactiveExitAt, service } = unit;
+  // An earlier attempt may have failed for another reason. With Restart=, systemd's time is that of the last exit.
+  const isStartKnown = inactiveExitAt > 0 && service?.restarts === 0 && !subState.startsWith('auto-restart');
+  const started = isStartKnown ? clock.wallTime().getTime() - (clock.now() - inactiveExitAt) : 0;
+  // `corosync -t` logs under the name of the daemon, too.
+  const names = id === corosync && service?.mainExitCode === 0 ? [] : (identifiers[id] ?? []);
+  const match = [`_SYSTEMD_UNIT=${id}`, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`])];
+  return journalctl(200, `--since=@${Math.max(secondsOf(since), Math.floor(started / 1000))}`, ...match);
+}
+
+function journalctl(lines: number, ...match: readonly string[]): string[] {
   return ['journalctl', '--quiet', '--no-pager', '--output=cat', `--lines=${lines}`, ...match];
 }
 

@@ -8,9 +8,9 @@ import type {
   Remedy,
   UnitEvidence,
 } from '../cluster/evidence.ts';
-import { journalctl, linesOf, readLog, secondsOf } from '../cluster/logs.ts';
+import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
+import { qdevice, sbds } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
@@ -95,13 +95,6 @@ const tools: readonly Argv[] = [
   ['df', '--output=target,avail,iavail', '/var', '/run', '/dev/shm'],
 ];
 
-/** The names of the daemons in the journal. */
-const identifiers: Readonly<Record<string, string>> = {
-  [corosync]: 'corosync',
-  [pacemaker]: 'pacemakerd',
-  [pacemakerRemote]: 'pacemaker-remoted',
-};
-
 interface Search extends Question {
   readonly ports: Ports;
   readonly signal: AbortSignal;
@@ -157,15 +150,12 @@ async function lookAtUnit(search: Search, unit: string): Promise<UnitEvidence | 
   const end = { exitStatus: mainExitCode === 1 ? status : null, signal: mainExitCode > 1 ? status : null };
   const state = { loadState, activeState, subState, result, ...end, ...(failedCommand && { failedCommand }), unit };
   if (details === undefined) return { ...state, log: [] };
-  // On a busy node, the journal cannot tell the unit of a process that exits right after its last line. Only the name
-  // of the daemon identifies that line.
-  const name = activeState !== 'active' && mainExitCode !== 0 ? identifiers[details.id] : undefined;
-  const [{ lines: log }, byName] = await Promise.all([
+  const [{ lines: log }, stray] = await Promise.all([
     // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
     readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
-    name ? run(search, journalctl(50, `--since=@${secondsOf(since)}`, `--identifier=${name}`)) : undefined,
+    activeState === 'active' ? undefined : run(search, strayLinesCommand(details, since, ports.clock)),
   ]);
-  const unowned = linesOf(byName?.stdout ?? '').filter(line => !log.includes(line));
+  const unowned = linesOf(stray?.stdout ?? '').filter(line => !log.includes(line));
   return { ...state, log: digest([...unowned, ...log]).map(shorten) };
 }
 

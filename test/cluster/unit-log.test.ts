@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { invocationOf, lastLog, type LogPorts } from '../../src/cluster/logs.ts';
+import { invocationOf, lastLog, strayLinesCommand, type LogPorts } from '../../src/cluster/logs.ts';
 import type { Clock, CommandResult } from '../../src/ports.ts';
 import { createVirtualClock } from '../simulation/clock.ts';
 import { createVirtualHost } from '../simulation/host.ts';
@@ -67,6 +67,38 @@ test.each([
   expect(clock.now()).toBe(took);
 });
 
+test.each([
+  ['failed', 546],
+  ['inactive', 7],
+] as const)('of any other unit that is %s, a late journal costs %i ms', async (activeState, took) => {
+  const clock = createVirtualClock();
+  const end = "dlm.service: Failed with result 'exit-code'.";
+  const host = createVirtualHost({ clock, otherCommands: () => ({ takes: 7, stdout: clock.now() < 500 ? '' : end }) });
+  await clock.run(
+    lastLog(host, invocationOf({ ...plainUnit('dlm.service'), activeState, service: plainService() }, 'b'), running),
+  );
+  expect(clock.now()).toBe(took);
+});
+
+test.each([
+  ['its last start', {}, 90],
+  ['the run began, if systemd has forgotten the unit', { inactiveExitAt: 0 }, 60],
+  ['the run began, if the start was earlier', { inactiveExitAt: 1 }, 60],
+  ['the run began, if systemd is about to restart it', { subState: 'auto-restart' }, 60],
+  ['the run began, if systemd has restarted it', { service: plainService({ restarts: 5 }) }, 60],
+])('looks for stray lines of a unit since %s', (_, changed, second) => {
+  const clock = { ...createVirtualClock(), now: () => 50_000, wallTime: () => new Date(100_000) };
+  const sbd = { ...plainUnit('sbd.service'), inactiveExitAt: 40_000, service: plainService(), ...changed };
+  expect(strayLinesCommand(sbd, new Date(60_000), clock).slice(-4).join(' ')).toBe(
+    `--since=@${second} _SYSTEMD_UNIT=sbd.service + SYSLOG_IDENTIFIER=sbd`,
+  );
+});
+
+test('does not take the lines of `corosync -t` for those of a corosync that never ran', () => {
+  const unit = { ...plainUnit('corosync.service'), service: plainService() };
+  expect(strayLinesCommand(unit, since, createVirtualClock()).at(-1)).toBe('_SYSTEMD_UNIT=corosync.service');
+});
+
 test('reads no second time where the journal cannot be read', async () => {
   const commands = answering({});
   await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
@@ -75,7 +107,13 @@ test('reads no second time where the journal cannot be read', async () => {
 
 test('is of the last process and invocation of a unit', () => {
   const details = { ...plainUnit('corosync.service'), invocationId: 'abc', service: plainService({ lastPid: 71 }) };
-  expect(invocationOf(details, 'b')).toEqual({ unit: 'corosync.service', id: 'abc', bootId: 'b', pid: 71 });
+  expect(invocationOf(details, 'b')).toEqual({
+    unit: 'corosync.service',
+    id: 'abc',
+    bootId: 'b',
+    pid: 71,
+    hasFailed: false,
+  });
 });
 
 test('asks for the boot by its id, of a unit that systemd has forgotten', async () => {

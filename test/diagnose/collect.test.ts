@@ -133,7 +133,8 @@ describe('a look at the node', () => {
   it('finds the last words of a daemon that the journal could not give to its unit', async () => {
     const words = 'Could not open /etc/corosync/authkey';
     const answer = (program: string, args: readonly string[]) => ({
-      stdout: program === 'journalctl' && args.includes('--identifier=corosync') ? `${words}\nexiting\n` : 'exiting\n',
+      stdout:
+        program === 'journalctl' && args.includes('SYSLOG_IDENTIFIER=corosync') ? `${words}\nexiting\n` : 'exiting\n',
     });
     const { look, systemd, clock } = node(answer);
     const request = await clock.run(systemd.start('corosync.service'));
