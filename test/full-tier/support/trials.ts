@@ -103,6 +103,11 @@ const repair = 'touch /root/repaired';
 
 const withFencing: Action[] = [
   lab => installFenceAgent(lab.node('n2')),
+  // n1 must be the DC. Only a new DC is sure to note that n1 has left, and an old one may show it online when it is back.
+  onAll('systemctl start corosync; until corosync-quorumtool -s; do sleep 0.3; done'),
+  `${start}; until crm_mon -1 | grep -q 'Current DC: n1'; do sleep 0.3; done`,
+  // The trial ends the fencing, however busy the machine is.
+  'crm_attribute --name stonith-timeout --update 10min',
   onAll(`${start}; until crm_mon -1 | grep -q 'Online: . n1 n2'; do sleep 0.3; done`),
   lab => enableFencing(lab.node('n2'), 'n1'),
 ];
