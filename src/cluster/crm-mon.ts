@@ -152,6 +152,8 @@ const crmMon = mapped(document, ({ summary, nodes, resources, node_attributes, f
     failures: failures.failure,
     /** Nodes that are to be fenced, or whose fencing is under way. */
     toBeFenced: [...new Set([...wanted, ...pending])],
+    /** Nodes that a fence device is switching off or rebooting. Unfencing (`on`) is part of a normal start. */
+    beingFenced: fencing('pending').flatMap(({ target = [], action }) => (action === 'on' ? [] : target)),
     /** Fencing (`off`, `on` or `reboot`) that succeeded or that an administrator confirmed, with its wall time. */
     fenced: fencing('success').map(({ target: node = '', action, completed, delegate }) => {
       return { node, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' };

@@ -98,7 +98,7 @@ async function missingPeers(running: Running, ports: Ports, signal: AbortSignal)
     const view = told && 'reason' in told ? undefined : told;
     const unclean = view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
     if (votes.isQuorateNow && unclean.length > 0) return unfenced(unclean);
-    if (votes.isQuorateNow && !(await mayBeSplit({ votes, view }, ports, signal))) return undefined;
+    if (votes.isQuorateNow && !(await mayBeSplit({ votes, view }, ports, signal))) return view && fencingPending(view);
     const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
     const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
     const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
@@ -199,6 +199,19 @@ function unfenced(nodes: CrmView['nodes']): Obstacle {
   const message = `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`;
   const remedy = `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`;
   return { code: 'peer-unclean', severity: 'warning', effect, blocks: true, message, remedy };
+}
+
+/**
+ * A node that is back before its fencing has ended may be shown as online and clean. It still counts as ready, because
+ * the history can keep a pending entry that nobody works on.
+ */
+function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
+  const names = namesOf(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
+  if (names === '') return undefined;
+  const effect = `the fencing of ${names} is pending`;
+  const message = `pacemaker shows ${names} online, but a fence device may cut the power there at any moment. Resources may wait for that`;
+  const remedy = 'let the fencing finish; if this lasts, see why: stonith_admin --history "*"; repair the fence device';
+  return { code: 'fencing-pending', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
 /** The only place that advises to continue without the other nodes. */

@@ -226,6 +226,10 @@ export const findings = {
     'The file system of /var/lib/pacemaker or /var/lib/corosync has less than 256 KiB or no inodes left. pacemaker runs, but it loses changes of the configuration when it stops.',
     'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
   ),
+  'fencing-pending': warning(
+    'A node is online while its fencing is still running. Most often it has crashed and booted faster than the fence device works. It may be reset at any moment.',
+    'Let the fencing finish. If it hangs, see `stonith_admin --history "*"` and repair the fence device. With `rejoin: { pause: 60s }`, a crashed node waits before it joins again.',
+  ),
   'peer-fenced': warning(
     'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',
     'Run the command in the finding. Keep those nodes off until their network works.',

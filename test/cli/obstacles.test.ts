@@ -142,6 +142,20 @@ test.each<[string, Peer[], NodeOptions['cluster'], Parameters<typeof pacemakerSa
   expect([health, obstacles.map(({ code }) => code)]).toEqual([level, codes]);
 });
 
+test.each([
+  ['reboot', 'n1', 'WARNING', ', but the fencing of n1 is pending'],
+  ['off', 'n2', 'WARNING', ', but the fencing of n2 is pending'],
+  ['on', 'n1', 'OK', ': every service works'],
+  ['reboot', 'n3', 'OK', ': every service works'],
+])('a pending %s of %s while n1 and n2 are online is %s', async (...[action, target, level, words]) => {
+  const one = among(['refused'], { members: 2 });
+  const nodes = '<node name="n2" id="2" online="true"/><node name="n3" id="3"/>';
+  fencing(one, { targets: [target], actions: [action], status: 'pending', nodes });
+  const { code, out } = await one.run('up');
+  expect(out).toMatch(new RegExp(`^READY .*on n1${words}`));
+  expect([code, (await status(one)).health]).toEqual([0, level]);
+});
+
 test('the name of a peer leads to this node itself', async () => {
   const one = among(['silent']);
   const { files, network } = one.world.host;

@@ -134,3 +134,19 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     await works(n1);
   });
 });
+
+it.each(contractSuites)('both nodes of %s name the fencing of one that is online', async suite => {
+  await using lab = await Lab.create({ nodes: 2, suite });
+  const n1 = lab.node('n1');
+  for (const node of lab.nodes) {
+    await deploy(node, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
+    await installFenceAgent(node);
+    await node.boot();
+  }
+  for (const node of lab.nodes) await awaitBootRun(node);
+  await sh(n1, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
+  await enableFencing(n1, 'n2');
+  await sh(n1, 'until stonith_admin --list n2 | grep -q fencing; do sleep 0.3; done');
+  await sh(n1, 'systemd-run stonith_admin --reboot n2');
+  for (const node of lab.nodes) expect(await has(node, 'fencing-pending')).toContain('stonith_admin --history');
+});
