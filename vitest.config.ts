@@ -6,9 +6,12 @@ const patience = 300_000;
 /** Managers and nodes mostly wait, and those of one file see nothing of another's. In one group, so that none waits for the last file of another tier. */
 const besideEachOther = { maxWorkers: 3, sequence: { groupOrder: 1 }, testTimeout: patience, hookTimeout: patience };
 
+/** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
+const needTheMachine = ['test/full-tier/packages.test.ts', 'test/full-tier/same-conf.test.ts'];
+
 /**
- * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` has what only
- * `npm run test:full` runs.
+ * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` and `alone` have
+ * what only `npm run test:full` runs.
  */
 export default defineConfig({
   test: {
@@ -68,7 +71,18 @@ export default defineConfig({
         test: {
           name: 'full',
           include: ['test/full-tier/**/*.test.ts'],
+          exclude: needTheMachine,
           ...besideEachOther,
+        },
+      },
+      {
+        test: {
+          name: 'alone',
+          include: needTheMachine,
+          maxWorkers: 1,
+          sequence: { groupOrder: 2 },
+          testTimeout: patience,
+          hookTimeout: patience,
         },
       },
     ],
