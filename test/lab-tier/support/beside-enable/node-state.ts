@@ -13,13 +13,16 @@ const members = ['corosync.service', 'pacemaker.service', 'corosync-qdevice.serv
 const daemons = [...members, 'pcsd.service'];
 
 export async function stateOf(node: LabNode): Promise<NodeState> {
+  // A job can end or begin while the units are read. So a node is at rest only with no job before and after.
+  const jobs = await jobsOf(node);
   const units = await node.units(...daemons, 'muster.service');
   const moving = units.filter(
     ({ activeState, id, mainPid }) => /ing$/.test(activeState) || (id === 'muster.service' && mainPid > 0),
   );
+  const pending = moving.length > 0 ? moving.map(({ id }) => id) : jobs;
   return {
     active: units.flatMap(({ id, activeState }) => (daemons.includes(id) && activeState === 'active' ? [id] : [])),
-    pending: moving.length > 0 ? moving.map(({ id }) => id) : await jobsOf(node),
+    pending: pending.length > 0 ? pending : await jobsOf(node),
   };
 }
 
