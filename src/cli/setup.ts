@@ -1,18 +1,12 @@
-/** The verbs that set a node up: init, install, uninstall, plan and schema. */
+/** The verbs that set a node up: init, install, uninstall and schema. */
 import { isClusterDisabled } from '../cluster/enabled.ts';
 import type { Config } from '../config/config.ts';
 import { keepValid, surroundings } from '../config/load-config.ts';
-import { planRun } from '../config/plan.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
-import { unitTimeouts } from '../findings/delays.ts';
-import { findingsByHand } from '../findings/findings.ts';
-import { look } from '../findings/node-facts.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { planDocument, planDot, renderPlan } from '../report/plan.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
-import { applyStopOrder } from '../setup/files.ts';
 import { gather } from '../setup/init/evidence.ts';
 import { propose } from '../setup/init/propose.ts';
 import { install as putInPlace } from '../setup/install.ts';
@@ -135,18 +129,18 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
   }
 }
 
-function expectRoot({ system }: Call, what: string, look: string): void {
+export function expectRoot({ system }: Call, what: string, look: string): void {
   if (system.userId !== 0) throw new ToldError('needs-root', { what, look });
 }
 
 /** An error of the system becomes a message. A bug in muster keeps its stack trace. */
-function throwInWords(error: unknown): never {
+export function throwInWords(error: unknown): never {
   const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
   if (!(error instanceof Error) || error instanceof ToldError || isBug) throw error;
   throw new ToldError('install-failed', { reason: error.message });
 }
 
-function installContext({ system }: Call, ports: Ports, say: Call['say'], dryRun = false): InstallContext {
+export function installContext({ system }: Call, ports: Ports, say: Call['say'], dryRun = false): InstallContext {
   const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
   const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
   return { ...ports, program: system.program(), manPages: pages, dryRun, say };
@@ -157,32 +151,6 @@ async function takeInstallLock(call: Call): Promise<{ release(): void }> {
   const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
   if (!lock.acquired) throw new ToldError('install-in-progress');
   return lock;
-}
-
-/**
- * Shows the start order, the longest wait and the findings. The exit status is 1 for an error, and with `strict` for
- * a warning too. Only `fix` changes anything: the stop order.
- */
-export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Promise<number> {
-  const { fix, strict } = call.options;
-  if (fix) expectRoot(call, 'muster plan --fix writes below /etc/systemd/system', 'muster plan');
-  const config = await loadOrExplain(call);
-  return call.withPortsToLook(async ports => {
-    if (fix) await applyStopOrder(config, installContext(call, ports, call.say)).catch(throwInWords);
-    return call.interruptible(async signal => {
-      const node = look(config, ports, { signal });
-      const finding = findingsByHand(node, ports.commands, signal);
-      const [found, timeouts] = await Promise.all([finding, unitTimeouts(node).catch(() => undefined)]);
-      signal.throwIfAborted();
-      const ok = found.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
-      call.print(planRun(config, timeouts), {
-        text: (planned, style) => renderPlan(planned, found, style),
-        json: planned => planDocument(planned, found, ok),
-        dot: planned => planDot(planned, found),
-      });
-      return ok ? 0 : 1;
-    });
-  });
 }
 
 /** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */

@@ -29,7 +29,7 @@ import { expectNames } from './did-you-mean.ts';
 import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
 import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
 import { startProgress } from './progress.ts';
-import { holdHalfWay, recover, type UpCall } from './stop.ts';
+import { holdHalfWay, recover, type UpCall } from './recover.ts';
 import { daemonsOfTheStack, endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
 /** After these outcomes an administrator has to act. */

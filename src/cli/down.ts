@@ -1,0 +1,155 @@
+/** `muster down`, and the steps of a stop that `muster up --recover` shares. None leaves corosync without pacemaker. */
+import { printDiagnostics } from '../config/print-diagnostic.ts';
+import { exitCodeOf } from '../engine/ending.ts';
+import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
+import { Stop, Stopped } from '../engine/context.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { labelled, ToldError } from '../messages/catalogue.ts';
+import type { Ports } from '../ports.ts';
+import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
+import type { UnitState } from '../systemd/systemd.ts';
+import { complain, type Call } from './context.ts';
+import { load } from './load.ts';
+import { endBootRun, takeLock } from './take-lock.ts';
+
+/** The services of a usual cluster node. Services that do not exist count as down. */
+const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
+
+type DownCall = Call<{ force?: boolean; dryRun?: boolean }>;
+
+interface Result {
+  readonly exitCode: number;
+  readonly objections: readonly Objection[];
+  /** Undefined if the stop was refused, or in a dry run. */
+  readonly services?: readonly StoppedService[];
+}
+
+/**
+ * Stops the services in reverse order, each within the TimeoutStopSec= of its unit (30 min for pacemaker). Stops
+ * nothing more if one does not stop.
+ */
+export async function down(call: DownCall): Promise<number> {
+  const { dryRun = false } = call.options;
+  if (!call.isPrivileged && !dryRun)
+    throw new ToldError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
+  const units = await unitsToStop(call);
+  const lock = dryRun ? undefined : await takeLock(call, 'down');
+  try {
+    const { exitCode, objections, services } = await call.withPorts(async ports => {
+      await call.expectSystemd(ports);
+      return stopNode(call, units, ports, stopSignal(call));
+    });
+    const isStopped = services?.every(({ result }) => result === 'stopped' || result === 'was down') ?? false;
+    call.print({ schema: 'muster.down/1', dryRun, down: isStopped, objections, services: services ?? [] });
+    return exitCode;
+  } catch (error) {
+    return endInterrupted(call, error, 'muster down');
+  } finally {
+    lock?.release();
+  }
+}
+
+/** An invalid file must not prevent a stop, so the usual services are stopped then. */
+async function unitsToStop(call: Call): Promise<readonly string[]> {
+  const { config, diagnostics, sources } = await load(call);
+  if (config) return config.services.map(({ unit }) => unit);
+  complain(call, printDiagnostics(diagnostics, sources));
+  call.notice('usual-services', { units: usualServices.toReversed().join(', ') });
+  return usualServices;
+}
+
+async function stopNode(call: DownCall, units: readonly string[], ports: Ports, signal: AbortSignal): Promise<Result> {
+  const { dryRun, force, user } = call.options;
+  const states = await ports.systemd.list(units);
+  const stuck = (await Promise.all(states.map(state => whyStuck(state, ports)))).find(each => each !== undefined);
+  const up = states.filter(state => !isDown(state)).map(({ name }) => name);
+  const isAllDown = up.length === 0 && !stuck;
+  const objections = isAllDown || user ? [] : await objectionsToStop(ports, signal);
+  // --force overrides all objections. A list of dangers to accept one by one would be copied from the last time.
+  if (objections.length > 0 && !force) {
+    tellObjections(
+      call,
+      labelled('would-harm', { done: 'stopped' }),
+      objections,
+      'to stop anyway: muster down --force',
+    );
+    // Not 2, because the command line was right.
+    return { exitCode: 1, objections };
+  }
+  if (objections.length > 0) tellObjections(call, labelled('harm-overridden'), objections);
+  // This also ends a run that systemd is about to start again, because it would start what is stopped here.
+  if (!dryRun && (await endBootRun(ports))) call.notice('boot-run-ended');
+  if (isAllDown) {
+    call.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
+    return { exitCode: 0, objections, services: states.toReversed().map(wasDown) };
+  }
+  if (dryRun && !stuck) {
+    call.say(`muster down would stop ${up.toReversed().join(', then ')}`);
+    return { exitCode: 0, objections };
+  }
+  const services = dryRun && stuck ? [stuck] : await stopServices(call, units, ports, signal);
+  const failed = services.find(({ result }) => result === 'failed');
+  if (failed) call.error('stop-failed', failed);
+  return { exitCode: failed ? 1 : 0, objections, services };
+}
+
+/** Returns a service that may still have processes. Nothing under it may be stopped then. */
+async function whyStuck(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
+  const detail = isDown(state) ? await leftOf(state, ports) : undefined;
+  return detail === undefined ? undefined : { unit: state.name, result: 'failed', tookMs: null, detail };
+}
+
+function wasDown({ name, activeState }: UnitState): StoppedService {
+  return { unit: name, result: 'was down', tookMs: null, detail: activeState };
+}
+
+/** Aborts on SIGINT and SIGTERM. A closed terminal is ignored, or corosync could stay without pacemaker. */
+export function stopSignal({ system }: Call): AbortSignal {
+  const stop = new Stop();
+  system.stopOnSignals(stop, () => undefined);
+  return stop.signal;
+}
+
+/** Returns the exit status if a signal has ended the stop, and throws any other error. */
+export function endInterrupted(call: Call, error: unknown, command: string): number {
+  if (!(error instanceof Stopped)) throw error;
+  call.error('stop-interrupted', { command });
+  return exitCodeOf('interrupted', error.cause);
+}
+
+export function tellObjections(call: Call, first: string, objections: readonly Objection[], ...last: string[]): void {
+  const lines = objections.flatMap(({ code, message, remedy }) => [`  ${code}: ${message}`, `    -> ${remedy}`]);
+  complain(call, [`muster: ${first}`, ...lines, ...last].join('\n'));
+}
+
+export function stopServices(
+  call: Call,
+  units: readonly string[],
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<readonly StoppedService[]> {
+  const release = holdSuspend(call, 'the stop has ended');
+  return stopInOrder(units, ports, step => tellStep(call, step), signal).finally(release);
+}
+
+function tellStep({ say }: Call, step: StopStep): void {
+  if (step.is === 'stopping') {
+    const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';
+    say(`stopping ${step.unit}, ${time}`);
+  } else if (step.is === 'waiting') say(`${step.unit} is waiting for resources: ${step.reason}`);
+  else if (step.result === 'was down') say(`${step.unit} is ${step.detail}`);
+  else if (step.result === 'stopped')
+    say(`${step.unit} stopped after ${formatDuration(step.tookMs ?? 0)}${step.detail && `; ${step.detail}`}`);
+}
+
+/**
+ * Ignores Ctrl-Z until the returned function is called, and says why once: "until `end`". A suspended muster could
+ * leave corosync without pacemaker, and the peers might fence the node.
+ */
+export function holdSuspend({ system, console }: Call, end: string): () => void {
+  let told = false;
+  return system.refuseSuspend(() => {
+    if (!told) console.err(`muster: ${labelled('suspend-refused', { end })}\n`);
+    told = true;
+  });
+}
