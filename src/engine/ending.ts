@@ -27,7 +27,7 @@ export interface Ending {
   readonly again?: string | undefined;
   /** The last step of the advice of a held run, for places that have no room for more. */
   readonly step?: string | undefined;
-  /** No cluster service was requested, so a boot continues to wait, no matter what happened. */
+  /** A prerequisite ended the run before any start. A boot then exits with 124, even if that one is broken. */
   readonly mayGoOn?: boolean;
   /** What keeps the running cluster from its work. The outcome stays, because this node has done its part. */
   readonly obstacles?: readonly Obstacle[];

@@ -1,4 +1,4 @@
-/** The rejoin guard, as used by a run and by `muster release`. */
+/** The records of the rejoin guard on disk, and what they mean for this boot. rejoin.ts and `muster release` use it. */
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';

@@ -33,7 +33,7 @@ export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'fai
   return { is: 'hopeless', outcome, detail };
 }
 
-/** Every further start would end the same way. */
+/** After these causes, every further start would end the same way. */
 const final: DownCode[] = ['start-cancelled', 'nocluster', 'condition-unmet', 'exec-condition', 'ended-for-good'];
 
 /** `done` is not enough: a failed condition gives `done` too, and so does a Type=simple unit without its program. */

@@ -1,6 +1,8 @@
 /**
  * The waits for prerequisites. Each is a loop that asks the judge and then sleeps until something changes. All must be
  * met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
+ *
+ * The gate is the last point before muster requests the cluster. gate.ts tells whether systemd's jobs keep it shut.
  */
 import { corosync } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
@@ -71,7 +73,7 @@ export class Waits {
     const behind = behindTheGate(config);
     const ofTheGate = config.prerequisites.filter(({ name }) => !behind.has(name));
     const all = new Set(ofTheGate.map(({ name }) => name));
-    // A retry is late already, so it does not wait for an optional prerequisite that was lost meanwhile.
+    // The failed start has cost time, so a retry does not wait for an optional prerequisite that was lost meanwhile.
     const awaited = isFirst ? all : new Set(ofTheGate.filter(({ required }) => required).map(({ name }) => name));
     // Only the first wait is staggered.
     let startAt = isFirst ? undefined : 0;
@@ -203,7 +205,7 @@ export class Waits {
     this.#told = prerequisites.join();
   }
 
-  /** The ending for prerequisites that are broken (exit status 4) or late (124). */
+  /** The ending for prerequisites that are broken (exit status 4) or late (124). For a boot, see `mayGoOn`. */
   #unmetEnding({ is, names }: Unmet, standpoints: Standpoints): Ending {
     const [first = ''] = names;
     const { reason, hint, why } = this.watchlist.observationOf(first);

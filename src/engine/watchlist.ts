@@ -175,7 +175,7 @@ class Watch {
     this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });
   }
 
-  /** All share one reason, because a thousand errors take time to make. */
+  /** All share one reason, because it is slow to construct an Error for each of a thousand watches. */
   static end(watches: Iterable<Watch>): void {
     const reason = new Error('nothing waits for it');
     for (const watch of watches) watch.#end.abort(reason);

@@ -1,4 +1,9 @@
-/** All kinds of prerequisites, each exported under its key in the file. A new kind needs one line here. */
+/**
+ * All kinds of prerequisites, each exported under its key in the file. A new kind needs one line here.
+ *
+ * `muster plan` can also warn that the program of a kind is missing (findings/programs.ts), or that only the cluster
+ * provides what it waits for (findings/circular.ts).
+ */
 export { clock } from './clock.ts';
 export { all, any, atLeast, not } from './combinations.ts';
 export { command } from './command.ts';

@@ -49,7 +49,7 @@ const schema = z.strictObject({
   mount: mountPoint,
   fstype: optional(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
   options: optional(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
-  /** Read from its flags, because a test would write to it. */
+  /** Judged by the flags of the mount, because muster does not write to it. */
   writable: optional(z.boolean(), '`true`: it must not be read-only', { default: false }),
 });
 type Settings = z.infer<typeof schema>;
@@ -70,7 +70,7 @@ export const mount = eventKind({
   },
 });
 
-/** What the state of the .mount unit means. Pure. A mount can always be made by hand, so little is broken. */
+/** What the state of the .mount unit means. Pure. Few states count as broken, since one can mount by hand. */
 export function judgeMount(path: string): UnitJudge {
   return {
     byState(state) {
@@ -162,7 +162,7 @@ function asWanted(wanted: Settings, mounted: Condition, { files, clock }: Ports)
 const mostRead = 16 * 1024 * 1024;
 
 async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, files: Files): Promise<Observation> {
-  // The table of systemd counts, but only root can read it.
+  // systemd may see other mounts than this process. Its table decides, but only root can read it.
   const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(() => undefined);
   const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
   // proc_pid_mountinfo(5). Of several mounts at the same place, the last one hides the others.

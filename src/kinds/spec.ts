@@ -1,4 +1,4 @@
-/** A spec is a kind of list.ts with its settings. This describes it, takes it apart and makes its condition. */
+/** A spec names one of the kinds and holds its settings. This describes it, takes it apart and makes its condition. */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
 import { isBlind } from '../lib/why.ts';
