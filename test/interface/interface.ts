@@ -4,7 +4,7 @@ import { commandLines } from './command-line.ts';
 import { keysOf, type Keys } from './documents.ts';
 import { environmentVariables } from './environment.ts';
 import { fileFields } from './file-fields.ts';
-import { playAll, type Played } from './runs.ts';
+import { monitoredNodes, playAll, type Played } from './runs.ts';
 
 export interface Interface {
   readonly commandLine: readonly string[];
@@ -26,7 +26,7 @@ export async function interfaceOfToday(): Promise<Interface> {
     file: fileFields(),
     exitStatuses: played.map(exitStatus),
     codes: played.flatMap(codesOf),
-    metrics: metricsIn(published.metrics),
+    metrics: [published.metrics, ...(await statusMetrics())].flatMap(metricsIn),
     attributes: published.attributes,
     environment: environmentVariables(),
   };
@@ -66,6 +66,12 @@ async function publish(): Promise<{ metrics: string; attributes: string[] }> {
   };
   await one.run('up');
   return { metrics: (await one.run('report', '--format', 'prometheus')).out, attributes };
+}
+
+async function statusMetrics(): Promise<string[]> {
+  const texts: string[] = [];
+  for (const [, one] of await monitoredNodes()) texts.push((await one.run('status', '--format', 'prometheus')).out);
+  return texts;
 }
 
 /** `muster_run_info{trigger,version} gauge`; of closed sets also the values. */

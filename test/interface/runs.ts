@@ -1,6 +1,7 @@
 /** Plays each verb on nodes in memory, in the situations that its JSON document tells apart. Recorded runs: what is in them only grows. */
 import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
+import { SystemdError } from '../../src/systemd/systemd.ts';
 import { createVirtualHost } from '../simulation/host.ts';
 import { bootId, configFile, node, type CliNode, type Ended, type NodeOptions } from '../cli/support/node.ts';
 import { machine } from '../install/support/machine.ts';
@@ -24,6 +25,7 @@ const withReady = `${twoWaits}services:
   - pacemaker
   - { unit: pcsd, ready: { path: /run/pcsd.socket }, requires: [data] }
 `;
+const withStopOrder = 'version: 1\nstopAfterPacemaker: [sapinit.service]\n';
 const hold = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
 const guard = { name: 'muster-guard.service', unitFileState: 'enabled' } as const;
 const boot = { name: 'muster.service', unitFileState: 'enabled' } as const;
@@ -46,7 +48,8 @@ const endings: readonly (readonly [title: string, options: NodeOptions, after?: 
 export async function playAll(): Promise<Played[]> {
   const played: Played[] = [];
   // One after the other: each node has a clock of its own, and real time is nobody's.
-  for (const group of [ends, looks, orders, rehearsals, afterwards, setUp, refusals]) played.push(...(await group()));
+  for (const group of [ends, looks, monitoring, orders, rehearsals, afterwards, setUp, refusals])
+    played.push(...(await group()));
   return played;
 }
 
@@ -86,8 +89,39 @@ async function looks(): Promise<Played[]> {
     await play(node({ file: waits('unit: storage.service') }), 'a unit is not there', 'check'),
     await play(node({ file: withReady }), 'a usual node', 'plan'),
     await play(node({ daemons: { corosync: { loadState: 'masked' } } }), 'a daemon is masked', 'plan'),
+    await play(node({ file: withStopOrder, units: [{ name: 'sapinit.service' }] }), 'a unit stops last', 'plan'),
     await play(node(), 'all codes', 'explain'),
   ];
+}
+
+/** A node at each level of `muster status --check`, and one with each kind of obstacle. */
+export async function monitoredNodes(): Promise<[met: string, one: CliNode][]> {
+  const ready = node();
+  const degraded = node({ file: waits('path: /srv/data, required: false, timeout: 5s') });
+  const full = node();
+  full.world.host.files.setSpace('/var/lib/pacemaker', { free: 2 ** 30, size: 2 ** 31, hasInodes: false });
+  const inquorate = node({ cluster: { quorate: false } });
+  for (const one of [ready, degraded, full, inquorate]) await one.run('up');
+  return [
+    ['every service works', ready],
+    ['something optional is missing', degraded],
+    ['the disk is full', full],
+    ['there is no quorum', inquorate],
+    ['corosync runs alone', node({ daemons: { corosync: up } })],
+    ['systemd does not answer', node({ system: { connect: () => Promise.reject(new SystemdError('systemd-late')) } })],
+  ];
+}
+
+async function monitoring(): Promise<Played[]> {
+  const played: Played[] = [];
+  for (const [met, one] of await monitoredNodes()) {
+    played.push(await play(one, met, 'status', '--check'));
+    // What it prints is no JSON document, and is recorded among the metrics.
+    const metrics = await one.run('status', '--format', 'prometheus');
+    played.push({ ...metrics, title: `muster status --format prometheus: ${met}`, out: '' });
+  }
+  const wrong = await node().run('status', '--check', '--fast');
+  return [...played, { ...wrong, title: 'muster status --check --fast: there is no such option', out: '' }];
 }
 
 async function orders(): Promise<Played[]> {
