@@ -1,6 +1,6 @@
 /** Installs muster on a real node, reboots it, and shows the start and the report. */
-import { spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildDebianTree, defaultSuite } from '../test/lab/debian-tree.ts';
 import { Lab } from '../test/lab/lab.ts';
 import type { LabNode } from '../test/lab/lab-node.ts';
 import { addLateMount, addLatePort, addSlowOneshot, awaitBootRun } from '../test/lab-tier/support/site.ts';
@@ -21,11 +21,12 @@ const daemons = [
   'pcsd.service',
 ];
 
+buildDebianTree(defaultSuite);
 const began = performance.now();
-await using lab = await Lab.create({ quick: false });
+await using lab = await Lab.create({ suite: defaultSuite, quick: false });
 const node = lab.node('n1');
 
-title('A Debian 12 node with corosync, pacemaker and pcsd: muster install');
+title(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: muster install`);
 await prepare(node);
 await node.boot();
 await node.waitForBoot();
@@ -35,8 +36,7 @@ await show(node, ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs',
 title('The node reboots: journalctl -u muster');
 await node.poweroff();
 await node.boot();
-await follow(node, ['journalctl', '--follow', '--lines=all', '--output=cat', '--unit=muster.service']);
-const state = await awaitBootRun(node, 60_000);
+const state = await followBootRun(node);
 
 title('muster report');
 await show(node, ['muster', 'report']);
@@ -59,6 +59,10 @@ async function prepare(target: LabNode): Promise<void> {
   await target.write('/etc/systemd/system/chrony.service.d/demo.conf', '[Unit]\nConditionCapability=\n');
 }
 
+async function systemOf(target: LabNode): Promise<string> {
+  return /^PRETTY_NAME="(.+)"$/m.exec(await target.read('/usr/lib/os-release'))?.[1] ?? 'Linux';
+}
+
 function title(text: string): void {
   console.log(`\n== ${text}\n`);
 }
@@ -68,15 +72,24 @@ async function show(target: LabNode, argv: readonly string[]): Promise<void> {
   console.log([stdout, stderr].filter(text => text !== '').join('\n'));
 }
 
-/** Prints the output of a command until systemd reports that the start of muster.service has ended. */
-async function follow(target: LabNode, argv: readonly string[]): Promise<void> {
-  const [command = '', ...rest] = await target.execArgv(argv);
-  const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'ignore'] });
-  for await (const line of createInterface({ input: child.stdout })) {
-    console.log(line);
-    if (/^(Finished|Failed to start) muster\.service/.test(line)) break;
+/**
+ * Prints the journal of muster.service until its start has ended, and returns its ActiveState. It goes by the state of the
+ * unit, because systemd logs the end of a start only while that has a job.
+ */
+async function followBootRun(target: LabNode): Promise<string> {
+  const ending = awaitBootRun(target, 60_000);
+  for (;;) {
+    const state = await Promise.race([ending, sleep(250, undefined)]);
+    if (state !== undefined) await target.execChecked(['journalctl', '--sync']);
+    await showNewJournal(target);
+    if (state !== undefined) return state;
   }
-  child.kill();
+}
+
+async function showNewJournal(target: LabNode): Promise<void> {
+  const selection = ['--boot', '--unit=muster.service', '--cursor-file=/run/demo.cursor'];
+  const { stdout } = await target.exec(['journalctl', '--quiet', '--output=cat', ...selection]);
+  if (stdout !== '') console.log(stdout);
 }
 
 async function showOrder(target: LabNode): Promise<void> {

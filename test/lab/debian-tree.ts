@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -26,6 +27,11 @@ export const suites = thorough.length > 0 ? thorough : contractSuites;
 export const defaultSuite: Suite = suites[0] ?? 'trixie';
 
 const script = join(import.meta.dirname, 'tree.sh');
+
+/** Builds the tree of a release, unless the cache has it. That takes minutes, and says so on stderr. */
+export function buildDebianTree(suite: Suite): void {
+  execFileSync(script, ['build', suite], { stdio: ['ignore', 'inherit', 'inherit'] });
+}
 
 /** The Debian tree that nodes and private managers stand on. It must have been built (scripts/setup lab). */
 export async function debianTree(suite: Suite): Promise<string> {
