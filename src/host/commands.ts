@@ -1,14 +1,13 @@
 /** Running other programs. The only importer of execa, loaded at the first command: it takes 35 ms. */
-import { access, constants } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandOptions, CommandResult, Commands } from '../ports.ts';
 import { longestTimer, systemClock } from './clock.ts';
-import { codeOf, isAbsence, nodeView, seenPath } from './node-view.ts';
+import { nodeView } from './node-view.ts';
+import { throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
 /** How long a killed command may take to die, and an ended one to empty its pipes. */
@@ -27,8 +26,12 @@ const environment = () => ({
 });
 
 export const hostCommands: Commands = {
-  run: (argv, options) =>
-    options.outside === true && nodeView() !== '' ? runOutside(argv, options) : runHere(argv, options),
+  async run(argv, options) {
+    if (options.outside !== true) return runHere(argv, options);
+    // By hand and at boot the same words start the program, so both find it, and fail to, in the same way.
+    const run = nodeView() !== '' ? runOutside : runHere;
+    return withStartProblem(await run(throughShell(argv, environment()), options));
+  },
 
   async follow(argv, line, signal) {
     const notRun = (): CommandResult => ({ ...empty, spawnError: 'ABORTED' });
@@ -126,9 +129,7 @@ let units = 0;
  */
 async function runOutside(argv: readonly string[], options: CommandOptions): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
-  const problem = await startProblem(argv[0] ?? '', environment().PATH);
   signal.throwIfAborted();
-  if (problem !== undefined) return { ...empty, spawnError: problem };
   units += 1;
   // No unit of an earlier process can have this name.
   const unit = `muster-look-${process.pid}-${units}.service`;
@@ -139,22 +140,26 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
   };
   signal.addEventListener('abort', kill, { once: true });
   try {
-    const asked = outsideArgv(argv, { unit, timeout, environment: environment() });
+    const asked = outsideArgv(argv, { unit, timeout });
     return resultOutside(await runHere(asked, { ...options, timeout: timeout + patienceForSystemd }), unit, maxOutput);
   } finally {
     signal.removeEventListener('abort', kill);
   }
 }
 
-type Outside = Readonly<{ unit: string; timeout: Milliseconds; environment: Record<string, string> }>;
+type Outside = Readonly<{ unit: string; timeout: Milliseconds }>;
 
 /** All that it starts ends with it, at the latest at the timeout, which holds even where muster is gone. */
-export function outsideArgv(argv: readonly string[], { unit, timeout, environment }: Outside): string[] {
-  // Without LogLevelMax= each try would leave three lines in the journal.
-  const properties = [`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'LogLevelMax=emerg', 'WorkingDirectory=/'];
+export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside): string[] {
+  const properties = [
+    ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
+    // Each try would leave three lines in the journal.
+    'LogLevelMax=emerg',
+    // As in a shell, the writer of a pipeline ends when its reader has ended.
+    'IgnoreSIGPIPE=no',
+  ];
   return [
     ...['systemd-run', `--unit=${unit}`, '--collect', '--pipe', '--wait'],
-    ...Object.entries(environment).map(([name, value]) => `--setenv=${name}=${value}`),
     ...properties.map(property => `--property=${property}`),
     '--',
     // systemd puts in variables; `$$` is a dollar.
@@ -180,22 +185,5 @@ export function resultOutside(result: CommandResult, unit: string, maxOutput: nu
   if (how === 'timeout') return { ...ended, ...killed };
   // 252 says `KILL`, 257 `9/KILL`.
   if (code !== 'exited') return { ...ended, signal: `SIG${status.split('/').at(-1) ?? ''}` };
-  const exitCode = parseInt(status, 10);
-  // What systemd answers for a program that cannot be executed (a wrong interpreter); a program of its own seldom does.
-  return exitCode === 203 ? { ...ended, spawnError: 'ENOEXEC' } : { ...ended, exitCode };
-}
-
-/** Why a program could not be started, before systemd is asked to: its answer for all reasons is 203. */
-export async function startProblem(program: string, path: string): Promise<string | undefined> {
-  const places = program.includes('/') ? [program] : path.split(':').map(folder => join(folder, program));
-  let problem = 'ENOENT';
-  for (const place of places) {
-    try {
-      await access(await seenPath(place), constants.X_OK);
-      return undefined;
-    } catch (error) {
-      if (!isAbsence(error)) problem = codeOf(error) || 'UNKNOWN';
-    }
-  }
-  return problem;
+  return { ...ended, exitCode: parseInt(status, 10) };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outsideArgv, resultOutside, startProblem } from '../../src/host/commands.ts';
+import { outsideArgv, resultOutside } from '../../src/host/commands.ts';
 import type { CommandResult } from '../../src/ports.ts';
 
 const unit = 'muster-look-7-1.service';
@@ -39,8 +39,9 @@ describe('a program that runs as a unit of its own', () => {
     expect(answer(begun + end)).toMatchObject({ timedOut: true, exitCode: undefined });
   });
 
-  it('that systemd cannot execute was never started', () => {
-    expect(answer(begun + told('exit-code', 'code=exited/status=203'))).toMatchObject({ spawnError: 'ENOEXEC' });
+  it('may exit with a status that systemd also uses', () => {
+    const ended = answer(begun + told('exit-code', 'code=exited/status=203'));
+    expect(ended).toMatchObject({ exitCode: 203, spawnError: undefined });
   });
 
   it('cannot make up its own end', () => {
@@ -63,19 +64,8 @@ describe('a program that runs as a unit of its own', () => {
   });
 
   it('gets its arguments as they are, and ends in time even without muster', () => {
-    const argv = outsideArgv(['echo', '$HOME', 'a $$ b', '%n'], { unit, timeout: 300, environment: { LANG: 'C' } });
+    const argv = outsideArgv(['echo', '$HOME', 'a $$ b', '%n'], { unit, timeout: 300 });
     expect(argv.slice(argv.indexOf('--') + 1)).toEqual(['echo', '$$HOME', 'a $$$$ b', '%n']);
-    expect(argv).toEqual(expect.arrayContaining(['--property=RuntimeMaxSec=300ms', '--setenv=LANG=C']));
-  });
-});
-
-describe('whether a program can be started', () => {
-  const path = '/usr/bin:/bin';
-  it('is known before systemd is asked', async () => {
-    expect(await startProblem('sh', path)).toBeUndefined();
-    expect(await startProblem('/bin/sh', path)).toBeUndefined();
-    expect(await startProblem('no-such-program', path)).toBe('ENOENT');
-    expect(await startProblem('/etc/passwd/none', path)).toBe('ENOENT');
-    expect(await startProblem('/etc/passwd', path)).toBe('EACCES');
+    expect(argv).toContain('--property=RuntimeMaxSec=300ms');
   });
 });

@@ -57,7 +57,7 @@ describe('directives', () => {
 });
 
 describe('commands', () => {
-  const outside = outsideArgv(['true'], { unit: 'a.service', timeout: 1, environment: { A: '' } }).join(' ');
+  const outside = outsideArgv(['true'], { unit: 'a.service', timeout: 1 }).join(' ');
   /** An argv of the source reads like a line that somebody types. */
   const lines = `${outside}\n${hints}`.replace(/['"`],\s+['"`](?=[^'"`\s]+['"`])/g, ' ');
 

@@ -9,7 +9,7 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 export const directives = words(`
   After Before BindReadOnlyPaths CapabilityBoundingSet ConditionKernelCommandLine ConditionPathExists Conflicts Description DeviceAllow
   DevicePolicy Documentation Environment EnvironmentFile ExecCondition ExecReload ExecStart ExecStartPost ExecStartPre ExecStop ExecStopPost IPAddressDeny
-  IgnoreOnIsolate KeyringMode KillMode KillSignal LimitMEMLOCK LockPersonality LogLevelMax MemoryDenyWriteExecute NoNewPrivileges NotifyAccess
+  IgnoreOnIsolate IgnoreSIGPIPE KeyringMode KillMode KillSignal LimitMEMLOCK LockPersonality LogLevelMax MemoryDenyWriteExecute NoNewPrivileges NotifyAccess
   OnFailure PartOf PrivateDevices PrivateMounts PrivateNetwork PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules
   ProtectKernelTunables ProtectSystem ReadWritePaths RefuseManualStart RemainAfterExit RequiredBy RequiresMountsFor Restart
   RestartPreventExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID RuntimeDirectory
@@ -50,6 +50,6 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   `),
   'systemd-analyze': words('security verify'),
   'systemd-cat': words('--identifier --priority'),
-  'systemd-run': words('--collect --pipe --property --setenv --unit --wait'),
+  'systemd-run': words('--collect --pipe --property --unit --wait'),
   timedatectl: words('show timesync-status --property --value'),
 };

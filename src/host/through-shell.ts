@@ -1,0 +1,41 @@
+/**
+ * Has a shell start a program, because systemd does it differently: it refuses a script without `#!`, and adds
+ * variables of its own. muster does not look for the program itself, because its file system may hang.
+ */
+import type { CommandResult } from '../ports.ts';
+
+/** The shell begins its own complaints with this name, which tells them from those of the program. */
+const shellName = 'muster-exec';
+const complaint = new RegExp(`^${shellName}: .*`, 'm');
+/** The exit statuses of a POSIX shell for a program that it cannot start. */
+const notExecuted = 126;
+const notFound = 127;
+
+/** The shell reads none of the words, and the program takes its place. */
+function executed(argv: readonly string[]): string[] {
+  return ['/bin/sh', '-c', 'exec "$@"', shellName, ...argv];
+}
+
+/**
+ * The argv that runs a program with these variables only. The first shell chooses the SELinux domain, as in
+ * muster.service. The second is there because env would take a program with `=` in its path for a variable.
+ */
+export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
+  const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  return executed(['env', '-i', ...variables, ...executed(argv)]);
+}
+
+/** If the shell could not start the program, the result says why, and has no exit status. */
+export function withStartProblem(result: CommandResult): CommandResult {
+  const { exitCode, stderr } = result;
+  if (exitCode !== notExecuted && exitCode !== notFound) return result;
+  const [said] = complaint.exec(stderr) ?? [];
+  if (said === undefined) return result;
+  return { ...result, exitCode: undefined, stderr: '', spawnError: errorCodeOf(said, exitCode) };
+}
+
+function errorCodeOf(said: string, exitCode: number): string {
+  if (/(Permission denied|Is a directory)$/i.test(said)) return 'EACCES';
+  if (exitCode === notFound || /(No such file or directory|Not a directory)$/.test(said)) return 'ENOENT';
+  return 'ENOEXEC';
+}
