@@ -114,7 +114,7 @@ export async function readLog(
 ): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
   const options = { timeout, signal, maxOutput: 128 * 1024 };
   const boot = bootId?.replaceAll('-', '');
-  // In a sandbox inside a container, journalctl takes another boot for the current one.
+  // In a container, if a drop-in gives muster a /proc of its own, journalctl takes another boot for the current one.
   const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
   const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
   // On a busy node, the journal cannot tell the unit of a process that exits right after its last line.

@@ -5,8 +5,8 @@ import { StringDecoder } from 'node:string_decoder';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandOptions, CommandResult, Commands } from '../ports.ts';
+import { isInSandbox } from './boot-unit.ts';
 import { longestTimer, systemClock } from './clock.ts';
-import { nodeView } from './node-view.ts';
 import { throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
@@ -29,7 +29,7 @@ export const hostCommands: Commands = {
   async run(argv, options) {
     if (options.outside !== true) return runHere(argv, options);
     // By hand and at boot the same words start the program, so both find it, and fail to, in the same way.
-    const run = nodeView() !== '' ? runOutside : runHere;
+    const run = isInSandbox() ? runOutside : runHere;
     return withStartProblem(await run(throughShell(argv, environment()), options));
   },
 

@@ -5,7 +5,7 @@ import * as fs from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Files, FileType, Space } from '../ports.ts';
-import { codeOf, isAbsence, seenPath } from './node-view.ts';
+import { codeOf, isAbsence } from './error-code.ts';
 import { createMountWatcher, createPathWatcher } from './watchers.ts';
 
 const defaultLimit = 1024 * 1024;
@@ -15,13 +15,12 @@ const watchAlone = createPathWatcher({ listen: () => undefined });
 
 export const hostFiles: Files = {
   read: (path, limit = defaultLimit, decode = String) => unlessAbsent(async () => decode(await readBytes(path, limit))),
-  type: path => unlessAbsent(async () => typeOf(await fs.stat(await seenPath(path)))),
-  list: path => unlessAbsent(async () => fs.readdir(await seenPath(path))),
+  type: path => unlessAbsent(async () => typeOf(await fs.stat(path))),
+  list: path => unlessAbsent(() => fs.readdir(path)),
   entry: path =>
     unlessAbsent(async () => {
-      const seen = await seenPath(path, false);
-      const found = await fs.lstat(seen);
-      const target = found.isSymbolicLink() ? await fs.readlink(seen) : undefined;
+      const found = await fs.lstat(path);
+      const target = found.isSymbolicLink() ? await fs.readlink(path) : undefined;
       const { uid: owner, mode, mtimeMs: modifiedAt, ctimeMs: changedAt } = found;
       return { type: typeOf(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
     }),
@@ -87,7 +86,7 @@ const measuring = new Map<string, Promise<Space | undefined>>();
 /** A question to a dead file system blocks a thread of this process, so a poll joins the one before it. */
 function space(path: string): Promise<Space | undefined> {
   const measure = async (): Promise<Space> => {
-    const { bsize, blocks, bfree, bavail, files, ffree } = await fs.statfs(await seenPath(path));
+    const { bsize, blocks, bfree, bavail, files, ffree } = await fs.statfs(path);
     // btrfs has no fixed number of inodes, and reports none.
     return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
   };
@@ -107,7 +106,7 @@ async function unlessAbsent<Value>(look: () => Promise<Value>): Promise<Value | 
 
 /** Opens without blocking, because a FIFO may have no writer. */
 async function readBytes(path: string, limit: number): Promise<Buffer> {
-  await using file = await fs.open(await seenPath(path), constants.O_RDONLY | constants.O_NONBLOCK);
+  await using file = await fs.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const buffer = Buffer.allocUnsafe(Math.min(limit, 64 * 1024));
   const parts: Buffer[] = [];
   for (let size = 0; size < limit;) {

@@ -9,16 +9,16 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { isBlind } from '../lib/why.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
-import { codeOf, seenPath } from './node-view.ts';
+import { codeOf } from './error-code.ts';
 
 /** A name with more addresses than this is not one host. */
 const mostAddresses = 16;
-/** What the kernel has room for in the address of a socket. */
-const longestPath = 107;
 
 export const hostNetwork: Network = {
   connect: (to, timeout, signal) =>
-    limited(timeout, signal, limit => ('path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit))),
+    limited(timeout, signal, limit =>
+      'path' in to ? tryOne({ path: to.path }, to.path, limit) : tryHost(to.host, to.port, limit),
+    ),
   resolve: (query, timeout, signal) => limited(timeout, signal, limit => resolveName(query, limit)),
   /** Verifies the certificate as the system's own programs do. Redirects are not followed. */
   async get({ url, method, headers, ca, wantsBody }, timeout, signal) {
@@ -44,12 +44,6 @@ async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: A
   const answer = await ask(AbortSignal.any([abort, AbortSignal.timeout(time)]));
   abort.throwIfAborted();
   return answer;
-}
-
-/** Through the view the path may be too long; directly it is there unless it is in a home or a temporary folder. */
-async function trySocket(path: string, signal: AbortSignal): Promise<Connection> {
-  const seen = await seenPath(path);
-  return tryOne({ path: Buffer.byteLength(seen) > longestPath ? path : seen }, path, signal);
 }
 
 /** All addresses at once: one that is dead must not use up the time of one that works. */

@@ -19,11 +19,11 @@ import type { Stop } from '../engine/context.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Program } from '../ports.ts';
 import type { Patience } from '../systemd/systemd.ts';
+import { isBootUnit } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
 import { hostNetwork } from './network.ts';
-import { isBootUnit, nodeView } from './node-view.ts';
 
 /** This machine, for run-process.ts to put in. */
 export function createSystem(version: string) {
@@ -39,8 +39,7 @@ export function createSystem(version: string) {
     },
     identity: () => ({
       host: hostname(),
-      // From the view, because in a container the /proc of the sandbox has the boot id of the host.
-      bootId: readFileSync(`${nodeView()}/proc/sys/kernel/random/boot_id`, 'utf8').trim(),
+      bootId: readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim(),
       trigger: isService ? ('boot' as const) : ('manual' as const),
       pid: process.pid,
       version,
@@ -80,7 +79,7 @@ function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: str
 async function tellConsole(line: string): Promise<void> {
   // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  await writeFile(`${nodeView()}/dev/console`, `${printable(line)}\r\n`, { flag }).catch(() => undefined);
+  await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(() => undefined);
 }
 
 /** systemd answers within 10 ms; one that hangs must not hold up muster, too. */

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { codeOf } from './node-view.ts';
+import { codeOf } from './error-code.ts';
 
 /** Half an hour of a live view. What comes after it is dropped, each piece as a whole. */
 const mostHeld = 1024 * 1024;

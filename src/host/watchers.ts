@@ -4,9 +4,11 @@ import { lstat, readlink, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
+import { isInSandbox } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
-import { followPath, isAbsence, nodeView } from './node-view.ts';
+import { isAbsence } from './error-code.ts';
+import { followPath } from './follow-path.ts';
 
 /** Types of statfs(2) where inotify misses changes, because other machines write there, or the kernel itself. */
 const silentTypes: ReadonlySet<number> = new Set([
@@ -54,19 +56,19 @@ export function createPathWatcher(mounts: MountWatcher, lookEvery = 2000): Files
     /** Arms a folder before it looks into it, so that no change falls between. */
     async function step(next: string): Promise<string> {
       await arm(dirname(next), basename(next)).catch(doubt);
-      return (await lstat(nodeView() + next)).isSymbolicLink() ? readlink(nodeView() + next) : '';
+      return (await lstat(next)).isSymbolicLink() ? readlink(next) : '';
     }
 
     async function arm(folder: string, name: string): Promise<void> {
-      const { dev, ino } = await stat(nodeView() + folder);
+      const { dev, ino } = await stat(folder);
       // With the inode: a folder that was replaced, or mounted over, needs a new watch.
       const key = `${dev}:${ino}:${folder}:${name}`;
       way.keys.add(key);
-      const { type } = await statfs(nodeView() + folder).catch(() => ({ type: 0 }));
+      const { type } = await statfs(folder).catch(() => ({ type: 0 }));
       const isSilent = silentTypes.has(type >>> 0);
       way.isSilent ||= isSilent;
       if (isSilent || isOver() || watchers.has(key)) return;
-      const watcher = watchFolder(nodeView() + folder, (_event, about) => {
+      const watcher = watchFolder(folder, (_event, about) => {
         if (about === basename(folder)) {
           // It was itself moved or removed, and one that is made in its place may get the same inode.
           watcher.close();
@@ -137,8 +139,8 @@ export function createMountWatcher(ports: Needed = { clock: systemClock, command
 }
 
 async function followMounts({ clock, commands }: Needed, tell: () => void, signal: AbortSignal): Promise<void> {
-  // In muster's sandbox a remount outside changes nothing: there the table of process 1 is followed.
-  const table = nodeView() === '' ? [] : [`--tab-file=${nodeView()}/proc/1/mountinfo`];
+  // A drop-in with ReadWritePaths= gives muster its own table of mounts, which a remount outside does not change.
+  const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
   const tellAnyway = async (until: AbortSignal) => {
     for (const delay of tellAnywayAfter) await clock.sleep(delay, until).then(tell, ignoreAbort(until));
   };

@@ -69,7 +69,7 @@ export async function processesOf(unit: string, files: Files): Promise<string[]>
   return [...new Set((await readable(paths, files)).flatMap(text => text.match(/^\d+$/gm) ?? []))];
 }
 
-/** The inodes of its sockets. Undefined if they cannot be read. At boot, the sandbox of muster.service forbids that. */
+/** The inodes of its sockets. Undefined if they cannot be read. Only root can read them. */
 async function ownSockets(files: Files): Promise<ReadonlySet<string> | undefined> {
   const folders = (await processesOf(pacemakerRemote, files)).map(pid => `/proc/${pid}/fd`);
   const names = await Promise.all(folders.map(folder => files.list(folder).catch(() => undefined)));

@@ -37,11 +37,8 @@ const since = (name: string) => newerDirectives[name]?.since ?? Infinity;
 
 describe('directives', () => {
   test.each([
-    [
-      239,
-      ['OOMPolicy', 'ProtectClock', 'ProtectHostname', 'ProtectKernelLogs', 'ProtectProc', 'TimeoutStartFailureMode'],
-    ],
-    [245, ['ProtectProc', 'TimeoutStartFailureMode']],
+    [239, ['OOMPolicy', 'ProtectClock', 'TimeoutStartFailureMode']],
+    [245, ['TimeoutStartFailureMode']],
     [249, []],
   ])('of the written units that systemd %i ignores', async (version, ignored) => {
     const names = [...(await writtenUnits()).matchAll(/^(\w+)=/gm)].map(([, name = '']) => name);

@@ -1,15 +1,15 @@
-/** The boot unit as it is installed, in its sandbox: it sees and does what it has to, and can do nothing else. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+/** The boot unit as it is installed, in its sandbox: it sees and does what it has to, with few of root's rights. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
-import { suites } from '../lab/debian-tree.ts';
+import { contractSuites, suites } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
 import { startNameServer } from './support/daemons.ts';
-import { addUnit, awaitBootRun, deploy, readReport } from './support/site.ts';
+import { addUnit, awaitBootRun, deploy, dropIn, readReport } from './support/site.ts';
 import { story } from './support/story.ts';
 
-/** Each kind once, and what the sandbox hides from others: homes, temporary files, devices, processes. */
+/** Each kind once, and what a sandbox could hide: homes, temporary files, devices, processes. */
 const config = `version: 1
 prerequisites:
   unit:      { unit: backup }
@@ -46,12 +46,17 @@ createServer((_, response) => response.end('ok')).listen(8080);
 createServer().listen('/tmp/server.sock');
 createServer().listen(3260, '127.0.0.1');`;
 
+/** A hook has the limits of muster itself. The variable names a folder that is not there, which must do no harm. */
+const ofTheSite = `[Service]
+Environment=MUSTER_VIEW=/run/muster/view
+ExecStartPre=/bin/sh -c 'for d in /etc/systemd/system/other.service.d /run/muster; do mkdir -p $$d && echo >$$d/written; done'
+`;
+
 describe.each(suites)('the sandbox of the boot unit on %s', suite => {
   let lab: Lab;
   let node: LabNode;
   let report: Report;
   let main: string;
-  let inSandbox: (script: string) => Promise<string>;
 
   beforeAll(async () => {
     lab = await Lab.create({ suite });
@@ -60,67 +65,35 @@ describe.each(suites)('the sandbox of the boot unit on %s', suite => {
     await addUnit(node, 'backup.service', '[Service]\nExecStart=sleep infinity\n');
     await addUnit(node, 'server.service', '[Service]\nExecStart=/opt/muster-src/bin/node /root/server.mjs\n');
     await node.write('/root/server.mjs', serve);
+    await dropIn(node, 'muster.service', ofTheSite);
     await node.boot();
     await poll('muster waits', 30_000, async () => (await node.exec(['pgrep', '-f', 'muster.mjs up'])).exitCode === 0);
     main = (await node.execChecked(['systemctl', 'show', '--value', '--property=MainPID', 'muster.service'])).trim();
-    // Its mounts and what is allowed to it, by the kernel; a child of muster has the same.
-    inSandbox = async script => await node.execChecked(['nsenter', `--target=${main}`, '--mount', 'sh', '-c', script]);
   });
   afterAll(() => lab.down());
 
-  it('lets the node go on as if it were not there: what is mounted is seen, what is unmounted is free', async () => {
-    await node.execChecked([
-      'sh',
-      '-c',
-      'mkdir -p /srv/data /srv/late /srv/gone && mount -t tmpfs -o ro tmpfs /srv/data && mount -t tmpfs tmpfs /srv/gone',
-    ]);
-    await poll('the mount is seen', 10_000, async () =>
-      (await inSandbox('cat /proc/self/mountinfo')).includes('/srv/gone '),
-    );
-    await node.execChecked(['umount', '/srv/gone']);
-    expect(await inSandbox('cat /proc/self/mountinfo')).not.toContain('/srv/gone ');
-    const status = async () =>
-      await node.execChecked(['systemctl', 'show', '--value', '--property=StatusText', 'muster']);
-    await poll('the rest is awaited', 20_000, async () => (await status()).includes('waiting for'));
+  it('has the namespaces of the node, and so its mounts, processes and host name', async () => {
+    const namespaces = async (pid: string) => await node.execChecked(['sh', '-c', `readlink /proc/${pid}/ns/*`]);
+    expect(await namespaces(main)).toContain('mnt:');
+    expect(await namespaces(main)).toBe(await namespaces('1'));
   });
 
-  it('can write nothing but its own folders and the shared memory of the cluster', async () => {
-    const places = [
-      '/usr',
-      '/etc',
-      '/var',
-      '/var/log',
-      '/srv',
-      '/root',
-      '/home',
-      '/run',
-      '/run/muster',
-      '/var/lib/muster',
-      '/dev/shm',
-      '/tmp',
-      '/run/muster/view/tmp',
-      '/run/muster/view/srv',
-    ];
-    const tried = await inSandbox(
-      `for p in ${places.join(' ')}; do (echo >$p/try) 2>/dev/null && echo $p && rm $p/try; done; for p in /root /home /tmp; do (echo >$p/kept) 2>/dev/null; done; true`,
-    );
-    // ProtectProc= leaves /run writable in these nodes, which are containers. The homes and /tmp are its own, empty, and go with it;
-    // systemd 257 makes the homes read-only.
-    expect(
-      tried
-        .trim()
-        .split('\n')
-        .filter(place => place !== '/run'),
-    ).toEqual([
-      ...(suite === 'trixie' ? [] : ['/root', '/home']),
-      ...['/run/muster', '/var/lib/muster', '/dev/shm', '/tmp'],
-    ]);
-    expect((await node.exec(['ls', '/root/kept', '/home/kept', '/tmp/kept'])).stdout).toBe('');
+  it('keeps only the capabilities that reading needs, and filters system calls', async () => {
     const status = await node.execChecked(['grep', '-E', '^(CapBnd|NoNewPrivs|Seccomp):', `/proc/${main}/status`]);
-    expect(status.trim().replaceAll('\t', ' ')).toBe('CapBnd: 0000000000000002\nNoNewPrivs: 1\nSeccomp: 2');
+    // The lab withholds CAP_SYS_RAWIO from the whole node.
+    expect(status.trim().replaceAll('\t', ' ')).toBe('CapBnd: 0000000400281006\nNoNewPrivs: 1\nSeccomp: 2');
+  });
+
+  it('may write drop-ins, and files in /run/muster', async () => {
+    expect(await node.read('/etc/systemd/system/other.service.d/written')).toBe('\n');
+    expect(await node.read('/run/muster/written')).toBe('\n');
   });
 
   it('sees all kinds come true, and starts the cluster', async () => {
+    await node.execChecked(['sh', '-c', 'mkdir -p /srv/data /srv/late && mount -t tmpfs -o ro tmpfs /srv/data']);
+    await poll('the mount is seen', 20_000, async () =>
+      (await node.journal('muster.service')).includes('/srv/data is mounted read-only'),
+    );
     await startNameServer(node, { 'nas.example.com': '10.9.0.5' });
     await node.execChecked([
       'sh',
@@ -141,6 +114,41 @@ describe.each(suites)('the sandbox of the boot unit on %s', suite => {
       await node.execChecked(['systemctl', 'list-units', '--all', '--plain', '--no-legend', 'muster-look-*']),
     ).toBe('');
     expect(await node.journal()).not.toContain('muster-look-');
+  });
+});
+
+/** A file system whose program answers nothing, as a network file system whose server is gone. */
+const hang = `[Service]
+Type=notify
+NotifyAccess=all
+ExecStart=/bin/sh -c 'exec 3<>/dev/fuse; mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 silent /%i && systemd-notify --ready && exec sleep infinity'
+`;
+
+const inHome = `version: 1
+prerequisites:
+  file:    { path: /home/alice/ready, required: false, timeout: 2s }
+  program: { command: [/home/alice/check], tryTimeout: 200ms, required: false, timeout: 2s }
+services: [corosync, pacemaker]
+`;
+
+describe.each(contractSuites)('the boot unit on a damaged node of %s', suite => {
+  it('starts the cluster while /home and /root hang', async () => {
+    await using lab = await Lab.create({ suite });
+    const node = lab.node('n1');
+    await deploy(node, { config: inHome, atBoot: false });
+    await node.write('/etc/systemd/system/hang@.service', hang);
+    await node.boot();
+    await node.waitForBoot();
+    await node.execChecked(['sh', '-c', '[ -e /dev/fuse ] || mknod /dev/fuse c 10 229']);
+    // The lab searches this PATH inside the node, and a home in it would hang the test itself.
+    vi.stubEnv('PATH', '/usr/sbin:/usr/bin:/sbin:/bin');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await node.systemctl('start', 'hang@home', 'hang@root');
+    expect((await node.exec(['timeout', '--signal=KILL', '1', 'stat', '/home'])).stdout).toBe('');
+    await node.systemctl('start', '--no-block', 'muster.service');
+    expect(await awaitBootRun(node), await node.journal('muster.service')).toBe('active');
+    expect((await readReport(node)).outcome).toBe('degraded');
+    expect((await node.unit('pacemaker.service')).activeState).toBe('active');
   });
 });
 

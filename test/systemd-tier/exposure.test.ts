@@ -7,10 +7,13 @@ import { PrivateManager } from './support/private-manager.ts';
 
 const texts: Readonly<Record<string, string>> = { [unitName]: bootUnit, [guardName]: guardUnit };
 
-/** What `systemd-analyze security` says, in tenths: a unit's exposure does not grow. */
+/**
+ * What `systemd-analyze security` says, in tenths: a unit's exposure does not grow. muster.service has no namespace and
+ * keeps the capabilities for reading, so that the sandbox changes no result of a check.
+ */
 const exposures = [
-  ['bookworm', 'muster.service', 20],
-  ['trixie', 'muster.service', 20],
+  ['bookworm', 'muster.service', 48],
+  ['trixie', 'muster.service', 48],
   ['bookworm', 'muster-guard.service', 30],
   ['trixie', 'muster-guard.service', 28],
 ] as const;

@@ -20,15 +20,13 @@ export const directives = words(`
 
 /** Newer ones. An older systemd warns of the line and ignores it. */
 export const newerDirectives: Readonly<Record<string, { readonly since: number; readonly without: string }>> = {
-  ProtectHostname: { since: 242, without: 'muster still has no capability to change the host name' },
+  ProtectHostname: { since: 242, without: 'nothing is missing, because muster.service only says why it is not used' },
   OOMPolicy: { since: 243, without: 'the unit always continues when the kernel kills a child because memory is short' },
-  ProtectKernelLogs: { since: 244, without: 'muster still has no capability to read the kernel log' },
   ProtectClock: { since: 245, without: 'muster still has no capability to set the clock' },
   TimeoutStartFailureMode: {
     since: 246,
     without: 'systemd sends SIGTERM when the time is up, and muster starts again',
   },
-  ProtectProc: { since: 247, without: 'muster sees the processes of other users in /proc' },
   OnSuccess: { since: 249, without: 'nothing is missing, because docs/install.md only advises against it' },
   Upholds: { since: 249, without: 'nothing is missing, because docs/design.md only says why muster does not use it' },
 };

@@ -1,0 +1,25 @@
+/** Follows a path as the kernel does, for a caller that needs each step. */
+import { join, resolve } from 'node:path';
+
+const mostLinks = 40;
+
+/** Where a link points; empty if it is no link. */
+type TargetOf = (path: string) => Promise<string>;
+
+/** Walks a path name by name, through its links. Returns where the walk has ended. */
+export async function followPath(path: string, targetOf: TargetOf): Promise<string> {
+  const namesIn = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
+  const names: string[] = namesIn(path);
+  let way = '/';
+  let links = 0;
+  for (let name = names.shift(); name !== undefined; name = names.shift()) {
+    const target = await targetOf(join(way, name));
+    if (target === '' || links === mostLinks) way = join(way, name);
+    else {
+      links += 1;
+      names.unshift(...namesIn(way, target));
+      way = '/';
+    }
+  }
+  return way;
+}
