@@ -150,6 +150,27 @@ describe.each(contractSuites)('the boot unit on a damaged node of %s', suite => 
     expect((await readReport(node)).outcome).toBe('degraded');
     expect((await node.unit('pacemaker.service')).activeState).toBe('active');
   });
+
+  it('starts the cluster without /var/lib/muster on a read-only /var/lib, and makes the folder when it can', async () => {
+    await using lab = await Lab.create({ suite });
+    const node = lab.node('n1');
+    await deploy(node, { config: 'version: 1\nservices: [corosync, pacemaker]\n', atBoot: false });
+    await node.boot();
+    await node.waitForBoot();
+    // The daemons keep their own folders, as if these were file systems of their own.
+    const daemons = 'for d in corosync pacemaker; do mount --bind /var/lib/$d /var/lib/$d; done';
+    const readOnly = 'mount --rbind /var/lib /var/lib && mount -o remount,bind,ro /var/lib';
+    await node.execChecked(['sh', '-c', `rm -rf /var/lib/muster && ${daemons} && ${readOnly}`]);
+    await node.systemctl('start', '--no-block', 'muster.service');
+    expect(await awaitBootRun(node), await node.journal('muster.service')).toBe('active');
+    expect((await node.unit('pacemaker.service')).activeState).toBe('active');
+    expect((await node.exec(['test', '-e', '/var/lib/muster'])).exitCode).toBe(1);
+
+    await node.execChecked(['mount', '-o', 'remount,bind,rw', '/var/lib']);
+    await node.systemctl('restart', 'muster.service');
+    expect(await node.execChecked(['stat', '--format=%a %U', '/var/lib/muster'])).toBe('755 root');
+    expect(await node.execChecked(['ls', '/var/lib/muster/boots'])).not.toBe('');
+  });
 });
 
 const failing = `version: 1
