@@ -10,7 +10,10 @@ import { loadOrExplain } from './load.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
 export function check(call: Call, asked: readonly string[]): Promise<number> {
-  const reading = loadOrExplain(call).then(config => ({ config, chosen: choose(config.prerequisites, asked) }));
+  const reading = loadOrExplain(call, { revealing: isOnTerminal(call) }).then(config => ({
+    config,
+    chosen: choose(config.prerequisites, asked),
+  }));
   return call.interruptible(async signal => {
     const [prerequisites, findings] = await call.withPortsToLook(async ports => {
       const { config, chosen } = await reading;
@@ -23,6 +26,11 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
     call.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
     return met && !findings.some(({ code }) => code === 'not-a-pattern') ? 0 : 1;
   });
+}
+
+/** A pipe or a file may lead to a log or to monitoring, and the terminal of a unit is the console. */
+function isOnTerminal({ console, atBoot }: Call): boolean {
+  return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
 
 function choose(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {

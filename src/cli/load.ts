@@ -15,14 +15,24 @@ import { complain, type Call } from './context.ts';
 /** A hanging disk must delay neither the boot nor the next run. */
 export const diskLimit: Milliseconds = 20_000;
 
+interface Reading {
+  /** Root reads the file even if others can write it. */
+  readonly trusting?: boolean;
+  /** Shows the text of a file that other users cannot read. */
+  readonly revealing?: boolean;
+}
+
 /** Reads the file that the options name, or the default one with its drop-ins. */
-export function load({ givenFile, system, host }: Call, { trusting = false } = {}): Promise<LoadResult> {
-  return loadConfig({ file: givenFile, asRoot: system.userId === 0 && !trusting, files: host.files });
+export function load(
+  { givenFile, system, host }: Call,
+  { trusting, revealing = false }: Reading = {},
+): Promise<LoadResult> {
+  return loadConfig({ file: givenFile, asRoot: system.userId === 0 && !trusting, revealing, files: host.files });
 }
 
 /** The same, but prints all problems and throws if there are any. */
-export async function loadOrExplain(call: Call, trust?: { readonly trusting: boolean }): Promise<Config> {
-  const loaded = await load(call, trust);
+export async function loadOrExplain(call: Call, reading?: Reading): Promise<Config> {
+  const loaded = await load(call, reading);
   return loaded.config ?? refuse(call, loaded);
 }
 

@@ -1,5 +1,5 @@
 /** `muster up`: gives a run its lock, its file, its orders and its outputs. */
-import { summarise } from '../config/diagnostic.ts';
+import { oneLine, summarise } from '../config/diagnostic.ts';
 import { keepValid } from '../config/load-config.ts';
 import { noneKnown, planRun } from '../config/plan.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
@@ -175,7 +175,7 @@ function onHangup(call: UpCall, orders: Orders): (() => void) | undefined {
     if (config) orders.give({ is: 'reload', config });
     else {
       complain(call, printDiagnostics(diagnostics, sources));
-      const problems = diagnostics.map(({ file, line, column, message }) => `${file}:${line}:${column}: ${message}`);
+      const problems = diagnostics.map(oneLine);
       orders.give({ is: 'keep', reason: `it has ${count(problems.length, 'problem')}`, problems });
     }
   });

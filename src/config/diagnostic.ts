@@ -18,6 +18,8 @@ export interface Diagnostic {
   readonly allowed?: readonly string[] | undefined;
   /** What to do, one line. */
   readonly hint?: string | undefined;
+  /** It has no text of the file, and its line must not be shown: see private-file.ts. */
+  readonly isConcealed?: true;
 }
 
 export type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
@@ -28,9 +30,13 @@ export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | 
 export function summarise(diagnostics: readonly Diagnostic[]): string {
   const [first] = diagnostics;
   if (!first) return 'no problem';
-  const { file, line, column, message } = first;
   const many = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
-  return `${many}: ${printable(file)}:${line}:${column}: ${message}`;
+  return `${many}: ${oneLine(first)}`;
+}
+
+/** A concealed problem has only general words, so its code is named too. */
+export function oneLine({ file, line, column, code, message, isConcealed }: Diagnostic): string {
+  return `${printable(file)}:${line}:${column}: ${isConcealed ? `${code}: ` : ''}${message}`;
 }
 
 /** `find` gives the offset where the cause shows first, or -1. */

@@ -7,6 +7,7 @@ import { messageOf } from '../lib/words.ts';
 import type { FileEntry, Files } from '../ports.ts';
 import type { Config } from './config.ts';
 import type { Diagnostic, Problem } from './diagnostic.ts';
+import { isPublic } from './private-file.ts';
 import { readConfig, type ReadResult, type Surroundings } from './read-config.ts';
 import { decodeText, largestFile, Source, startOfFile, type SourceText } from './source-text.ts';
 
@@ -18,6 +19,8 @@ export interface LoadOptions {
   readonly file?: string | undefined;
   /** Whether this runs as root, who must not obey what others can write. */
   readonly asRoot: boolean;
+  /** Treats a file that other users cannot read like any other. Only for output that nobody else sees or keeps. */
+  readonly revealing?: boolean;
   readonly files: Pick<Files, 'read' | 'list' | 'entry' | 'type'>;
 }
 
@@ -45,7 +48,8 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
   const sources: SourceText[] = [];
   for (const path of paths) {
     const text = await readTrusted(path, options);
-    if (typeof text === 'string') sources.push({ file: path, text });
+    const isPrivate = !options.revealing && !(await isPublic(path, files));
+    if (typeof text === 'string') sources.push({ file: path, text, ...(isPrivate && { isPrivate }) });
     else refuse(path, text);
   }
   if (refused.length === 0) return { sources, ...readConfig(sources, undefined, await surroundings(files)) };
@@ -158,7 +162,9 @@ export async function readLastValid(files: LoadOptions['files']): Promise<Config
   const isThere = async (path: string) => (await files.type(path).catch(() => 'unreadable')) !== undefined;
   try {
     if (!(await isThere(defaultFile)) || (await distrustOf(lastValidPath, files))) return undefined;
-    const kept = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
+    const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
+    // The copy does not say who could read the files.
+    const kept = saved.map(source => ({ ...source, isPrivate: true }));
     const there = await Promise.all(kept.map(({ file }) => isThere(file)));
     const around = await surroundings(files);
     // A drop-in that was taken away stays away, unless the others need it.

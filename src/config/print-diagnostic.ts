@@ -1,13 +1,24 @@
 /** Problems as text: `file:line:column: code: message`, the line with the part underlined, what is allowed, what to do. */
-import { redact, sameLength } from '../lib/redact.ts';
+import { redactFileText, sameLength } from '../lib/redact.ts';
 import { columnsOf, printable } from '../lib/terminal-text.ts';
 import type { Diagnostic } from './diagnostic.ts';
+import { defaultFile } from './load-config.ts';
 import type { SourceText } from './source-text.ts';
 
 /** All of them, with an empty line between. `sources` may lack files that could not be read. */
 export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: readonly SourceText[]): string {
   const lines = new Map(sources.map(({ file, text }) => [file, linesWithoutHeaders(text)]));
-  return diagnostics.map(each => printOne(each, lineOf(each, lines.get(each.file) ?? []))).join('\n');
+  const shownLine = (each: Diagnostic) => (each.isConcealed ? '' : lineOf(each, lines.get(each.file) ?? []));
+  const printed = diagnostics.map(each => printOne(each, shownLine(each)));
+  if (diagnostics.some(each => each.isConcealed)) printed.push(whereToSeeMore(sources));
+  return printed.join('\n');
+}
+
+function whereToSeeMore(sources: readonly SourceText[]): string {
+  const [main = defaultFile] = sources.map(({ file }) => file);
+  const command = main === defaultFile ? 'muster check' : `muster check --config ${printable(main)}`;
+  const file = printable(sources.find(({ isPrivate }) => isPrivate)?.file ?? main);
+  return `other users cannot read ${file}, so no text is quoted; to see it, run on a terminal: ${command}\n`;
 }
 
 /** Columns of the source line that are shown at most. */
@@ -68,14 +79,16 @@ function widthOf(cells: readonly Cell[]): number {
 
 /** Characters around the place that can be shown or tell that something shown is a secret. */
 const around = 500;
+/** In a list with one argument in each line, the program that tells what `-P` means is this far above at most. */
+const linesAbove = 16;
 
 /** The line without its secrets: an option and its value may be in two lines. */
 function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]): string {
   const line = Array.from(lines[number - 1] ?? '');
   const [from, to] = [Math.max(0, column - around), column + around];
-  const above = lines.slice(Math.max(0, number - 3), number - 1).map(each => `${each.slice(-around)}\n`);
+  const above = lines.slice(Math.max(0, number - 1 - linesAbove), number - 1).map(each => `${each.slice(-around)}\n`);
   const lead = Array.from(above.join(''));
-  const redacted = redact([...lead, ...line.slice(from, to)].join(''), sameLength);
+  const redacted = redactFileText([...lead, ...line.slice(from, to)].join(''), sameLength);
   return [...line.slice(0, from), ...Array.from(redacted).slice(lead.length), ...line.slice(to)].join('');
 }
 

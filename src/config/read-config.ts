@@ -6,6 +6,7 @@ import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
 import type { Diagnostic } from './diagnostic.ts';
 import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
+import { concealProblem } from './private-file.ts';
 import { defaultService, readPrerequisites, readServices, type KindTable } from './read-entries.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
 import { adviceForTop, validate } from './validate.ts';
@@ -36,7 +37,9 @@ export function readConfig(
   // A file that could not be read may hold the names that seem to be missing.
   if (parts.length === sources.length) checkAll(merged, implicit);
   const diagnostics = sources.flatMap(source => source.diagnostics());
-  if (diagnostics.length > 0) return { diagnostics };
+  // A problem of a public file may quote a private one, as in "did you mean", so one private file conceals all.
+  const isPrivate = sources.some(source => source.isPrivate);
+  if (diagnostics.length > 0) return { diagnostics: isPrivate ? diagnostics.map(concealProblem) : diagnostics };
   const { top, services } = merged;
   const foreign = foreignComments(texts);
   const config: Config = {

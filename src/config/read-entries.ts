@@ -21,7 +21,7 @@ import type { Entry, MapNode, Node } from './yaml.ts';
 
 /** The kinds by their key. How they watch is of no interest here. */
 export type KindTable = Readonly<Record<string, TableKind>>;
-type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady'>;
+type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady' | 'conceal'>;
 
 /** The name of a prerequisite or the complete name of a unit, and where it stands: for the checks across files. */
 export interface Mention {
@@ -270,8 +270,9 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
   const settings = validate(kind.schema, map, source, { only: key => own.includes(key) });
   const parts = kind.parts && readParts(kind.parts, map, { ...scope, depth: depth + 1 });
   if (settings === null || parts === null || unknown.length > 0) return null;
+  const shown = source.isPrivate && kind.conceal ? kind.conceal(settings) : settings;
   // The key and the settings come from the same kind, which TypeScript cannot see through a table.
-  return { kind: kind.key, settings: parts ? { ...settings, parts } : settings } as ConditionSpec;
+  return { kind: kind.key, settings: parts ? { ...settings, parts } : shown } as ConditionSpec;
 }
 
 function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, scope: Scope): ConditionSpec[] | null {

@@ -1,6 +1,6 @@
 /** One file before it is YAML: its limits, its odd characters, and the problems found in it with line and column. */
 import { Lexer, LineCounter } from 'yaml';
-import { redact } from '../lib/redact.ts';
+import { redactFileText } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { commonCause, type Diagnostic, type Problem } from './diagnostic.ts';
 
@@ -9,6 +9,8 @@ export interface SourceText {
   /** As the user knows it, for messages. */
   readonly file: string;
   readonly text: string;
+  /** Other users cannot read it, so messages and reports must not repeat its text. */
+  readonly isPrivate?: boolean;
 }
 
 /** A stretch of the text. Every YAML node is one. */
@@ -39,6 +41,7 @@ const oddCharacter =
 export class Source {
   /** Without a byte order mark. Empty if the file is too large. */
   readonly text: string;
+  readonly isPrivate: boolean;
   private readonly saved: SourceText;
   private readonly isTooLarge: boolean;
   private readonly lines = new LineCounter();
@@ -46,6 +49,7 @@ export class Source {
 
   constructor(saved: SourceText) {
     this.saved = saved;
+    this.isPrivate = saved.isPrivate === true;
     this.isTooLarge = Buffer.byteLength(saved.text) > largestFile;
     this.text = this.isTooLarge ? '' : withReadableComments(saved.text.replace(/^\ufeff/, ''));
     this.lines.addNewLine(0);
@@ -63,7 +67,7 @@ export class Source {
     const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
     const [code, message, advice = {}] = found.length < mostProblems ? problem : theRest;
     const { allowed, hint } = typeof advice === 'function' ? advice() : advice;
-    const words = { code, message: redact(printable(message)), allowed, hint: hint && redact(hint) };
+    const words = { code, message: redactFileText(printable(message)), allowed, hint: hint && redactFileText(hint) };
     found.push({ severity: 'error', ...words, file: this.saved.file, line, column, length });
     return null;
   }

@@ -1,9 +1,10 @@
 /** `command: [ARGV]`: a command exits as wanted. Polled, without a shell. Its whole process group ends with the try. */
 import * as z from 'zod/mini';
 import { formatDuration } from '../lib/duration.ts';
-import { redactOutput, redactWords } from '../lib/redact.ts';
+import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
+import { concealed, placeholder, realOf } from './concealed.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
 
@@ -39,20 +40,29 @@ export const command = polledKind({
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,
   describe: ({ command }) => `command ${shorten(redactWords(command).join(' '), 80)}`,
+  conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
 });
+
+/** Without commas, YAML makes one word of the whole list, so the program ends where a usual path does. */
+function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
+  const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, placeholder);
+  return rest.length === 0 ? [program] : [program, placeholder];
+}
 
 function badCommand(input: unknown): string {
   if (typeof input === 'string' && /[|<>;&$`*]/.test(input))
     return 'must be a list of the program and its arguments; there is no shell: name one (`["sh", "-c", "…"]`), or say with `contains` what the output has to match';
-  const example = typeof input === 'string' ? input.trim().split(/\s+/).slice(0, 6) : ['chronyc', 'waitsync', '1'];
+  const example =
+    typeof input === 'string' ? redactFileText(input).trim().split(/\s+/).slice(0, 6) : ['chronyc', 'waitsync', '1'];
   return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
 }
 
 async function look(settings: z.infer<typeof schema>, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const { command, tryTimeout, exit, contains } = settings;
+  const real = realOf(settings);
   // It is the administrator's own program. In the sandbox, a check that passes in a shell could fail at boot.
-  const result = await commands.run(command, { timeout: tryTimeout, signal, outside: true });
+  const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
   const name = shorten(redactWords(command).join(' '), 40);
   if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
   if (result.timedOut) {
@@ -61,12 +71,17 @@ async function look(settings: z.infer<typeof schema>, { commands }: Ports, signa
       'if it needs more time, raise `tryTimeout`',
     );
   }
-  const lastLine = (text: string) => redactOutput(text.trimEnd().split('\n').at(-1)?.trim() ?? '', command);
+  const lastLine = (text: string) => {
+    const line = redactOutput(text.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
+    const unshown = real.command.filter((word, index) => word !== command[index]);
+    return real === settings ? line : withoutPiecesOf(unshown, shorten(line, 1000));
+  };
   const said = shorten(lastLine(result.stderr) || lastLine(result.stdout), 120);
   const told = said ? `: ${said}` : '';
   if (result.exitCode === undefined) return unmet(`${name} was killed by ${result.signal ?? 'a signal'}${told}`);
   if (!exit.includes(result.exitCode)) return unmet(`${name} exited with ${result.exitCode}${told}`);
-  if (contains === undefined || matches(contains, result.stdout)) return met(`${name} exited with ${result.exitCode}`);
+  if (contains === undefined || matches(real.contains ?? contains, result.stdout))
+    return met(`${name} exited with ${result.exitCode}`);
   return unmet(`the output of ${name} does not match /${shorten(contains, 40)}/${told}`);
 }
 

@@ -94,6 +94,8 @@ export interface Kind<Settings> {
   readonly schema: z.ZodMiniType<Settings>;
   /** How a person names it in one line: `tcp nas.example.com:2049`. */
   describe(settings: Settings, describePart: (part: PartSpec) => string): string;
+  /** The settings for a file that other users cannot read: see concealed.ts. For kinds that take passwords. */
+  conceal?(settings: Settings): Settings;
   /** What a rehearsal shows for it. Without this, it only says whether it is met. */
   rehearsed?(settings: Settings): Rehearsed;
   condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;

@@ -5,6 +5,7 @@
 import * as z from 'zod/mini';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
+import { concealed, realOf } from './concealed.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
 import { noAnswer, unanswered } from './network.ts';
@@ -78,11 +79,12 @@ export const http = polledKind({
       refuse('ca', 'means nothing without TLS: write `https://` in the URL, or leave out `ca`');
   }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
+  conceal: settings => concealed(settings, { http: serverOnly(settings.http), headers: undefined }),
   rehearsed: given => [`${shown(given.http)} answered`, judge(given, noAnswer), given.tryTimeout ?? normally],
   poll: ({ tryTimeout = normally, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {
-      const { http: url, method, headers, contains } = settings;
+      const { http: url, method, headers, contains } = realOf(settings);
       const ca = settings.ca && (await readAuthorities(settings.ca, ports));
       if (typeof ca === 'object') return ca;
       const request = { url, method, headers, ca, wantsBody: contains !== undefined };
@@ -109,6 +111,12 @@ function problemOf(text: string): string | undefined {
   }
 }
 
+/** The path may be a token, as in the URL of a webhook. */
+function serverOnly(url: string): string {
+  const { origin, pathname, search } = new URL(url);
+  return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;
+}
+
 function shown(url: string): string {
   const { protocol, host, pathname, search } = new URL(url);
   return `${shorten(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
@@ -129,7 +137,8 @@ const certificateHints: Readonly<Record<CertificateProblem, string>> = {
   'other-name': 'use a name in the URL that the certificate covers',
 };
 
-function judge({ http, status: wanted, contains, ca }: Settings, answer: HttpAnswer | HttpFailure): Observation {
+function judge(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
+  const { http, status: wanted, contains, ca } = settings;
   const name = shown(http);
   if ('reason' in answer) {
     const seen = unanswered(name, answer, new URL(http).hostname);
@@ -140,7 +149,7 @@ function judge({ http, status: wanted, contains, ca }: Settings, answer: HttpAns
   const { status, body } = answer;
   const answered = `${name} answered with status ${status}`;
   if (wanted?.includes(status) ?? (status >= 200 && status <= 299)) {
-    if (contains === undefined || matches(contains, body)) return met(answered);
+    if (contains === undefined || matches(realOf(settings).contains ?? contains, body)) return met(answered);
     return unmet(`${answered}, but the body does not match /${shorten(contains, 40)}/`);
   }
   if (status < 300 || status > 399 || status === 304) return unmet(answered);

@@ -4,6 +4,7 @@ import { lookAgain, timedOut, within, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Files, Ports } from '../ports.ts';
+import { concealed, realOf } from './concealed.ts';
 import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
 
@@ -42,6 +43,7 @@ export const path = eventKind({
   }),
   describe: ({ path, absent, type, contains, count }) =>
     `path ${describePattern(path, count)}${absent ? ' absent' : ''}${type ? ` (${type})` : ''}${contains === undefined ? '' : ` with /${shorten(contains, 40)}/`}`,
+  conceal: settings => (settings.contains === undefined ? settings : concealed(settings)),
   rehearsed: ({ path, absent, type = 'file' }) =>
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
@@ -85,7 +87,8 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
   };
 }
 
-async function observe(path: string, { absent, type, contains }: Settings, files: Files): Promise<Observation> {
+async function observe(path: string, settings: Settings, files: Files): Promise<Observation> {
+  const { absent, type, contains } = settings;
   const found = await files.type(path);
   if (found === undefined) return (absent ? met : unmet)(`${path} does not exist`);
   if (absent) return unmet(`${path} still exists (${found})`);
@@ -97,7 +100,8 @@ async function observe(path: string, { absent, type, contains }: Settings, files
   if (found !== 'file') return unmet(`${path} is a ${found}, not a file`, 'replace it');
   const text = await files.read(path, mostRead);
   if (text === undefined) return unmet(`${path} does not exist`);
-  if (matches(contains, text)) return met(`${path} exists and matches /${shorten(contains, 40)}/`);
+  if (matches(realOf(settings).contains ?? contains, text))
+    return met(`${path} exists and matches /${shorten(contains, 40)}/`);
   return unmet(`${path} exists, but does not match /${shorten(contains, 40)}/`);
 }
 

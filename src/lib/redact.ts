@@ -85,6 +85,40 @@ export function redactWords(words: readonly string[], mask: Mask = hidden): read
   });
 }
 
+/** A URL's user and password, also without a scheme or with signs in the password that a URL does not allow. */
+const userAndPassword = /(?<=[\w*]:)(?!\/\/)[^\s"'`]{1,300}(?=@[\w[])/g;
+/** The words of a list or a command line. First a quoted text counts as one word, then each word in it. */
+const wordPatterns = [
+  /(?<=")(?<![^\s,[]")[^"\n]{1,500}(?="(?:[\s,\]]|$))|(?<=')(?<![^\s,[]')[^'\n]{1,500}(?='(?:[\s,\]]|$))|(?!-\s)[^\s,"'`[\]{}]+/g,
+  /(?!-\s)[^\s,"'`[\]{}]+/g,
+];
+
+/** A piece of the prerequisites file, or a message that quotes one. It may be a command or a URL with a mistake. */
+export function redactFileText(text: string, mask: Mask = hidden): string {
+  return wordPatterns.reduce(
+    (left, word) => {
+      const words = redactWords(left.match(word) ?? [], mask).values();
+      return left.replace(word, () => words.next().value ?? '');
+    },
+    redact(text, mask).replace(userAndPassword, mask),
+  );
+}
+
+/** So many characters in a row count as a piece of an argument. Fewer would make holes in every other word. */
+const shortestPiece = 4;
+
+/** Hides each word of `text` that is a word of `secrets`, or has a piece of one. It needs to know no option. */
+export function withoutPiecesOf(secrets: readonly string[], text: string): string {
+  const all = secrets.join('\n');
+  const whole = new Set(all.match(/[\p{L}\p{N}]+/gu));
+  const isSecret = (word: string): boolean => {
+    for (let end = shortestPiece; end <= word.length; end++)
+      if (all.includes(word.slice(end - shortestPiece, end))) return true;
+    return word.split(/[^\p{L}\p{N}]+/u).some(part => whole.has(part));
+  };
+  return text.replace(/\S+/g, word => (isSecret(word) ? hidden(word) : word));
+}
+
 /** What a command printed: redacted like any text, and without the secrets of its own arguments wherever they stand. */
 export function redactOutput(text: string, words: readonly string[]): string {
   const secrets = new Set<string>();

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { redact, redactOutput, redactWords, sameLength } from '../../src/lib/redact.ts';
+import {
+  redact,
+  redactFileText,
+  redactOutput,
+  redactWords,
+  sameLength,
+  withoutPiecesOf,
+} from '../../src/lib/redact.ts';
 
 describe('what is secret in a text is hidden', () => {
   it.each([
@@ -109,4 +116,23 @@ describe('of the arguments of a command', () => {
       'no: ***, (***) at https://***@h for ***',
     );
   });
+});
+
+it.each([
+  ['command: "mysqladmin -uroot -phunter2 ping"', 'command: "mysqladmin -uroot -p******* ping"'],
+  ['command: [ipmitool, -P, "two words", sel]', 'command: [ipmitool, -P, "*** *****", sel]'],
+  ['- ipmitool\n- -P\n- 4711', '- ipmitool\n- -P\n- ****'],
+  ['http: "admin:hunter2@nas:8099/"', 'http: "admin:*******@nas:8099/"'],
+  ['unit: getty@tty1.service', 'unit: getty@tty1.service'],
+])('the piece %j of a file loses its secrets and keeps its places', (text, expected) => {
+  expect(redactFileText(text, sameLength)).toBe(expected);
+});
+
+it.each([
+  [['hunter2'], 'login "hunter2" refused', 'login *** refused'],
+  [['-Zhunter2'], 'bad key hunter2', 'bad key ***'],
+  [['tool x9 now'], 'pin=x9 is wrong', '*** is wrong'],
+  [['hunter2'], 'no route to host', 'no route to host'],
+])('the pieces of %j are taken out of %j', (secrets, text, expected) => {
+  expect(withoutPiecesOf(secrets, text)).toBe(expected);
 });

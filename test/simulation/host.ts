@@ -169,7 +169,14 @@ function attempt<Value>(look: () => Value): Promise<Value> {
 
 function toEntry(file: VirtualFile | undefined): FileEntry | undefined {
   if (!file) return undefined;
-  const { type = 'file', owner = 0, mode = 0o644, target, modifiedAt = 0, changedAt = 0 } = file;
+  const {
+    type = 'file',
+    owner = 0,
+    mode = type === 'directory' ? 0o755 : 0o644,
+    target,
+    modifiedAt = 0,
+    changedAt = 0,
+  } = file;
   return { type, owner, mode, target, modifiedAt, changedAt };
 }
 

@@ -89,10 +89,10 @@ const values: readonly unknown[] = [
 /** Changes may double a text; what is longer than muster reads is changed no more. */
 const longest = 600_000;
 
-/** The text of the file with this number, always the same. */
-export function mutant(seed: number): string {
+/** The text of the file with this number, always the same. It is one of `originals`, changed. */
+export function mutant(seed: number, originals: readonly string[] = seeds): string {
   const random = generator(seed);
-  let text = choose(seeds, random);
+  let text = choose(originals, random);
   const change = choose([byCharacters, byCharacters, byBytes, byStructure, byStructure], random);
   do text = change(text, random);
   while (random() < 0.4 && text.length < longest);
