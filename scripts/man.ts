@@ -31,8 +31,10 @@ const files: readonly (readonly [path: string, what: string])[] = [
   ['/var/lib/muster/install.json', 'what `muster install` changed, for `muster uninstall`'],
   ['/etc/systemd/system/muster.service', 'the boot unit; a package has its units in `/usr/lib/systemd/system`'],
   ['/etc/systemd/system/muster-guard.service', 'the unit that notices crashes, for the rejoin guard'],
+  ['/etc/systemd/system/muster-gate.service', 'holds the enabled daemons back until muster starts them'],
+  ['/etc/systemd/system/muster-fallback.service', 'starts the enabled cluster if muster cannot run'],
   [
-    '/etc/systemd/system/resource-agents-deps.target.d/50-muster.conf',
+    '/etc/systemd/system/muster-stop-order.target.d/60-muster.conf',
     'makes systemd stop storage and network after pacemaker',
   ],
 ];

@@ -1,19 +1,13 @@
 // Writes the units as they are on a node: node scripts/write-units.ts byHand|packaged FOLDER
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { guardUnit as guardName } from '../src/engine/guard.ts';
-import { guardUnit, unit } from '../src/setup/embedded.ts';
-import { byHand, filled, packaged, unitName } from '../src/setup/layout.ts';
+import { units } from '../src/setup/embedded.ts';
+import { byHand, filled, packaged } from '../src/setup/layout.ts';
 
 const layouts = { byHand, packaged };
 
 export function writeUnits(way: keyof typeof layouts, folder: string): void {
   mkdirSync(folder, { recursive: true });
-  for (const [name, text] of [
-    [unitName, unit],
-    [guardName, guardUnit],
-  ] as const) {
-    writeFileSync(`${folder}/${name}`, filled(text, layouts[way]));
-  }
+  for (const [name, text] of Object.entries(units)) writeFileSync(`${folder}/${name}`, filled(text, layouts[way]));
 }
 
 if (process.argv[1] === import.meta.filename) {

@@ -8,8 +8,8 @@ description: |
   waits for exactly that, starts corosync, pacemaker and pcsd, checks that each
   one works, and reports what happened and what to do.
 
-  It replaces "systemctl enable corosync pacemaker pcsd". Installing the package
-  changes nothing: run "muster install" to use muster at boot.
+  It replaces sleeps and start scripts. Installing the package changes nothing:
+  run "muster install" to use muster at boot.
 maintainer: The muster authors <muster@packages.invalid>
 licence: MIT and others, see copyright
 
@@ -63,8 +63,15 @@ rpm:
 files:
   - { to: /usr/sbin/muster, from: dist/muster, mode: '755' }
   - { to: /usr/lib/muster/muster-guard, from: units/muster-guard, mode: '755' }
+  - { to: /usr/lib/muster/muster-fallback, from: units/muster-fallback, mode: '755' }
   - { to: /usr/lib/systemd/system/muster.service, from: 'made:units/muster.service' }
+  - { to: /usr/lib/systemd/system/muster-fallback.service, from: 'made:units/muster-fallback.service' }
+  - { to: /usr/lib/systemd/system/muster-gate.service, from: 'made:units/muster-gate.service' }
   - { to: /usr/lib/systemd/system/muster-guard.service, from: 'made:units/muster-guard.service' }
+  - { to: /usr/lib/systemd/system/muster-stop-order.service, from: 'made:units/muster-stop-order.service' }
+  - { to: /usr/lib/systemd/system/muster-stop-order.target, from: 'made:units/muster-stop-order.target' }
+  - { to: /usr/lib/systemd/system/muster-unpark.service, from: 'made:units/muster-unpark.service' }
+  - { to: /usr/lib/systemd/system/muster-waiting.target, from: 'made:units/muster-waiting.target' }
   - { to: /usr/lib/tmpfiles.d/muster.conf, from: deploy/packages/tmpfiles.conf }
   - { to: /usr/share/muster/schema.json, from: 'made:schema.json' }
   - { to: /etc/muster/muster.yaml, from: 'made:muster.yaml', kind: config }

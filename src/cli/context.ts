@@ -1,4 +1,5 @@
 /** What the verbs work with: the console, the machine, and one call of a verb on them. */
+import type { Sign } from '../boot/signs-of-life.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Identity } from '../engine/event.ts';
 import { Stop, Stopped } from '../engine/context.ts';
@@ -49,6 +50,8 @@ export interface System {
   tellConsole(line: string): Promise<void>;
   /** sd_notify(3), when this is a service that systemd listens to. Never rejects. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
+  /** Tells the fallback about a start of muster.service, by default the one of this process. Never waits or throws. */
+  readonly giveSign: (sign: Sign, invocationId?: string) => void;
   program(): Program;
   /** From now on SIGINT and SIGTERM go to `stop`. So does SIGHUP, a lost terminal, unless there is an `onHangup`. */
   stopOnSignals(stop: Stop, onHangup?: () => void): void;

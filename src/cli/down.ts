@@ -1,4 +1,8 @@
 /** `muster down`, and the steps of a stop that `muster up --recover` shares. None leaves corosync without pacemaker. */
+import type { Services } from '../boot/behind-the-gate.ts';
+import { keepClusterDown } from '../boot/parking.ts';
+import { bootUnit } from '../boot/units.ts';
+import { pcsd } from '../cluster/units.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
@@ -32,12 +36,12 @@ export async function down(call: DownCall): Promise<number> {
   const { dryRun = false } = call.options;
   if (!call.isPrivileged && !dryRun)
     throw new ToldError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
-  const units = await unitsToStop(call);
+  const toStop = await servicesToStop(call);
   const lock = dryRun ? undefined : await takeLock(call, 'down');
   try {
     const { exitCode, objections, services } = await call.withPorts(async ports => {
       await call.expectSystemd(ports);
-      return stopNode(call, units, ports, stopSignal(call));
+      return stopNode(call, toStop, ports, stopSignal(call));
     });
     const isStopped = services?.every(({ result }) => result === 'stopped' || result === 'was down') ?? false;
     call.print({ schema: 'muster.down/1', dryRun, down: isStopped, objections, services: services ?? [] });
@@ -50,16 +54,19 @@ export async function down(call: DownCall): Promise<number> {
 }
 
 /** An invalid file must not prevent a stop, so the usual services are stopped then. */
-async function unitsToStop(call: Call): Promise<readonly string[]> {
+async function servicesToStop(call: Call): Promise<Services> {
   const { config, diagnostics, sources } = await load(call);
-  if (config) return config.services.map(({ unit }) => unit);
+  if (config) return config.services;
   complain(call, printDiagnostics(diagnostics, sources));
   call.notice('usual-services', { units: usualServices.toReversed().join(', ') });
-  return usualServices;
+  return usualServices.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
 }
 
-async function stopNode(call: DownCall, units: readonly string[], ports: Ports, signal: AbortSignal): Promise<Result> {
+async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: AbortSignal): Promise<Result> {
   const { dryRun, force, user } = call.options;
+  const units = toStop.map(({ unit }) => unit);
+  // The jobs of the boot may still wait behind the gate.
+  if (!dryRun && !user) await keepClusterDown(toStop, ports);
   const states = await ports.systemd.list(units);
   const stuck = (await Promise.all(states.map(state => whyStuck(state, ports)))).find(each => each !== undefined);
   const up = states.filter(state => !isDown(state)).map(({ name }) => name);
@@ -79,6 +86,8 @@ async function stopNode(call: DownCall, units: readonly string[], ports: Ports, 
   if (objections.length > 0) tellObjections(call, labelled('harm-overridden'), objections);
   // This also ends a run that systemd is about to start again, because it would start what is stopped here.
   if (!dryRun && (await endBootRun(ports))) call.notice('boot-run-ended');
+  // Nor may the fallback start the cluster, if muster.service could not run.
+  if (!dryRun && !user) call.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
   if (isAllDown) {
     call.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
     return { exitCode: 0, objections, services: states.toReversed().map(wasDown) };

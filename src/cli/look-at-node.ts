@@ -1,23 +1,25 @@
 /** What `muster status` asks the node. */
-import { isClusterDisabled, startsTarget } from '../cluster/enabled.ts';
+import { isClusterDisabled } from '../boot/enabled.ts';
+import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { surroundings } from '../config/load-config.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
+import { heldByDisable } from '../engine/gate.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { isFull } from '../findings/space.ts';
 import { conditionOf } from '../kinds/spec.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/words/node.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
 import { isCalm, type ClusterFacts } from '../services/readiness.ts';
-import { unitName } from '../setup/layout.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/why.ts';
 import type { Call } from './context.ts';
@@ -45,8 +47,9 @@ type Live = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit' | '
 export async function lookAtUnits(config: Config | undefined, looking: Looking): Promise<Live> {
   const { call, ports, signal } = looking;
   const units = config?.services.map(({ unit }) => unit) ?? (await usualServices(ports));
-  const [bootUnit, ...looks] = await Promise.all([
+  const [bootUnit, fallback, ...looks] = await Promise.all([
     call.options.user ? undefined : lookAtBootUnit(ports),
+    call.options.user ? [] : lookAtFallback(ports),
     ...units.map(unit => lookAtDaemon(unit, config, looking)),
   ]);
   const unitsWhere = (holds: (look: DaemonLook) => unknown) => looks.filter(holds).map(({ daemon }) => daemon.unit);
@@ -59,11 +62,27 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
   // A daemon that has just given no answer is not asked again.
   const answering = unitsWhere(({ daemon, cluster }) => cluster ?? (daemon.active === 'active' && !daemon.detail));
   const obstacles = await findObstacles({ units: answering, calm: looks.some(({ calm }) => calm) }, ports, signal);
-  return { bootUnit, daemons: looks.map(({ daemon }) => daemon), finished, cluster, obstacles };
+  return {
+    bootUnit,
+    daemons: looks.map(({ daemon }) => daemon),
+    finished,
+    cluster,
+    obstacles: [...obstacles, ...fallback],
+  };
+}
+
+/** The unit fails when it has stepped in, and starts again with each start of muster.service. */
+async function lookAtFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
+  const [state] = await systemd.list([fallbackUnit]);
+  if (state?.activeState !== 'failed') return [];
+  const note = await files.read(fallbackNote).catch(() => undefined);
+  const message = note?.trim() || `${fallbackUnit} has failed`;
+  const remedy = 'see why: journalctl -b -u muster -u muster-fallback; repair that; then: systemctl restart muster';
+  return [{ code: 'fell-back', severity: 'warning', effect: 'muster could not run', blocks: false, message, remedy }];
 }
 
 async function lookAtBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<BootUnit> {
-  const details = await systemd.details(unitName);
+  const details = await systemd.details(bootUnitName);
   const { loadState, unitFileState, activeState, subState, job, inactiveEnterAt } = details;
   return {
     isInstalled: loadState === 'loaded',
@@ -166,8 +185,8 @@ async function atCause(report: Report, config: Config, looking: Looking): Promis
     const guard = await guardOf(call, config)?.look();
     return overIf(guard?.held === undefined, 'the rejoin guard no longer holds this node');
   }
-  if (heldBy === startsTarget)
-    return overIf(!(await isClusterDisabled(config, ports.files)), 'the cluster is enabled again');
+  if (heldBy === heldByDisable)
+    return overIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
   // The kernel command line and a request to stop last for the whole boot.
   if (outcome === 'held') return overIf(false, '');
   const unit = diagnosis?.units.find(({ unit }) => unit === diagnosis.culprit);

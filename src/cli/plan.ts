@@ -3,21 +3,21 @@ import { unitTimeouts } from '../findings/delays.ts';
 import { findingsByHand } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
 import { planDocument, planDot, renderPlan } from '../report/plan.ts';
-import { applyStopOrder } from '../setup/files.ts';
+import { fixStopOrder } from '../setup/install.ts';
 import type { Call } from './context.ts';
 import { loadOrExplain } from './load.ts';
 import { expectRoot, installContext, throwInWords } from './setup.ts';
 
 /**
  * Shows the start order, the longest wait and the findings. The exit status is 1 for an error, and with `strict` for
- * a warning too. Only `fix` changes anything: the stop order.
+ * a warning too. Only `fix` changes anything: the drop-ins that follow from the file, such as the stop order.
  */
 export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Promise<number> {
   const { fix, strict } = call.options;
   if (fix) expectRoot(call, 'muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadOrExplain(call);
   return call.withPortsToLook(async ports => {
-    if (fix) await applyStopOrder(config, installContext(call, ports, call.say)).catch(throwInWords);
+    if (fix) await fixStopOrder(config, installContext(call, ports, call.say)).catch(throwInWords);
     return call.interruptible(async signal => {
       const node = look(config, ports, { signal });
       const finding = findingsByHand(node, ports.commands, signal);

@@ -1,3 +1,4 @@
+import { bootUnit } from '../boot/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFolder } from '../engine/guard.ts';
 import { timedOut, within } from '../lib/async.ts';
@@ -5,7 +6,6 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { unitName } from '../setup/layout.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { misplaced, type Call } from './context.ts';
 import { guardOf, loadOrExplain } from './load.ts';
@@ -43,8 +43,8 @@ export async function release(call: Call<{ once?: boolean }>): Promise<number> {
       await audit(call, once ? 'muster release --once' : 'muster release', signal);
       const reason = await startUnit(ports, signal);
       const released = once ? 'released for this start' : 'released';
-      if (reason !== undefined) throw new ToldError('released-not-started', { released, unit: unitName, reason });
-      return finish(true, `${released}; ${unitName} is starting; see: muster status`);
+      if (reason !== undefined) throw new ToldError('released-not-started', { released, unit: bootUnit, reason });
+      return finish(true, `${released}; ${bootUnit} is starting; see: muster status`);
     }),
   );
 }
@@ -60,14 +60,14 @@ async function audit({ console, system, host, notice }: Call, command: string, s
 
 /** Returns the reason if the unit does not start. */
 async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promise<string | undefined> {
-  const unit = await systemd.unit(unitName);
+  const unit = await systemd.unit(bootUnit);
   if (unit.loadState !== 'loaded') return `it is ${unit.loadState} (to install it: muster install)`;
   // The unit stays active after a run, so a start would do nothing. Stopping it does not stop the cluster.
   if (isUp(unit)) {
-    const stop = await systemd.stop(unitName);
+    const stop = await systemd.stop(bootUnit);
     if ('refused' in stop) return stop.refused.message;
     if ((await within(stop.job.ended, stopLimit, clock, signal)) === timedOut) return 'its last run is still stopping';
   }
-  const start = await systemd.start(unitName);
+  const start = await systemd.start(bootUnit);
   return 'refused' in start ? start.refused.message : undefined;
 }

@@ -1,11 +1,15 @@
 /** The verbs that set a node up: init, install, uninstall and schema. */
-import { isClusterDisabled } from '../cluster/enabled.ts';
+import { isClusterDisabled } from '../boot/enabled.ts';
 import type { Config } from '../config/config.ts';
-import { keepValid, surroundings } from '../config/load-config.ts';
+import { keepValid, readLastValid, surroundings } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
+import { timedOut } from '../lib/async.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
+import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
 import { propose } from '../setup/init/propose.ts';
@@ -15,7 +19,7 @@ import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
 import { misplaced, type Call } from './context.ts';
-import { load, loadOrExplain } from './load.ts';
+import { diskLimit, load, loadOrExplain } from './load.ts';
 import { tryLock } from './take-lock.ts';
 
 /** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
@@ -50,18 +54,19 @@ async function isEdited({ host: { files }, system }: Call, file: string): Promis
   return file !== configPath || (await files.read(file)) !== starter;
 }
 
-/** `migrate` is set when the package is upgraded. */
-type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean }>;
+/** `migrate` is set when the package is upgraded, and `refresh` also when pacemaker stops. */
+type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean; refresh?: boolean }>;
 
 /** Makes muster start the cluster at boot. Starts and stops nothing. */
 export function install(call: InstallCall): Promise<number> {
   if (call.options.migrate) return migrateOffline(call);
+  if (call.options.refresh) return call.withPortsToLook(ports => refresh(call, ports).then(() => 0, throwInWords));
   return changeInstallation(call, 'install', async installing => {
     const config = await configToInstall(call);
     await putInPlace(config, installing);
     if (call.options.dryRun) return 0;
     await keepFile(call);
-    if (!call.options.quiet && !(await isClusterDisabled(config, installing.files)))
+    if (!call.options.quiet && !(await isClusterDisabled(config, installing)))
       call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
     return 0;
   });
@@ -70,6 +75,22 @@ export function install(call: InstallCall): Promise<number> {
 /** Restores the autostart from before muster. Starts and stops nothing. */
 export function uninstall(call: InstallCall): Promise<number> {
   return changeInstallation(call, 'uninstall', async installing => ((await putBack(installing)) ? 0 : 1));
+}
+
+/** Writes the drop-ins that follow from the file which the next boot would use. Throws InstallError. */
+async function refresh(call: Call, ports: Ports): Promise<void> {
+  if (!call.usesBootFile || !(await hasDropIns(ports.files))) return;
+  const config = (await load(call)).config ?? (await readLastValid(ports.files));
+  if (config) await refreshDropIns(config, installContext(call, ports, call.say));
+}
+
+/** Reads the file again, because it may have changed during a long wait. A failure does not change the outcome. */
+export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
+  const refreshing = refresh(call, ports).then(() => undefined, messageOf);
+  const failure = await call.within(diskLimit, refreshing);
+  if (failure === undefined) return;
+  const reason = failure === timedOut ? `that did not end within ${formatDuration(diskLimit)}` : failure;
+  call.notice('drop-ins-unwritten', { reason });
 }
 
 /** Works without systemd and /proc, because a package may be upgraded in a chroot. */

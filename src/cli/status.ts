@@ -1,6 +1,6 @@
 /** `muster status`: once, continuously, for monitoring, or for the whole cluster. */
+import { isClusterDisabled } from '../boot/enabled.ts';
 import { askCrmMon } from '../cluster/crm-mon.ts';
-import { isClusterDisabled } from '../cluster/enabled.ts';
 import { overviewOf, unseenCluster } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
 import { summarise } from '../config/diagnostic.ts';
@@ -60,7 +60,7 @@ async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds): 
       ended && config ? lookAgain(ended, config, looking) : [],
     ]);
     const fall = ended && (await lookAtFall(ended, units.daemons, looking));
-    const disabled = config && call.usesBootFile && (await isClusterDisabled(config, ports.files).catch(() => false));
+    const disabled = config && call.usesBootFile && (await isClusterDisabled(config, ports));
     return { ...units, again, fall, isDisabled: disabled === true, sawSystemd: true };
   });
   const live = await asking.catch((error: unknown) => {

@@ -1,8 +1,12 @@
 /** Lets one verb at a time change the node, also beside a run of the boot unit. */
 import * as z from 'zod/mini';
-import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { leaveQueue } from '../boot/parking.ts';
+import { giveSignsOfLife } from '../boot/signs-of-life.ts';
+import { bootUnit, gateUnit } from '../boot/units.ts';
+import { clusterDaemons } from '../cluster/units.ts';
+import { isInactive } from '../engine/context.ts';
 import { isDown } from '../engine/stop-in-order.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { formatMoment } from '../lib/iso-time.ts';
 import { printable } from '../lib/terminal-text.ts';
@@ -10,10 +14,7 @@ import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
-import { unitName } from '../setup/layout.ts';
 import type { Call, Lock } from './context.ts';
-
-export const daemonsOfTheStack = [corosync, pacemaker, pacemakerRemote];
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -44,13 +45,15 @@ export async function takeLock(call: Call, verb: Verb): Promise<Held> {
 
 /** Stops the boot unit and starts it again, because a stop calls none of the hooks that report trouble. */
 async function takeOver(call: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
-  const hasStartedNothing = (await ports.systemd.list(daemonsOfTheStack)).every(isDown);
+  const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
+  // Behind a shut gate, the jobs of the daemons are those of the boot.
+  const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
   if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
   try {
     return await tryRunLock(call, verb);
   } finally {
     // It then waits for the lock. Start it even if another process was faster or the lock failed.
-    if (verb !== 'down') await ports.systemd.start(unitName);
+    if (verb !== 'down') await ports.systemd.start(bootUnit);
   }
 }
 
@@ -66,6 +69,7 @@ const mostFailures = 12;
 export async function takeLockToStart(call: Call, ports: Ports): Promise<Held> {
   if (!call.atBoot) return takeLock(call, 'up');
   let waited = false;
+  using waiting = scope();
   for (let failures = 0; ;) {
     const lock = await tryRunLock(call, 'up').catch((error: unknown) => {
       if (++failures >= mostFailures) throw error;
@@ -75,6 +79,7 @@ export async function takeLockToStart(call: Call, ports: Ports): Promise<Held> {
     if (other?.verb === 'down') throw new ToldError('run-in-progress', other);
     if (other && !waited) {
       call.notice('run-awaited', other);
+      void giveSignsOfLife(call.system.giveSign, ports, waiting.signal);
       letBootEnd(ports);
       await call.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
@@ -109,18 +114,10 @@ function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { rea
 /** A waiting run ends at once. If its disk hangs, systemd kills it within two minutes. */
 const stopLimit: Milliseconds = 150_000;
 
-/**
- * multi-user.target waits for the start job of this unit, also after `Restart=` (systemd 252 and 257). Cancelling the
- * job lets the boot finish, and the run continues.
- */
-export function letBootEnd({ systemd }: Ports): void {
-  const leaveQueue = async () => {
-    if ((await systemd.systemState()) !== 'starting') return;
-    const [own] = await systemd.list([unitName]);
-    if (own?.job?.type === 'start') await systemd.cancel(own.job.id);
-  };
+/** Nothing of the boot waits for this run any longer, not even a unit with After=muster.service. */
+export function letBootEnd(ports: Ports): void {
   // If systemd does not answer, the run itself reports it.
-  leaveQueue().catch(() => undefined);
+  leaveQueue(ports).catch(() => undefined);
 }
 
 /**
@@ -128,11 +125,11 @@ export function letBootEnd({ systemd }: Ports): void {
  * not end.
  */
 export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
-  const [own] = await systemd.list([unitName]);
+  const [own] = await systemd.list([bootUnit]);
   if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;
   // A pending start job would conflict with the stop.
   if (own.job) await systemd.cancel(own.job.id);
-  const stop = await systemd.stop(unitName);
+  const stop = await systemd.stop(bootUnit);
   if ('refused' in stop) return false;
   return (await within(stop.job.ended, stopLimit, clock, new AbortController().signal)) !== timedOut;
 }

@@ -1,12 +1,13 @@
 /** `muster up`: gives a run its lock, its file, its orders and its outputs. */
 import { oneLine, summarise } from '../config/diagnostic.ts';
+import { clusterDaemons } from '../cluster/units.ts';
 import { keepValid } from '../config/load-config.ts';
 import { noneKnown, planRun } from '../config/plan.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Orders } from '../engine/context.ts';
-import { goesOnStatus } from '../engine/ending.ts';
+import { exitCodeOf, goesOnStatus } from '../engine/ending.ts';
 import type { Attempt, EventSink, Finding, Outcome } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState } from '../engine/state.ts';
@@ -24,13 +25,15 @@ import { renderJson, type Report } from '../report/report.ts';
 import { createStateFile } from '../report/state-file.ts';
 import { renderText } from '../report/text/report.ts';
 import { toReport } from '../report/to-report.ts';
+import { endIfDisabled, giveLastSign, signsOfLife } from './boot-run.ts';
 import { Call, complain, misplaced, withConsole } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
 import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
 import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
 import { startProgress } from './progress.ts';
 import { holdHalfWay, recover, type UpCall } from './recover.ts';
-import { daemonsOfTheStack, endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
+import { refreshAfterRun } from './setup.ts';
+import { endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
 /** After these outcomes an administrator has to act. */
 const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
@@ -46,6 +49,8 @@ export async function up(call: UpCall): Promise<number> {
     const reason = isFile ? `the file has ${summarise(diagnostics)}; to do: muster check` : error.message;
     await call.system.notify?.([`STATUS=${error.code}: ${reason}`]);
     if (isFile && call.atBoot) await call.system.tellConsole(`muster: ${error.code}: ${reason}`);
+    // Somebody runs `muster down`.
+    if (error.code === 'run-in-progress' && call.atBoot) call.system.giveSign('ended');
     if (error.code !== 'lock-untried' || !call.atBoot) throw error;
     // The cause may be temporary, such as a lack of memory, so let systemd start muster again.
     complain(call, `muster: ${error.code}: ${reason}`);
@@ -65,6 +70,8 @@ function lockAndRun(call: UpCall): Promise<number> {
   };
   const reading = read();
   return call.withPorts(async ports => {
+    if (!options.dryRun && (await endIfDisabled(call, (await reading).config, ports)))
+      return exitCodeOf('interrupted', 'SIGTERM');
     const lock = options.dryRun ? undefined : await takeLockToStart(call, ports);
     try {
       // Remove requests for earlier runs. A failure does no harm, because each request names its run.
@@ -84,6 +91,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const { system, options } = given;
   const { dryRun = false } = options;
   const { config } = file;
+  using living = signsOfLife(given, ports);
   const attempt = given.atBoot && !dryRun ? await attemptOf(given) : undefined;
   const identity = { ...system.identity(), ...(attempt && { attempt }) };
   if (attempt) letBootEnd(ports);
@@ -102,7 +110,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const fold: EventSink = event => (state = apply(state, event));
   const sinks = [fold, progress.sink, status?.sink, stateFile?.sink, holdHalfWay(call, config)];
   const over = new AbortController();
-  const { outcome, reason, advice, exitCode } = await run({
+  const result = await run({
     config,
     ports,
     examiner: { diagnose, findObstacles },
@@ -123,6 +131,9 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
     },
   }).finally(() => over.abort(new Error('the run is over')));
+  const { outcome, reason, advice, exitCode, culprit } = result;
+  living[Symbol.dispose]();
+  giveLastSign(call, result);
   await Promise.all([progress.close(), status?.close(), stateFile?.close()]);
   const report = toReport(state);
   if (report === undefined) throw new Error('the run told nothing of itself');
@@ -130,8 +141,9 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   if (call.atBoot && needsSomebody.has(outcome))
     await system.tellConsole(`muster: ${outcome}: ${reason}; to do: ${advice}`);
   if (!dryRun) await keep(call, report, file);
+  if (!dryRun && outcome !== 'interrupted' && culprit !== 'systemd') await refreshAfterRun(call, ports);
   // If a run by hand has started the cluster and failed, muster.service must not try again: an administrator decides.
-  const hasStarted = report.services.some(one => daemonsOfTheStack.includes(one.unit) && one.attempts.length > 0);
+  const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
   if (!dryRun && !call.atBoot && needsSomebody.has(outcome) && hasStarted) await endBootRun(ports).catch(() => false);
   // The journal already has the text, in single lines.
   call.print(report, call.console.errIsJournal ? { json: renderJson } : { json: renderJson, text: renderText });

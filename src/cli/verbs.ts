@@ -208,7 +208,11 @@ export const verbs = [
     name: 'install',
     group: setUp,
     description: 'Let muster start the cluster from the next boot on. Starts nothing now.',
-    options: [dryRun, option('--migrate', 'apply only what a package upgrade has to change', { hidden: true })],
+    options: [
+      dryRun,
+      option('--migrate', 'apply only what a package upgrade has to change', { hidden: true }),
+      option('--refresh', 'write only the drop-ins that follow from the file', { hidden: true }),
+    ],
     hidesFile: true,
     examples: { 'muster install --dry-run': 'see what it would change', 'muster install': '' },
   },

@@ -1,5 +1,4 @@
 /** The units of the cluster stack. */
-import type { Files } from '../ports.ts';
 
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
@@ -10,6 +9,9 @@ export const pacemakerRemote = 'pacemaker_remote.service';
 export const qdevice = 'corosync-qdevice.service';
 /** The second one is that of a remote node. */
 export const sbds = ['sbd.service', 'sbd_remote.service'];
+
+/** Whoever starts one of these makes the node part of its cluster. */
+export const clusterDaemons = [corosync, pacemaker, pacemakerRemote];
 
 export type Services = readonly { readonly unit: string }[];
 
@@ -30,13 +32,5 @@ export function behindTheCluster<Service extends Services[number]>(services: rea
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);
 }
 
-/** pacemaker is ordered after it, so systemd stops pacemaker before every unit that this target is ordered after. */
-export const stopOrderTarget = 'resource-agents-deps.target';
-export const stopOrderFolder = `/etc/systemd/system/${stopOrderTarget}.d`;
-export const stopOrderPath = `${stopOrderFolder}/50-muster.conf`;
-
-/** The units in muster's drop-in. The file may have changed since it was written. */
-export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
-  const text = await files.read(stopOrderPath).catch(() => undefined);
-  return text?.match(/(?<=^After=)\S+/gm) ?? [];
-}
+/** pacemaker pulls it in and is ordered after it. Sites and resource agents order it after what resources need. */
+export const agentDepsTarget = 'resource-agents-deps.target';

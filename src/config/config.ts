@@ -20,6 +20,8 @@ export interface Config {
   readonly stopAfterPacemaker: readonly string[];
   readonly stack: Stack;
   readonly rejoin: Rejoin;
+  /** What a boot does if muster cannot run: `start` the enabled cluster, or `hold` the node. */
+  readonly fallback: 'start' | 'hold';
   /** How the run goes is told to all nodes, as attributes of this one in pacemaker. */
   readonly publish: boolean;
 }

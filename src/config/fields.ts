@@ -30,6 +30,7 @@ export const defaults = {
     standby: 'keep',
   } satisfies Stack,
   publish: false,
+  fallback: 'start' as const,
   rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 } satisfies Rejoin,
 };
 
@@ -126,6 +127,14 @@ export const topFields = z.strictObject({
     defaults.publish,
   ),
   rejoin: field(rejoin.check(withinNeedsCount))('whether this node rejoins the cluster after an unclean shutdown'),
+  fallback: noted(z.optional(z.enum(['start', 'hold'])), {
+    description: 'what a boot does if muster itself cannot run',
+    default: defaults.fallback,
+    values: {
+      start: 'systemd starts the enabled cluster, without waiting for any prerequisite',
+      hold: 'the cluster stays down on this node',
+    },
+  }),
   stopAfterPacemaker: noted(z.optional(z.array(unitName)), {
     description: 'units that systemd must stop only after pacemaker; muster does not wait for their state',
     examples: [['SAPNW1_00.service']],

@@ -156,19 +156,19 @@ export async function keepValid(sources: readonly SourceText[], files: Files): P
   if ((await files.read(lastValidPath, Infinity)) !== text) await files.write(lastValidPath, text, 0o600);
 }
 
-/** Undefined if no usable file was kept, or if the current file was deleted. Never throws. */
+/** Undefined if no usable file was kept. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
   // A file that cannot be looked at was not taken away.
   const isThere = async (path: string) => (await files.type(path).catch(() => 'unreadable')) !== undefined;
   try {
-    if (!(await isThere(defaultFile)) || (await distrustOf(lastValidPath, files))) return undefined;
+    if (await distrustOf(lastValidPath, files)) return undefined;
     const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
     // The copy does not say who could read the files.
     const kept = saved.map(source => ({ ...source, isPrivate: true }));
     const there = await Promise.all(kept.map(({ file }) => isThere(file)));
     const around = await surroundings(files);
-    // A drop-in that was taken away stays away, unless the others need it.
-    const remaining = kept.filter((_, index) => there[index]);
+    // A drop-in that was taken away stays away, unless the others need it or the file itself is gone too.
+    const remaining = there[0] ? kept.filter((_, index) => there[index]) : kept;
     return readConfig(remaining, undefined, around).config ?? readConfig(kept, undefined, around).config;
   } catch {
     return undefined;

@@ -52,6 +52,7 @@ export function readConfig(
     // A drop-in adds to the list, because a unit that drops out unnoticed gets the node fenced.
     stopAfterPacemaker: [...new Set(parts.flatMap(part => part.top.stopAfterPacemaker ?? []))],
     stack: withDefaults<Stack>(defaults.stack, top.stack),
+    fallback: top.fallback ?? defaults.fallback,
     publish: top.publish ?? defaults.publish,
     rejoin: withDefaults<Rejoin>(defaults.rejoin, top.rejoin),
   };

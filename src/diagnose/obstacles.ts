@@ -1,11 +1,10 @@
 /** What keeps a cluster from doing its work although all daemons of this node run. */
-import { cibPath, readCib } from '../cluster/cib.ts';
+import { cibPath } from '../cluster/cib.ts';
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
 import type { Running } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import { corosync, pacemaker, writtenStopOrder } from '../cluster/units.ts';
-import { clusterProvides } from '../findings/cluster-provides.ts';
+import { corosync, pacemaker } from '../cluster/units.ts';
 import { fullDisk, saveCib } from '../findings/space.ts';
 import { probe } from '../kinds/peers.ts';
 import { timedOut, within } from '../lib/async.ts';
@@ -26,7 +25,7 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
   const ofDisk = async () => {
     const full = await fullDisk(units, ports.files);
     if (!units.includes(pacemaker)) return full;
-    return [...(full.length > 0 ? full : [await unsavedCib(ports, signal)]), await resourceInStopOrder(ports)];
+    return full.length > 0 ? full : [await unsavedCib(ports, signal)];
   };
   const looks = await Promise.all([
     units.includes(corosync) ? missingPeers(running, ports, signal).catch(() => undefined) : undefined,
@@ -48,19 +47,6 @@ async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Prom
   const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;
   const remedy = `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`;
   return { code: 'cib-unsaved', severity: 'warning', effect, blocks: false, message, remedy };
-}
-
-/** A unit may become a resource long after muster has ordered it, and nobody runs `muster plan` then. */
-async function resourceInStopOrder({ files }: Ports): Promise<Obstacle | undefined> {
-  const ordered = await writtenStopOrder(files);
-  const cib = ordered.length > 0 ? await readCib(files).catch(() => undefined) : undefined;
-  const resources = cib ? clusterProvides(cib).flatMap(({ units }) => units) : [];
-  const unit = resources.find(one => ordered.includes(one));
-  if (unit === undefined) return undefined;
-  const effect = 'the next shutdown would hang';
-  const message = `${unit} has become a resource, but systemd would still stop it only after pacemaker`;
-  const remedy = 'write the stop order again: muster plan --fix';
-  return { code: 'stop-order', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
 // Why other nodes are missing from the membership, if the cluster cannot do its work without them.

@@ -1,12 +1,14 @@
 /** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
-import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import { gateUnit } from '../boot/units.ts';
+import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { clauses, listing } from '../lib/words.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/why.ts';
+import type { BootQueue } from './boot-queue.ts';
 import { stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
 import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
-import { heldAsDisabled, openGate } from './gate.ts';
+import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { takeBack } from './stop-in-order.ts';
@@ -16,16 +18,18 @@ import { unusableService, Waits } from './wait.ts';
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
-export async function bringUp(context: RunContext, inquiry: Inquiry): Promise<Ending> {
+export async function bringUp(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { config, board, done, stop } = context;
-  const held =
-    (await untilAborted(preflight(context), stop.signal)) ?? (await untilAborted(heldByGuard(context), stop.signal));
+  const hopeless = await untilAborted(preflight(context), stop.signal);
+  if (hopeless) return hopeless;
+  queue.begin();
+  const held = await untilAborted(heldByGuard(context), stop.signal);
   if (held) return held;
   const { attempts, onFailure } = config.stack;
   const units = unitsOf(config);
   const stack = units.slice(0, units.findLastIndex(unit => daemons.includes(unit)) + 1);
   for (let number = 1; ; number += 1) {
-    const ending = await attempt(context, inquiry);
+    const ending = await attempt(context, inquiry, queue);
     const isOurs = stack.every(unit => done.attempts.has(unit) || !isUp(board.get(unit)));
     if (context.dryRun || ending.outcome !== 'failed' || !stack.includes(ending.culprit ?? '') || !isOurs)
       return ending;
@@ -55,12 +59,14 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
   // Do this first. Otherwise systemd loads and drops an inactive unit with each question about it, which takes 10 ms
   // and signals from all ordered units. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
-  const [read] = await Promise.all([Promise.all(units.map(unit => ports.systemd.unit(unit))), board.follow(units)]);
+  const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
+  const [read] = await Promise.all([reading, board.follow([gateUnit, ...units])]);
   for (const facts of read) done.facts.set(facts.name, facts);
   if (stackOf(context) === 'running') return undefined;
   const unusable = unusableService(config, done.facts);
   if (unusable) return unusable;
-  for (const { name, conditions } of read) {
+  const later = behindTheCluster(config.services).map(({ unit }) => unit);
+  for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
     // If the command line cannot be read, systemd still checks the condition at the start.
     const condition = await unmetKernelCondition({ conditions }, ports.files).catch(() => undefined);
     const why = condition && whyKeptByKernel(condition);
@@ -77,16 +83,16 @@ async function whyNotAgain({ probes, stop }: RunContext, { hopeless }: Ending): 
 }
 
 /** One start of the stack: waits for the prerequisites, then starts the services in order. */
-async function attempt(context: RunContext, inquiry: Inquiry): Promise<Ending> {
+async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { ports, done, stop } = context;
-  const waits = new Waits(context);
+  const waits = new Waits(context, queue);
   try {
     const stack = stackOf(context);
     // The cluster is up, so this cannot delay its start.
     if (stack === 'running' && !context.recover) void inquiry.findings(done.facts);
     if (stack !== 'down') return await goOnAtOnce(context, waits, stack);
 
-    const gate = await within(openGate(context), context.config.deadline, ports.clock, stop.signal);
+    const gate = await within(watchJobsAhead(context, queue), context.config.deadline, ports.clock, stop.signal);
     if (gate === timedOut) throw new SystemdError('systemd-late');
     const waiting = waits.atTheGate(gate);
     void inquiry.findings(done.facts);

@@ -1,4 +1,5 @@
 /** What the parts of a run share: its request, its progress, its orders and the states of units. */
+import { gateUnit } from '../boot/units.ts';
 import type { Diagnosis, Question, Remedy, Running } from '../cluster/evidence.ts';
 import { corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
@@ -255,13 +256,20 @@ export function isInactive(state: UnitState | undefined): boolean {
  */
 export type Stack = 'down' | 'starting' | 'corosync-alone' | 'running';
 
-export function stackOf({ config, board }: RunContext): Stack {
+export function stackOf(context: RunContext): Stack {
+  const { config, board } = context;
   const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? board.get(unit) : undefined);
   const manager = stateOf(managerOf(config));
   if (isUp(manager)) return 'running';
   // A signal reports a job without its type, and the job may be a stop. So it counts only when the unit changes.
-  if (manager?.job && (manager.job.type === 'start' || manager.activeState === 'activating')) return 'starting';
+  const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
+  if (isQueued || (manager?.job && manager.activeState === 'activating')) return 'starting';
   return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';
+}
+
+/** The start jobs of the daemons are then those of the boot, and they wait for muster. */
+export function isGateShut({ board }: RunContext): boolean {
+  return board.get(gateUnit)?.job !== undefined;
 }
 
 /** Lets a loop sleep until a change or a time. Changes while the loop is awake are not lost, and count as one. */

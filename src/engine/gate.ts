@@ -1,19 +1,21 @@
 /** What may hold up the cluster when all prerequisites are met: jobs of systemd, and orders from other tools. */
-import { isClusterDisabled, startsTarget } from '../cluster/enabled.ts';
-import { corosync, managerOf, stopOrderTarget, writtenStopOrder } from '../cluster/units.ts';
+import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
+import { waitingTarget } from '../boot/units.ts';
+import { agentDepsTarget, corosync, managerOf } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/words.ts';
-import { isUp, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
-import { isBoot, isInactive, unitsOf, warn, type RunContext } from './context.ts';
+import type { BootQueue } from './boot-queue.ts';
+import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 import { isDown } from './stop-in-order.ts';
 
 /** corosync and pacemaker pull these in. muster starts them early, so that their jobs are not queued at the gate. */
-const pulledIn = ['network-online.target', stopOrderTarget];
+const pulledIn = ['network-online.target', agentDepsTarget];
 
 /** If corosync were requested while a job is queued ahead of pacemaker, it would vote alone until that job ends. */
 export interface Gate {
@@ -24,21 +26,18 @@ export interface Gate {
 }
 
 /** Follows all that the services up to pacemaker (or pacemaker_remote) need or come after, and starts their targets. */
-export async function openGate(context: RunContext): Promise<Gate> {
-  const { board, config, ports, done } = context;
+export async function watchJobsAhead(context: RunContext, queue: BootQueue): Promise<Gate> {
+  const { board, config, done } = context;
   const services = unitsOf(config);
   const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
   const facts = upToLast.flatMap(unit => done.facts.get(unit) ?? []);
   const after = facts.flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
-  // Leave out the units that `muster install` has not ordered, because their jobs may wait for muster.
-  const ordered = config.stopAfterPacemaker.length > 0 ? await ports.systemd.order(stopOrderTarget, 'after') : [];
-  for (const unit of config.stopAfterPacemaker) if (ordered.includes(unit)) ahead.add(unit);
   // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
-  await board.follow([...ahead, ...stops]);
+  const [heldBack] = await Promise.all([queue.unitsHeldBack(), board.follow([...ahead, ...stops])]);
   // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.
   const starting = new Set<string>();
   const targets = pulledIn.filter(target => ahead.has(target));
@@ -47,16 +46,17 @@ export async function openGate(context: RunContext): Promise<Gate> {
   return {
     blockers: () => [
       ...[...ahead].flatMap(unit => {
+        if (heldBack.has(unit) && isGateShut(context)) return [];
         const job = board.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
         return job ? [`${unit}/${job.type ?? 'job'}`] : [];
       }),
       ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
     ],
     async giveUp(isDeadline) {
-      const spare = await notNeeded(context, isDeadline);
+      const spare = notNeeded(context, isDeadline);
       // If a service is ordered after the unit by itself, systemd would still hold that service back.
       for (const unit of after) spare.delete(unit);
-      const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined);
+      const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined && !heldBack.has(unit));
       if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
@@ -64,28 +64,27 @@ export async function openGate(context: RunContext): Promise<Gate> {
   };
 }
 
-async function notNeeded({ config, ports, done }: RunContext, isDeadline: boolean): Promise<Set<string>> {
+function notNeeded({ config, done }: RunContext, isDeadline: boolean): Set<string> {
   const named = prerequisiteUnits(config);
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => done.leftOut.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
-  const atTheDeadline = isDeadline && [...unitsUnderTheCluster(config), ...(await writtenStopOrder(ports.files))];
-  const units = new Set(atTheDeadline || skipped);
+  const units = new Set(isDeadline ? unitsUnderTheCluster(config) : skipped);
   for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
   return units;
 }
 
 /**
- * For systemd, a stop order is also a start order. So an optional unit whose start never ends would keep a node down
- * that starts without muster. Once the target is active, pacemaker does not wait, and the stop order still holds.
+ * A site may have ordered the target after a unit that the file calls optional, or that somebody has skipped. Once the
+ * target is active, pacemaker does not wait for that unit.
  */
 async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
   const { board, ports, stop, dryRun } = context;
-  const job = board.get(stopOrderTarget)?.job;
+  const job = board.get(agentDepsTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
-  units.delete(stopOrderTarget);
+  units.delete(agentDepsTarget);
   if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
-  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', stopOrderTarget];
+  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
   if (!dryRun && (await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0)
     return false;
   for (const unit of units) {
@@ -140,54 +139,59 @@ export async function blockedEnding({ config, board, ports, stop }: RunContext, 
   };
 }
 
+/** The `heldBy` of a disabled cluster. Programs read it from reports, so it stays although the unit is gone. */
+export const heldByDisable = earlierStartsTarget;
+
 /** Only a boot respects `pcs cluster disable`. An administrator may still start the cluster by hand. */
 export async function heldAsDisabled(context: RunContext): Promise<Ending | undefined> {
   const { config, ports } = context;
-  // A disk that cannot be read does not keep the node down.
-  if (!isBoot(context) || !(await isClusterDisabled(config, ports.files).catch(() => false))) return undefined;
+  if (!isBoot(context) || !(await isClusterDisabled(config, ports))) return undefined;
   const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
   const step = 'then: muster up';
   const advice = `to start it: systemctl enable pacemaker corosync; ${step}`;
-  return { outcome: 'held', reason, advice, step, culprit: startsTarget };
+  return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
 }
 
 /** Returns an ending once an administrator has stopped the cluster. */
 export type HeldByStop = () => Ending | undefined;
 
 /**
- * Detects `pcs cluster stop` while a boot waits. Nothing runs yet, so the only sign is a job of corosync that ends
- * without changing the unit. A job of pacemaker is no sign, because Debian stops pacemaker at each upgrade. An upgrade
- * of corosync on RHEL 8 looks the same (`try-restart`), but it has replaced the unit's file.
+ * Detects `pcs cluster stop` while a boot waits. Nothing runs yet, so the only sign is that a target stops which is part
+ * of corosync. An upgrade of corosync on Debian stops it too, but that has replaced the unit's file.
  */
 export function heedStops(context: RunContext): HeldByStop {
-  const { config, ports, board, wakeup } = context;
+  const { config, ports, board, wakeup, done } = context;
   if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
-  const fileChangedAt = async ({ fragmentPath }: UnitFacts) => (await ports.files.entry(fragmentPath))?.changedAt;
-  const atFirst = ports.systemd
-    .unit(corosync)
-    .then(async unit => ({ fileChangedAt: await fileChangedAt(unit), startedAt: unit.conditionAt }))
-    .catch(() => undefined);
-  let lastStartAt: number | undefined;
+  const fileChangedAt = async () => {
+    const { fragmentPath } = await ports.systemd.unit(corosync);
+    return (await ports.files.entry(fragmentPath))?.changedAt;
+  };
+  const atFirst = fileChangedAt().catch(() => undefined);
   let ending: Ending | undefined;
-  let jobId: number | undefined;
+  let wasUp = isUp(board.get(waitingTarget));
+
   const judge = async () => {
-    const { result, unit } = await (await ports.systemd.follow(corosync)).ended;
-    const before = await atFirst;
-    // systemd tests the conditions at each start, also at one that is skipped or fails at once.
-    const wasStarted = unit.conditionAt !== (lastStartAt ?? before?.startedAt);
-    lastStartAt = unit.conditionAt;
-    if ((result !== 'done' && result !== 'lost') || wasStarted || !isDown(unit)) return;
+    // Ask systemd, because `systemctl restart corosync` stops the target too, and starts it again.
+    const states = await ports.systemd.list([waitingTarget, corosync]);
+    if (!states.every(isDown)) return;
     // What cannot be told from an upgrade must not keep the node down. One upgrade may stop corosync several times.
-    if (before?.fileChangedAt === undefined || before.fileChangedAt !== (await fileChangedAt(unit))) return;
+    const before = await atFirst;
+    if (before === undefined || before !== (await fileChangedAt())) {
+      await ports.systemd.start(waitingTarget);
+      return;
+    }
     const reason = 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot';
     ending = { outcome: 'held', reason, advice: 'to start it: muster up' };
     wakeup.poke();
   };
-  board.onChange(corosync, state => {
-    if (state.job === undefined || state.job.id === jobId) return;
-    jobId = state.job.id;
-    // A signal reports a job without its type.
-    if (state.job.type !== 'start' && isInactive(state)) judge().catch(() => undefined);
+  const requestsBefore = done.attempts.get(corosync);
+  board.onChange(waitingTarget, state => {
+    wasUp ||= isUp(state);
+    const stillWaits = done.attempts.get(corosync) === requestsBefore;
+    if (wasUp && isDown(state) && stillWaits) judge().catch(() => undefined);
   });
+  // muster itself has stopped the target if it has stopped the stack for another attempt.
+  if (board.get(waitingTarget)?.loadState === 'loaded') ports.systemd.start(waitingTarget).catch(() => undefined);
+  board.follow([waitingTarget]).catch(() => undefined);
   return () => ending;
 }

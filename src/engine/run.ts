@@ -20,6 +20,7 @@ import { endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, type Ending } from
 import { wayOut, type EventSink } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
+import { BootQueue } from './boot-queue.ts';
 import { bringUp } from './bring-up.ts';
 import { Publisher } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
@@ -87,9 +88,10 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, over: AbortS
 
 async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Ending> {
   const { emit, done } = context;
-  const verdict = await bringUp(context, inquiry).catch((error: unknown) => endingOf(context, error));
+  const queue = new BootQueue(context);
+  const verdict = await bringUp(context, inquiry, queue).catch((error: unknown) => endingOf(context, error));
   context.orders.accept([]);
-  const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, verdict);
+  const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, queue, verdict);
   const cause = context.dryRun ? 'dry-run' : ending.outcome === 'interrupted' ? 'stopped' : 'outcome';
   for (const unit of unitsOf(context.config)) {
     if (!done.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
@@ -100,13 +102,15 @@ async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Endin
 }
 
 /** After a bad verdict: stops a lone corosync and starts pcsd. The diagnosis runs meanwhile, and delays neither. */
-async function cleanUp(context: RunContext, inquiry: Inquiry, ending: Ending): Promise<Ending> {
+async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, ending: Ending): Promise<Ending> {
   const { outcome, reason, step } = ending;
   if (outcome === 'held' && !context.dryRun)
     context.emit({ type: 'run-held', reason, advice: wholeAdvice(context, ending), ...(step && { step }) });
   const advising = inquiry.diagnose(ending);
   await stopLoneCorosync(context).catch(expected);
   if (outcome === 'interrupted') return interruptedEnding(context);
+  // Without systemd, muster has decided nothing, and the jobs of the boot must stay for the fallback.
+  if (ending.culprit !== 'systemd') await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
   return { ...ending, ...(await advising) };
 }

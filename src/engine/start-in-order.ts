@@ -1,5 +1,13 @@
 /** Starts the services of the file one after the other, and comes to a verdict on all of them. */
-import { corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import {
+  behindTheCluster,
+  clusterDaemons,
+  corosync,
+  managerOf,
+  pacemaker,
+  pacemakerRemote,
+  qdevice,
+} from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import { clauses, listing } from '../lib/words.ts';
@@ -20,18 +28,21 @@ import type { Waits } from './wait.ts';
 export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
   const { config, emit } = context;
   const downBelow = await downBelowPacemaker(context);
+  const together = Together.isPossible(context) ? new Together(context) : undefined;
+  await waits.queue.letThrough(together ? comesFirst(context, corosync) : isOneDaemonLeft(context));
   if (downBelow) return downBelow;
   using verifying = scope(context.over);
   const verification = new Verification(context, verifying.signal);
-  const together = Together.isPossible(context) ? new Together(context) : undefined;
   const unverified: Service[] = [];
   const verifyPrevious = () => unverified.splice(0).forEach(service => verification.begin(service));
   const lacking: FailedService[] = [];
   let failure: Ending | undefined;
+  let unusable: Ending | undefined;
   try {
     for (const service of together?.order ?? config.services) {
+      const isUsable = context.board.get(service.unit)?.loadState === 'loaded';
       if (waits.waitsFor(service)) verifyPrevious();
-      failure = await waits.beforeStart(service, verification);
+      failure = isUsable ? await waits.beforeStart(service, verification) : undefined;
       if (failure) break;
       const starting = new Start(context, service, waits, together).run();
       verifyPrevious();
@@ -39,21 +50,36 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
       if (typeof result === 'string') waits.afterStart(service);
       if (result === 'active') unverified.push(service);
       else if (result === 'finished') emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
-      else if (service.required) failure = result.ending;
-      else lacking.push(result);
+      else if (!service.required) lacking.push(result);
+      // A masked or removed pcsd is no reason to leave the services after it down.
+      else if (!isUsable && behindTheCluster(config.services).includes(service)) unusable ??= result.ending;
+      else failure = result.ending;
       if (failure) break;
     }
     if (failure && leavesCorosyncAlone(context)) return failure;
     verifyPrevious();
+    if (!failure) await waits.queue.finish();
     const { failed, obstacles } = await verification.finish(config.stack.settle);
     // A service that went down comes first, because it kept later ones from starting.
     const required = config.services.filter(service => service.required).map(({ unit }) => unit);
-    failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? failure;
+    failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? failure ?? unusable;
     if (failure) return besideTheCluster(context, failure);
     return { ...goodEnding(context, waits, [...lacking, ...failed]), obstacles };
   } finally {
     together?.leave();
   }
+}
+
+/** True if all services before this one are up, so that systemd may start it at once. */
+function comesFirst({ config, board }: RunContext, unit: string): boolean {
+  const units = unitsOf(config);
+  return units.slice(0, units.indexOf(unit)).every(earlier => isUp(board.get(earlier)));
+}
+
+/** As on a remote node or a node without pacemaker, or when the cluster runs already. */
+function isOneDaemonLeft(context: RunContext): boolean {
+  const daemons = unitsOf(context.config).filter(unit => clusterDaemons.includes(unit));
+  return daemons.length > 0 && comesFirst(context, daemons.at(-1) ?? '');
 }
 
 /** Starts and verifies what is needed even if the run fails: pcsd manages the node. */

@@ -263,7 +263,7 @@ export class Together {
   readonly #context: RunContext;
   /** pacemaker's job, until its turn comes. */
   #job: Job | undefined;
-  /** pacemaker may want the quorum device, which is then up before its turn. */
+  /** An enabled quorum device has a job of its own in a boot, and is then up before its turn. */
   #bringsDevice = false;
 
   constructor(context: RunContext) {

@@ -4,7 +4,7 @@
  *
  * The gate is the last point before muster requests the cluster. gate.ts tells whether systemd's jobs keep it shut.
  */
-import { corosync } from '../cluster/units.ts';
+import { behindTheCluster, corosync } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
 import { describeSpec } from '../kinds/spec.ts';
@@ -12,6 +12,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed } from '../lib/words.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/why.ts';
+import type { BootQueue } from './boot-queue.ts';
 import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
 import { failedBy, type Ending } from './ending.ts';
 import type { Plan } from './event.ts';
@@ -26,6 +27,7 @@ type Waited = 'go' | Exclude<Stack, 'down'> | Ending;
 /** The waits of one attempt of the stack. They decide nothing about a prerequisite: judge.ts does. */
 export class Waits {
   readonly watchlist: Watchlist;
+  readonly queue: BootQueue;
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
@@ -36,8 +38,9 @@ export class Waits {
   /** The names that the current wait has reported last. */
   #told = '';
 
-  constructor(context: RunContext) {
+  constructor(context: RunContext, queue: BootQueue) {
     this.#context = context;
+    this.queue = queue;
     this.watchlist = new Watchlist(context);
   }
 
@@ -49,6 +52,7 @@ export class Waits {
     orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
     try {
       for (;;) {
+        this.queue.startWaiting();
         const waited = await this.#untilOpen(gate, began + this.#context.config.deadline - this.#spent, heldByStop);
         if (waited !== 'reloaded') return waited;
       }
@@ -88,6 +92,7 @@ export class Waits {
       if (hopeless) return hopeless;
 
       const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
+      this.queue.cannotStartAnyway = this.#cannotStartAnyway(awaited, standpoints);
       if (isUnmet(verdict)) return { ...this.#unmetEnding(verdict, standpoints), mayGoOn: done.isUntouched };
       if (verdict.is === 'waiting' && !isFirst) this.#tellWait(corosync, awaited, standpoints);
       if (verdict.is === 'waiting' || ports.clock.now() < done.pausedUntil) {
@@ -118,6 +123,19 @@ export class Waits {
         return 'go';
       }
     }
+  }
+
+  /**
+   * True if only muster's own test of corosync.conf is missing, which nobody has asked for. A ring address is often just
+   * late, so it gets one deadline.
+   */
+  #cannotStartAnyway(awaited: ReadonlySet<string>, standpoints: Standpoints): boolean {
+    const [missing, ...others] = notHolding(awaited, standpoints);
+    const ownTest = this.#context.config.prerequisites.at(-1);
+    if (others.length > 0 || !ownTest?.implicit || ownTest.name !== missing) return false;
+    const { status, why } = this.watchlist.observationOf(missing);
+    if (status !== 'unmet' && status !== 'broken') return false;
+    return why !== 'no-ring-address' || isRestarted(this.#context);
   }
 
   /** True if the service waits for prerequisites of its own when its turn comes. */
@@ -231,9 +249,13 @@ export class Waits {
 
 export const withinDeadline = (deadline: Milliseconds): string => `within the deadline of ${formatDuration(deadline)}`;
 
-/** The ending (exit status 4) for a required service that systemd would refuse to start, now or later. */
+/**
+ * The ending (exit status 4) for a required service that systemd would refuse to start, now or later. A service after
+ * pacemaker does not count, because the cluster can do without it.
+ */
 export function unusableService({ services }: Config, states: Pick<RunContext['board'], 'get'>): Ending | undefined {
-  for (const { unit, required } of services) {
+  const later = behindTheCluster(services);
+  for (const { unit, required } of services.filter(service => !later.includes(service))) {
     const state = states.get(unit);
     const why = required && state && whyNotLoaded(unit, state);
     if (why) return { ...failedBy(unit, `${unit} ${why.fact}`), outcome: 'broken', advice: why.remedy };

@@ -8,8 +8,9 @@ import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Finding } from '../messages/findings.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { isUnitName, mountUnitName, typed } from '../systemd/unit-name.ts';
+import { startersOf } from '../systemd/systemd.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from './cluster-provides.ts';
-import { collect, factsOfThoseDown, startersOf, type NodeFacts } from './node-facts.ts';
+import { collect, factsOfThoseDown, type NodeFacts } from './node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 

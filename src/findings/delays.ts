@@ -1,5 +1,5 @@
 /** Waits in the wrong place, and time limits that do not fit. */
-import { dropInOf } from '../cluster/enabled.ts';
+import { generatedDropIn } from '../boot/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { behindTheGate, planRun, servicesBehindTheCluster, waitsInFront, type UnitTimeouts } from '../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -32,7 +32,9 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
   return collect(node.services, async unit => {
     const sleeps = ((await node.settings(unit))?.execStartPre ?? []).filter(isSleep);
     if (sleeps.length === 0) return [];
-    const dropInPaths = (await node.unit(unit)).dropInPaths.filter(path => path !== dropInOf(unit));
+    const dropInPaths = (await node.unit(unit)).dropInPaths.filter(
+      path => path !== generatedDropIn(unit) && !path.endsWith('/50-muster.conf'),
+    );
     return sleeps.map(argv => {
       const message = `${unit} sleeps before it starts (ExecStartPre=${argv.join(' ')}). This delays every start, and a node that waits between corosync and pacemaker may be fenced`;
       const remedy = `${inItsPlace(unit, argv, node)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;

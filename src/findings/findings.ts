@@ -4,12 +4,14 @@ import type { Config } from '../config/config.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
+import { checkAutostart } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { fullDisk } from './space.ts';
+import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './stop-order.ts';
 import * as units from './units.ts';
 
 /** Each check with its subject, for the message `not checked: SUBJECT`. */
@@ -20,14 +22,12 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkCircular, 'prerequisites that only the cluster provides'],
   [checkOptional, 'optional prerequisites without a timeout'],
   [checkPrograms, 'missing programs'],
-  [units.checkAutostart, 'what starts the cluster at boot'],
+  [checkAutostart, 'what starts the cluster at boot'],
   [checkResourceUnits, 'resources that are enabled at boot'],
   [checkGap, 'services between corosync and pacemaker'],
   [units.checkConflicts, 'units that conflict with a service'],
   [checkRequires, 'requires: of services'],
-  [units.checkStopOrder, 'the stop order'],
-  [units.checkWrittenOrder, 'the stop order that is installed'],
-  [units.checkStopAfterPacemaker, 'stopAfterPacemaker:'],
+  [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
   [cluster.checkFencing, 'whether peers may fence this node at boot'],
   [cluster.checkQuorumProvider, 'the quorum provider'],
@@ -55,6 +55,9 @@ export function findings(node: NodeFacts): Promise<Finding[]> {
 export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
+    // A run writes the stop order itself.
+    [checkStopOrder, 'the stop order'],
+    [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
     [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],

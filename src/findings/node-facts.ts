@@ -1,6 +1,7 @@
 /** What the checks can read of a node, and the order of its units. */
 import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
 import type { Config } from '../config/config.ts';
+import { walk, type Ways } from '../lib/graph.ts';
 import { asMeant } from '../lib/saved-text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -84,11 +85,6 @@ export async function collect<Item, Found = Finding>(
   return (await Promise.all(items.map(ask))).flat();
 }
 
-/** The units that pull this one in or trigger it. */
-export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
-  return [...wantedBy, ...requiredBy, ...boundBy, ...upheldBy, ...triggeredBy];
-}
-
 /**
  * All facts about the `units` that are not up. A unit that is up is loaded, and its neighbours know its order. So one
  * call is enough for all of those: 1,000 prerequisites cost the checks 30 calls instead of 2,029.
@@ -111,9 +107,6 @@ export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>):
 
 /** Every unit is ordered against these targets, which says nothing about starting. */
 const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|soft-reboot)\.target$/;
-
-/** By unit, the units that lead to it: the start first, itself last. */
-export type Ways = Map<string, readonly string[]>;
 
 /** Those of the `units` that systemd starts only after one of `firsts`, each with the shortest way from there. */
 export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
@@ -166,23 +159,4 @@ export async function stopsAfter(
   const others = units.filter(name => !ways.has(name));
   const down = await factsOfThoseDown(others, node);
   return new Set(units.filter(name => ways.has(name) || down.get(name)?.before.some(other => passed.has(other))));
-}
-
-/** Walks level by level, so that each level costs one or two round trips. `next` returns where each unit leads. */
-export async function walk(
-  starts: readonly string[],
-  next: (units: readonly string[]) => Promise<readonly (readonly string[])[]>,
-  enough?: (ways: Ways) => boolean,
-): Promise<Ways> {
-  const ways: Ways = new Map(starts.map(start => [start, [start]]));
-  let level = [...ways];
-  while (level.length > 0 && !enough?.(ways)) {
-    const beyond = await next(level.map(([unit]) => unit));
-    const known = ways.size;
-    for (const [i, [, way]] of level.entries()) {
-      for (const name of beyond[i] ?? []) if (!ways.has(name)) ways.set(name, [...way, name]);
-    }
-    level = [...ways].slice(known);
-  }
-  return ways;
 }

@@ -9,12 +9,15 @@ import {
   openSync,
   readFileSync,
   realpathSync,
+  renameSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { isSea } from 'node:sea';
+import { lifePath, signLine, type Sign } from '../boot/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Program } from '../ports.ts';
@@ -51,6 +54,7 @@ export function createSystem(version: string) {
     tellConsole,
     // Somebody else's service, whose environment a shell has inherited, is not ours to speak for.
     notify: isService ? notify : undefined,
+    giveSign,
     program: runningProgram,
     refuseSuspend(refused: () => void) {
       process.on('SIGTSTP', refused);
@@ -80,6 +84,19 @@ async function tellConsole(line: string): Promise<void> {
   // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(() => undefined);
+}
+
+let signs = 0;
+
+/** Writes at once, because checks of hanging mounts may have used up all threads. /run itself never hangs. */
+function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
+  const unfinished = `${lifePath}.${process.pid}`;
+  try {
+    writeFileSync(unfinished, signLine(sign, ++signs, invocationId));
+    renameSync(unfinished, lifePath);
+  } catch {
+    // The fallback then takes muster for dead, and starts the cluster.
+  }
 }
 
 /** systemd answers within 10 ms; one that hangs must not hold up muster, too. */

@@ -67,3 +67,25 @@ function cycleThrough(start: string, edges: Edges, limit: number): string[] | un
   }
   return undefined;
 }
+
+/** By unit, the units that lead to it: the start first, itself last. */
+export type Ways = Map<string, readonly string[]>;
+
+/** Walks level by level, so that each level costs one or two round trips. `next` returns where each unit leads. */
+export async function walk(
+  starts: readonly string[],
+  next: (units: readonly string[]) => Promise<readonly (readonly string[])[]>,
+  enough?: (ways: Ways) => boolean,
+): Promise<Ways> {
+  const ways: Ways = new Map(starts.map(start => [start, [start]]));
+  let level = [...ways];
+  while (level.length > 0 && !enough?.(ways)) {
+    const beyond = await next(level.map(([unit]) => unit));
+    const known = ways.size;
+    for (const [i, [, way]] of level.entries()) {
+      for (const name of beyond[i] ?? []) if (!ways.has(name)) ways.set(name, [...way, name]);
+    }
+    level = [...ways].slice(known);
+  }
+  return ways;
+}

@@ -10,8 +10,18 @@ export const changeMessages = {
   ),
   'last-valid-used': notice(
     'the prerequisites file has {problems}, so this boot uses the last valid one; see: muster check',
-    'The file was changed since its last use and now has an error. This boot uses the last valid version, which muster keeps in `/var/lib/muster/last-valid.json`.',
+    'The file was changed since its last use and now has an error, or it was deleted. This boot uses the last valid version, which muster keeps in `/var/lib/muster/last-valid.json`.',
     'Fix the file before the next boot. `muster check` shows all problems.',
+  ),
+  'cluster-disabled': notice(
+    'the cluster is disabled on this node, so muster does not start it; to enable it: systemctl enable pacemaker corosync',
+    'Somebody has run `pcs cluster disable`, `crm cluster disable` or `systemctl disable pacemaker`. muster.service then stops without a run.',
+    'To start the cluster at each boot, enable it again. To start it only now, run `muster up`.',
+  ),
+  'drop-ins-unwritten': notice(
+    'muster could not bring its drop-ins up to date with the file, so the stop order may be out of date: {reason}',
+    'Each run writes the stop order and the settings of the fallback below /etc/systemd/system. That folder is full or read-only, or systemd did not answer.',
+    'Fix what the message names, then run `muster plan --fix`.',
   ),
   'usual-services': notice(
     'the prerequisites file is invalid, so muster stops the default services only: {units}; others in the file keep running',
@@ -192,7 +202,7 @@ export const changeMessages = {
   ),
   'install-unusable': failure(
     'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}, or remove it from services: in the prerequisites file',
-    'A required service is missing, masked or broken, so muster would start nothing, and `muster install` disables what starts the cluster today. Often the service is pcsd, on a node without pcs.',
+    'A required service up to pacemaker is missing, masked or broken. muster would start nothing, and keep back what starts today.',
     'Do what the message says, then run `muster install`.',
   ),
   'unit-refused': failure(

@@ -38,9 +38,9 @@ const note = (cause: string, remedy: string): Entry => finding('note', cause, re
 /** Every finding of `muster plan` and of runs. A finding needs an entry here: {@link FindingCode} is made of them. */
 export const findings = {
   autostart: finding(
-    'error, or a warning before `muster install`',
-    'systemd starts corosync or pacemaker at boot before the prerequisites are met. The message shows which unit, timer or target does it. sbd has to stay enabled.',
-    'Run `muster install`, which disables what it can. Remove links and `Wants=` of a target yourself. If a package has linked the daemons again: `systemctl reenable pacemaker corosync`.',
+    'error, or a warning before `muster install` and for a unit that only pulls the cluster in',
+    'systemd can start corosync or pacemaker before the prerequisites are met. Either muster is not in front of them, or a timer or a restarting service pulls them in. muster cannot tell such a start from that of an administrator.',
+    'Run `muster install`, which also disables a timer that only starts a daemon. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   circular: finding(
     'error, or a warning if the prerequisite is optional or may be met without this node',
@@ -65,7 +65,7 @@ export const findings = {
   ),
   deadlock: finding(
     'error, or a warning if the prerequisite is optional or an alternative',
-    'A prerequisite waits for a unit that systemd starts only after muster.service or multi-user.target. At boot each would wait for the other until the deadline.',
+    'A prerequisite waits for a unit that systemd starts only after muster.service, or that cannot run without the cluster. At boot each would wait for the other until the deadline.',
     'Remove the ordering (`After=`, or `Before=` of the other unit), or the prerequisite. `muster install` refuses a file with which the node would never start.',
   ),
   gap: finding(
@@ -84,7 +84,7 @@ export const findings = {
     'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
   ),
   'job-given-up': warning(
-    'A unit in the stop order that is not required was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
+    'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
     'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
   ),
   'last-valid-file': error(
@@ -105,9 +105,9 @@ export const findings = {
     'Add `count`, or write the full name. A boot that waits for it continues after `muster skip NAME`.',
   ),
   'not-at-boot': finding(
-    'note, or an error if muster.service should start the cluster and cannot',
-    'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand.',
-    'Run `muster install`, or `systemctl enable muster` if it is installed. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
+    'note, a warning for the set-up of an earlier muster, or an error if muster.service should run and cannot',
+    'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand. On a node that an earlier muster has set up, nothing steps in if muster cannot run.',
+    'Run `muster install`. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
   ),
   'not-published': warning(
     'With `publish: true`, muster could not write the node attributes within 5s. attrd_updater is missing, or pacemaker does not accept them. Location rules and the other nodes see old values or none.',
@@ -125,6 +125,10 @@ export const findings = {
   'old-encoding': warning(
     'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
     'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
+  ),
+  parked: note(
+    'The cluster could not start at once, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, whoever starts that.',
+    'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',
   ),
   'program-missing': finding(
     'error, or a warning for the program of a `command:` prerequisite',
@@ -177,7 +181,7 @@ export const findings = {
   ),
   'stop-order': warning(
     'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
-    'Run `muster plan --fix` or `muster install`, also after each change of the file. They write `After=` lines for resource-agents-deps.target.',
+    'Run `muster plan --fix` or `muster install`. They write `After=` lines for muster-stop-order.target, as each run of muster does.',
   ),
   'target-refused': warning(
     'systemd refused to start network-online.target or resource-agents-deps.target. muster starts them early, so that corosync does not wait for them later.',
@@ -225,6 +229,10 @@ export const findings = {
   'disk-full': warning(
     'The file system of /var/lib/pacemaker or /var/lib/corosync has less than 256 KiB or no inodes left. pacemaker runs, but it loses changes of the configuration when it stops.',
     'Free some space. Then run the commands in the finding, because pacemaker does not write again by itself.',
+  ),
+  'fell-back': warning(
+    'muster could not run for 15s, or gave no sign of life for 2min. Its program may be damaged, D-Bus may be down, or its file may be invalid without a last valid one. systemd has started the enabled cluster without waiting for any prerequisite, unless this node is held.',
+    'Read `journalctl -b -u muster -u muster-fallback`, and repair what it names. Then run `systemctl restart muster`, which leaves running services alone and ends this warning.',
   ),
   'fencing-pending': warning(
     'A node is online while its fencing is still running. Most often it has crashed and booted faster than the fence device works. It may be reset at any moment.',

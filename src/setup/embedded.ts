@@ -2,16 +2,20 @@
  * The files that `muster install` writes. The build puts their texts in the place of this module
  * (scripts/bundling.mjs).
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileSchema, scenarioSchema } from '../../scripts/json-schema.ts';
 import { filePage, musterPage } from '../../scripts/man.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const json = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;
 
-export const unit = read('units/muster.service');
-export const guardUnit = read('units/muster-guard.service');
-export const guardProgram = read('units/muster-guard');
+const inUnits = (names: readonly string[]) => Object.fromEntries(names.map(name => [name, read(`units/${name}`)]));
+const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted();
+
+/** By name. `filled` of layout.ts puts the paths in. */
+export const units: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => name.includes('.')));
+/** The shell scripts that these units run, by name. */
+export const unitScripts: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => !name.includes('.')));
 export const example = read('examples/muster.yaml');
 export const schemas = { file: json(fileSchema()), scenario: json(scenarioSchema()) };
 /** The pages have no date, so that the same program always writes the same pages. */

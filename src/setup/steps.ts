@@ -9,7 +9,7 @@ import type { Systemd } from '../systemd/systemd.ts';
 import { recordPath, replacedFolder } from './layout.ts';
 
 export interface InstallContext {
-  readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload'>;
+  readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start'>;
   readonly files: Files;
   readonly commands: Commands;
   readonly program: Program;
@@ -19,6 +19,9 @@ export interface InstallContext {
   /** Prints one line about a step. */
   readonly say: (line: string) => void;
 }
+
+/** What is there in a chroot too. */
+export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 export interface Step {
   /** Undefined for bookkeeping, which is not printed. */
@@ -43,10 +46,6 @@ export async function runSteps(steps: readonly Step[], context: Pick<InstallCont
     }
     if (line !== undefined) context.say(line);
   }
-}
-
-export function unitStep(verb: 'enable' | 'disable', unit: string, { systemd }: InstallContext, why = ''): Step {
-  return { line: `${verb} ${unit}${why && `, because ${why}`}`, run: () => systemd[verb]([unit]) };
 }
 
 export function reloadStep({ systemd }: InstallContext): Step {
@@ -139,7 +138,7 @@ const schema = z.strictObject({
   schema: z.literal('muster.install/1'),
   /** False during an installation, and after one that did not finish. */
   complete: z.boolean(),
-  /** Units that were enabled before muster. Only uninstalling removes any. */
+  /** Units that were enabled before muster, and that it has disabled. */
   units: z.array(z.string()),
   files: z.array(fileRecord),
 });
@@ -165,10 +164,19 @@ export async function writeRecord(files: Files, record: InstallRecord): Promise<
   await files.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
 }
 
-/** The first and the last step of these changes. Between them, the record is not complete. */
-export function recordSteps(files: Files, record: InstallRecord, changes: readonly FileChange[]): [Step, Step] {
+/**
+ * The first and the last step of these changes. Between them, the record is not complete. `keptDisabled` are its units
+ * afterwards.
+ */
+export function recordSteps(
+  files: Files,
+  record: InstallRecord,
+  changes: readonly FileChange[],
+  keptDisabled: readonly string[] = record.units,
+): [Step, Step] {
   const others = record.files.filter(file => !changes.some(({ path }) => path === file.path));
-  const write = (stage: 'intent' | 'result', complete: boolean) =>
-    writeRecord(files, { ...record, complete, files: [...others, ...changes.flatMap(change => change[stage] ?? [])] });
-  return [{ run: () => write('intent', false) }, { run: () => write('result', record.complete) }];
+  const filesAt = (stage: 'intent' | 'result') => [...others, ...changes.flatMap(change => change[stage] ?? [])];
+  const during = { ...record, complete: false, files: filesAt('intent') };
+  const after = { ...record, units: [...keptDisabled], files: filesAt('result') };
+  return [{ run: () => writeRecord(files, during) }, { run: () => writeRecord(files, after) }];
 }

@@ -1,10 +1,10 @@
 /** systemd over one D-Bus connection, without a `systemctl` process and without polling. */
 import { basename } from 'node:path';
-import { lacksSystemd, systemBusSocket } from './dbus-connection.ts';
+import { lacksSystemd, systemBusSocket, type CallEnd } from './dbus-connection.ts';
 import { Jobs } from './jobs.ts';
 import { getProperty, interfaces, ManagerClient, managerPath, toBus, toManager } from './manager.ts';
 import { decodeDetails, decodeRow, decodeSettings, decodeUnit, impossibleUnit, settingNames } from './properties.ts';
-import { SystemdError, type Patience, type Systemd } from './systemd.ts';
+import { SystemdError, type Patience, type Refusal, type Systemd } from './systemd.ts';
 import { isUnitName, unitPath, unitType } from './unit-name.ts';
 import { NameWatch, UnitWatch } from './watch.ts';
 
@@ -29,6 +29,15 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
 
   async function property<Value>(purpose: string, path: string, of: string, name: string): Promise<Value> {
     return (await manager.ask<{ value: Value }>(purpose, getProperty(path, of, name))).value;
+  }
+
+  /** Nobody follows such a job, so the unit needs no reference and no match rule. */
+  async function queueAlone(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
+    const call = toManager(method, 'ss', checked(unit), mode);
+    const end = await new Promise<CallEnd>(resolve => manager.send(call, resolve));
+    if (end.kind === 'reply') return undefined;
+    if (end.kind === 'error') return end.refused;
+    throw end.error;
   }
 
   return {
@@ -68,6 +77,8 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     start: (unit, signal) => jobs.request('StartUnit', unit, signal),
     follow: unit => jobs.follow(unit),
     stop: unit => jobs.request('StopUnit', unit),
+    stopAlone: unit => queueAlone('StopUnit', unit, 'ignore-dependencies'),
+    startAlone: unit => queueAlone('StartUnit', unit, 'ignore-requirements'),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, toManager('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {
@@ -78,6 +89,11 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
       const call = toManager('GetJobBefore', 'u', id);
       const rows = await manager.ask<JobRow[] | null>(`tell what job ${id} waits for`, call, jobMayBeGone);
       return (rows ?? []).map(([, unit, type]) => `${unit}/${type}`);
+    },
+    async jobsAfter(jobId) {
+      const call = toManager('GetJobAfter', 'u', jobId);
+      const rows = await manager.ask<JobRow[] | null>(`tell what waits for job ${jobId}`, call, jobMayBeGone);
+      return (rows ?? []).map(([id, unit, type]) => ({ id, unit, type }));
     },
     systemState: () => property('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
     version: () => property('tell its Version', managerPath, interfaces.manager, 'Version'),

@@ -85,7 +85,7 @@ const unitFields = {
 };
 
 /** What `settingFields` read. */
-export const settingNames = ['Type', 'TimeoutStartUSec', 'TimeoutStopUSec', 'NotifyAccess', 'ExecStartPre'];
+export const settingNames = ['Type', 'TimeoutStartUSec', 'TimeoutStopUSec', 'NotifyAccess', 'ExecStartPre', 'Restart'];
 
 const settingFields = {
   type: text('Type'),
@@ -96,6 +96,7 @@ const settingFields = {
   /** Those of `execStartPre` without the prefix `-`: if one fails, the service does not start. */
   mustSucceed: commandsBefore(([, , mayFail]) => !mayFail),
   execStartPre: commandsBefore(() => true),
+  restart: text('Restart'),
 };
 
 const serviceFields = {
@@ -103,7 +104,6 @@ const serviceFields = {
   /** `success`, `exit-code`, `signal`, `timeout`, `exec-condition`, … */
   result: text('Result'),
   remainAfterExit: flag('RemainAfterExit'),
-  restart: text('Restart'),
   restarts: count('NRestarts'),
   mainPid: count('MainPID'),
   /** The main process that was last, also once it has ended and `mainPid` is 0; 0 for none yet. */

@@ -37,6 +37,14 @@ export interface Refusal {
 
 export type JobRequest = { readonly job: Job } | { readonly refused: Refusal };
 
+/** A job of the queue, whoever has requested it. */
+export interface ListedJob {
+  readonly id: number;
+  readonly unit: string;
+  /** `start`, `stop`, `verify-active`, … */
+  readonly type: string;
+}
+
 export interface UnitFile {
   readonly name: string;
   readonly path: string;
@@ -100,12 +108,21 @@ export interface Systemd {
   follow(unit: string): Promise<Job>;
   /** Requests a stop in job mode `fail`. */
   stop(unit: string): Promise<JobRequest>;
+  /**
+   * Stops this unit alone, in place of its job. Unlike a cancelled job, that fails no job which requires the unit and
+   * runs no OnFailure=. Resolves with the refusal, if there is one.
+   */
+  stopAlone(unit: string): Promise<Refusal | undefined>;
+  /** Queues a start of this unit in its order, but of none that it pulls in. */
+  startAlone(unit: string): Promise<Refusal | undefined>;
   /** Cancels a job; false when it is gone already. */
   cancel(jobId: number): Promise<boolean>;
   /** Forgets a failure and the start-limit counter. A unit that is not loaded has none: no error. */
   resetFailed(unit: string): Promise<void>;
   /** What job `jobId` waits for, in words: `chrony-wait.service/start`. Empty when it waits for nothing or is gone. */
   jobsBefore(jobId: number): Promise<string[]>;
+  /** The jobs that wait for job `jobId`. Empty when it is gone. */
+  jobsAfter(jobId: number): Promise<ListedJob[]>;
   /** `starting`, `running`, `degraded`, `stopping`, … */
   systemState(): Promise<string>;
   /** systemd's version, as in `252.39-1~deb12u1`. */
@@ -138,4 +155,9 @@ export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean
 /** A signal names a job without its type. A unit that is down has nothing to stop, so such a job is a start. */
 export function startIsQueued({ job }: UnitState): boolean {
   return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
+}
+
+/** The units that pull this one in or trigger it. */
+export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
+  return [...wantedBy, ...requiredBy, ...boundBy, ...upheldBy, ...triggeredBy];
 }

@@ -74,6 +74,23 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
+  /** Replaces the job of one unit, and leaves the jobs of all others as they are. */
+  requestAlone(type: JobType, unit: LiveUnit): Refusal | undefined {
+    const queued = this.queue.get(unit);
+    if (queued?.type === type) return undefined;
+    if (queued) {
+      this.queue.delete(unit);
+      this.emit('removed', queued.id, 'canceled');
+    }
+    this.enqueue({ id: ++this.#lastId, type, unit });
+    this.#pump();
+    return undefined;
+  }
+
+  waitingFor(id: number): VirtualJob[] {
+    return [...this.queue.values()].filter(job => !job.isRunning && this.blockers(job).some(other => other.id === id));
+  }
+
   /** What a job waits for. */
   blockers({ unit, type }: VirtualJob): VirtualJob[] {
     const isAhead = (other: VirtualJob) =>

@@ -1,7 +1,14 @@
 /** As much of systemd as a rehearsal needs. test/simulation adds what only tests need. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
-import { SystemdError, type Job, type JobEnd, type JobRequest, type Systemd } from '../../systemd/systemd.ts';
+import {
+  SystemdError,
+  type Job,
+  type JobEnd,
+  type JobRequest,
+  type Refusal,
+  type Systemd,
+} from '../../systemd/systemd.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
 import { noSuchUnit, VirtualManager, type JobType } from './jobs.ts';
@@ -87,6 +94,13 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
+  async function requestAlone(type: JobType, name: string): Promise<Refusal | undefined> {
+    await bus.ready(type);
+    note(type, name);
+    const unit = manager.find(name);
+    return unit ? manager.requestAlone(type, unit) : noSuchUnit(name);
+  }
+
   function follow(name: string): Job {
     const id = manager.find(name)?.job?.id ?? 0;
     const ended = Promise.withResolvers<JobEnd>();
@@ -110,6 +124,8 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     start: (name, signal) => request('start', name, signal),
     follow: name => bus.ready('follow').then(() => follow(name)),
     stop: name => request('stop', name),
+    stopAlone: name => requestAlone('stop', name),
+    startAlone: name => requestAlone('start', name),
     async cancel(id) {
       await bus.ready('cancel');
       note('cancel', String(id));
@@ -126,6 +142,10 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
       await bus.ready('jobsBefore');
       const job = manager.job(id);
       return job && !job.isRunning ? manager.blockers(job).map(({ unit, type }) => `${unit.script.name}/${type}`) : [];
+    },
+    async jobsAfter(jobId) {
+      await bus.ready('jobsAfter');
+      return manager.waitingFor(jobId).map(({ id, unit, type }) => ({ id, unit: unit.script.name, type }));
     },
     systemState: () => bus.ready('systemState').then(() => manager.systemState()),
     version: () => bus.ready('version').then(() => '252 (virtual)'),

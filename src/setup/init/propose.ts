@@ -67,7 +67,9 @@ function services(evidence: Evidence): string[] {
   const pcsd = exists(evidence, 'pcsd.service') ? ['pcsd'] : [];
   if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];
   const qdevice = quorumOptions(evidence.corosyncConf ?? '').hasDevice && exists(evidence, 'corosync-qdevice.service');
-  return ['corosync', ...(qdevice ? ['corosync-qdevice'] : []), 'pacemaker', ...pcsd];
+  // Some platforms use corosync with a resource manager of their own.
+  const isCorosyncAlone = exists(evidence, 'corosync.service') && !exists(evidence, 'pacemaker.service');
+  return ['corosync', ...(qdevice ? ['corosync-qdevice'] : []), ...(isCorosyncAlone ? [] : ['pacemaker']), ...pcsd];
 }
 
 /** The file as text, with a comment for each thing that says where it comes from. */

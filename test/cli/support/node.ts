@@ -99,6 +99,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     },
     tellConsole: () => Promise.resolve(),
     notify: undefined,
+    giveSign: () => undefined,
     program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
     stopOnSignals: stop => {
       world.stop = stop;

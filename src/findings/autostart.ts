@@ -1,0 +1,138 @@
+/** What starts the cluster at boot, and what could start it past muster. */
+import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
+import { bootUnit, gateUnit } from '../boot/units.ts';
+import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units.ts';
+import { walk, type Ways } from '../lib/graph.ts';
+import type { Finding } from '../messages/findings.ts';
+import { startersOf } from '../systemd/systemd.ts';
+import { typed } from '../systemd/unit-name.ts';
+import { collect, waysFrom, type NodeFacts } from './node-facts.ts';
+
+/** Targets of systemd itself (systemd.special(7)). They want a unit because it is enabled. */
+const reachedAtBoot =
+  /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|network|network-online|remote-fs|local-fs|boot-complete)\.target$/;
+const notReachedAtBoot = /^(rescue|emergency|initrd|system-update|runlevel\d)\.target$/;
+/** sbd starts and stops with corosync. */
+const partOfTheCluster = /^(sbd|sbd_remote|muster)\.service$/;
+
+const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
+
+/** Reports what starts the cluster without muster, and whether anything starts it. */
+export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
+  const [own, gate, ways] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), waysToDaemons(node)]);
+  const isInstalled = own.unitFileState === 'enabled';
+  if (isInstalled && gate.unitFileState === 'enabled')
+    return [...(await checkTriggers(ways, node)), ...(await checkRestarts(ways, node)), ...(await checkMuster(node))];
+
+  const atBoot = await collect([...ways], async ([unit, way]) => ((await startsAtBoot(unit, node)) ? [way] : []));
+  if (atBoot.length === 0) return checkMuster(node);
+  const daemons = atBoot.filter(way => way.length === 1);
+  return (daemons.length > 0 ? daemons : atBoot).map(way => ({
+    code: 'autostart',
+    // Before `muster install` it is how the node is meant to start.
+    severity: isInstalled ? 'error' : 'warning',
+    message: `${describeWay(way)}. systemd starts ${way.length === 1 ? 'it' : (way[0] ?? '')} at boot without waiting for any prerequisite`,
+    remedy: 'to let muster start it in order: muster install',
+  }));
+}
+
+/** By unit, the way from a daemon up to the unit that pulls it in or triggers it. Only loaded units are found. */
+function waysToDaemons(node: NodeFacts): Promise<Ways> {
+  const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
+  const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, partOfTheCluster].some(names => names.test(unit));
+  const above = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
+  return walk(daemons, level => Promise.all(level.map(above)));
+}
+
+/** A link under /usr/lib or a drop-in of a target starts a unit that systemd does not count as enabled. */
+async function startsAtBoot(unit: string, node: NodeFacts): Promise<boolean> {
+  const { unitFileState, loadState, wantedBy, requiredBy, upheldBy } = await node.unit(unit);
+  if (unitFileState === 'enabled')
+    return !wantedBy.includes(pacemaker) && !(await isLinkedForEarlierMuster(unit, node));
+  const isPulledIn = [...requiredBy, ...wantedBy, ...upheldBy].some(other => reachedAtBoot.test(other));
+  return isPulledIn && loadState === 'loaded' && unitFileState !== 'enabled-runtime';
+}
+
+async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Promise<boolean> {
+  return (await files.list(`/etc/systemd/system/${earlierStartsTarget}.wants`))?.includes(unit) === true;
+}
+
+function describeWay(way: readonly string[]): string {
+  const [daemon = '', unit = ''] = [way[0], way.at(-1)];
+  if (way.length === 1) return `${unit} is enabled`;
+  return `${unit} is enabled and pulls in ${daemon}${way.length > 2 ? ` (${way.toReversed().join(' > ')})` : ''}`;
+}
+
+/** Timer, path and socket units of the boot that do nothing but start a daemon. See `loadEnabled`. */
+export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
+  const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
+  return collect([...new Set(triggers)], async unit => ((await startsAtBoot(unit, node)) ? [unit] : []));
+}
+
+const whileWaiting = 'starts the cluster even while muster waits or holds this node';
+
+/** muster cannot tell such a start from that of an administrator. */
+function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
+  const triggers = [...ways].filter(([unit]) => isTrigger(unit));
+  return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
+    if (!(await startsAtBoot(unit, node))) return [];
+    const message = `${describeWay(way)}, so it ${whileWaiting}`;
+    if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+    const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
+    const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${unit}`;
+    return [
+      { code: 'autostart', severity: 'error', message, remedy: isEnabled ? 'disable it: muster install' : byLink },
+    ];
+  });
+}
+
+/** Each restart of a unit pulls in its dependencies again. A unit that is ordered after a daemon does not run yet. */
+async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
+  const services = [...ways.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
+  const restarting = await collect(services, async unit => {
+    const { restart = 'no' } = (await node.settings(unit)) ?? {};
+    return ['', 'no'].includes(restart) || !(await startsAtBoot(unit, node)) ? [] : [unit];
+  });
+  const parked = await waysFrom(clusterDaemons, restarting, node);
+  return restarting
+    .filter(unit => !parked.has(unit) && !node.services.includes(unit))
+    .map(unit => {
+      const way = ways.get(unit) ?? [];
+      const message = `${describeWay(way)}, so each restart of it (Restart=) ${whileWaiting}`;
+      return { code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) };
+    });
+}
+
+function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {
+  return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${typed(unit)}`;
+}
+
+async function checkMuster(node: NodeFacts): Promise<Finding[]> {
+  const { unitFileState, loadState, loadError } = await node.unit(bootUnit);
+  const finding = (severity: Finding['severity'], message: string, remedy: string): Finding[] => [
+    { code: 'not-at-boot', severity, message, remedy },
+  ];
+  const isOfEarlierMuster = await isLinkedForEarlierMuster(managerOf(node.config), node);
+  if (unitFileState !== 'enabled') {
+    const state = loadState === 'not-found' ? 'not installed' : 'not enabled';
+    const message = `${bootUnit} is ${state}, so nothing starts the cluster at boot`;
+    const remedy = 'to start it at boot: muster install';
+    if (isOfEarlierMuster) return finding('error', `${message}, although its daemons are enabled`, remedy);
+    return finding('note', message, remedy);
+  }
+  if (loadState !== 'loaded') {
+    const message = `systemd cannot load ${bootUnit} (${loadError || loadState}), so muster does not run at boot`;
+    return finding(
+      'error',
+      message,
+      `find and correct the setting, which may be in a drop-in: systemctl cat ${bootUnit}`,
+    );
+  }
+  if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
+    const message = 'the cluster is disabled on this node, so nothing starts it at boot';
+    return finding('note', message, 'to start it at boot: systemctl enable pacemaker corosync');
+  }
+  if (!isOfEarlierMuster) return [];
+  const message = 'an earlier muster has set up this node, so nothing starts the cluster if muster cannot run';
+  return finding('warning', message, 'to move the node over: muster install');
+}

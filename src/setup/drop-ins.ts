@@ -1,0 +1,126 @@
+/**
+ * The drop-ins that follow from the prerequisites file: what the gate holds back, when the fallback holds the node, and
+ * the stop order. `muster install`, `muster plan --fix` and each run write them again, so they are in no record.
+ */
+import { bootUnit, fallbackUnit, gateUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
+import { behindTheCluster, clusterDaemons, lastOfTheCluster, managerOf, pacemaker, qdevice } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
+import { collect, look, waysFrom, type NodeFacts } from '../findings/node-facts.ts';
+import { unitsToStopLater } from '../findings/stop-order.ts';
+import type { Files } from '../ports.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { byHand } from './layout.ts';
+import { reloadStep, runSteps, type InstallContext, type Step } from './steps.ts';
+
+export interface DropIn {
+  readonly unit: string;
+  /** Describes the file in the output of `muster install`. */
+  readonly what: string;
+  readonly lines: readonly string[];
+}
+
+const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines of your own in another file.';
+
+export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
+  const [gated, stopLater] = await Promise.all([servicesToGate(node), unitsToStopLater(node)]);
+  const gate = inSection('Unit', 'Before', gated);
+  return [
+    { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
+    ...dropInsWithoutSystemd(node.config, stopLater),
+    ...(await laterServices(gated, node)),
+  ];
+}
+
+/** Those that need no question to systemd, so that a package can write them in a chroot. */
+export function dropInsWithoutSystemd({ fallback, rejoin }: Config, stopLater: readonly string[]): DropIn[] {
+  const holds = [
+    ...(fallback === 'hold' ? ['always'] : []),
+    ...(rejoin.afterUncleanShutdown === 'hold' ? ['crash'] : []),
+    ...(rejoin.maxUncleanBoots === undefined ? [] : ['loop']),
+  ];
+  const variables = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
+  return [
+    {
+      unit: fallbackUnit,
+      what: 'a held node stays out even if muster cannot run',
+      lines: inSection('Service', 'Environment', variables),
+    },
+    { unit: stopOrderTarget, what: 'the stop order', lines: inSection('Unit', 'After', stopLater) },
+  ];
+}
+
+function inSection(section: string, key: string, values: readonly string[]): string[] {
+  return values.length > 0 ? [`[${section}]`, ...values.map(value => `${key}=${value}`)] : [];
+}
+
+/** The gate's own unit names the daemons. A gate before a unit of the early boot would be a cycle. */
+async function servicesToGate(node: NodeFacts): Promise<string[]> {
+  const others = node.config.services.filter(
+    one => !one.evenIfHeld && ![...clusterDaemons, qdevice].includes(one.unit),
+  );
+  return collect(others, async ({ unit }) => {
+    const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
+    const comesBeforeMuster = (await waysFrom([unit], [bootUnit], node)).size > 0;
+    return isAfterBasic && !comesBeforeMuster ? [unit] : [];
+  });
+}
+
+/** Each service after pacemaker is ordered after the one before it, so that systemd stops them in reverse order. */
+async function laterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
+  const last = lastOfTheCluster(node.services);
+  const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
+  const earlier = last === undefined ? [] : [last];
+  const dropIns: DropIn[] = [];
+  for (const unit of later) {
+    // The order that a unit has by itself wins, because both would be a cycle.
+    const comesAfterIt = await waysFrom([unit], earlier, node);
+    const after = earlier.filter(other => !comesAfterIt.has(other));
+    dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: inSection('Unit', 'After', after) });
+    earlier.push(unit);
+  }
+  return dropIns;
+}
+
+/** The steps after which exactly these drop-ins are there. One without lines needs no file. */
+export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Promise<Step[]> {
+  const wanted = dropIns.filter(({ lines }) => lines.length > 0);
+  const writing = await collect(wanted, async ({ unit, what, lines }): Promise<Step[]> => {
+    const [path, text] = [generatedDropIn(unit), `${[head, ...lines].join('\n')}\n`];
+    if ((await files.read(path)) === text) return [];
+    return [{ line: `write ${path} (${what})`, run: () => files.write(path, text, 0o644) }];
+  });
+
+  const folders = ((await files.list(byHand.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
+  const others = folders
+    .map(name => name.slice(0, -'.d'.length))
+    .filter(unit => !wanted.some(one => one.unit === unit));
+  const removing = await collect(others, async (unit): Promise<Step[]> => {
+    const path = generatedDropIn(unit);
+    if (!(await files.read(path))?.startsWith(head)) return [];
+    const run = async () => {
+      await files.remove(path);
+      await files.removeFolder(`${byHand.unitFolder}/${unit}.d`);
+    };
+    return [{ line: `remove ${path}`, run }];
+  });
+  return [...removing, ...writing];
+}
+
+/** pacemaker pulls the unit in when it starts. If it runs already, its next stop would have no order. */
+export async function enforceStopOrder(config: Config, { systemd }: InstallContext): Promise<void> {
+  const [manager, own] = await systemd.list([managerOf(config), stopOrderUnit]);
+  const isMissing = own?.loadState === 'loaded' && own.activeState === 'inactive' && own.job === undefined;
+  if (isMissing && isUp(manager) && manager?.job === undefined) await systemd.start(stopOrderUnit);
+}
+
+/** True once `muster install` or `muster plan --fix` has enabled the unit of the stop order. */
+export async function hasDropIns(files: Files): Promise<boolean> {
+  return (await files.entry(`${byHand.unitFolder}/${pacemaker}.wants/${stopOrderUnit}`)) !== undefined;
+}
+
+/** Brings the drop-ins up to date with the file. Throws InstallError. */
+export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
+  const steps = await dropInSteps(await dropInsOf(look(config, context)), context.files);
+  await runSteps(steps.length > 0 ? [...steps, reloadStep(context)] : [], context);
+  await enforceStopOrder(config, context);
+}

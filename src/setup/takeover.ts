@@ -1,0 +1,92 @@
+/**
+ * Puts muster in front of the daemons. `muster install` and an upgrade of the package share these steps. After each of
+ * them the node still starts its whole cluster: the gate comes first, then the daemons are enabled, and only then does a
+ * disabled pacemaker keep muster from starting it.
+ */
+import { bootLink, enabledMark } from '../boot/enabled.ts';
+import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
+import { collect } from '../findings/node-facts.ts';
+import { dropInSteps, type DropIn } from './drop-ins.ts';
+import { onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
+import { enabledMarkFile, nodeFiles, unitsToEnable } from './files.ts';
+import { planFile, stepsOf, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
+import { unitStep, type UnitFiles } from './unit-files.ts';
+
+export interface Takeover {
+  readonly steps: readonly Step[];
+  /** For the record. */
+  readonly changes: readonly FileChange[];
+  /** Units that muster has disabled, and that stay so until `muster uninstall`. */
+  readonly keptDisabled: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export interface TakeoverOptions {
+  readonly record: InstallRecord;
+  readonly dropIns: readonly DropIn[];
+  readonly unitFiles: UnitFiles;
+}
+
+/** Changes nothing. */
+export async function planTakeover(
+  config: Config,
+  options: TakeoverOptions,
+  context: OfflineContext,
+): Promise<Takeover> {
+  const { record, dropIns, unitFiles } = options;
+  const { files } = context;
+  const isFirst = (await files.type(enabledMark)) === undefined;
+  const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
+  const lastState = last === undefined ? '' : await unitFiles.stateOf(last);
+  const isLastUsable = !/^(|not-found|masked.*|bad)$/.test(lastState);
+
+  const ownUnits = await collect(unitsToEnable, async unit =>
+    (await unitFiles.stateOf(unit)) === 'enabled' ? [] : [unit],
+  );
+  const written = await Promise.all(nodeFiles(config).map(file => planFile(files, file, record)));
+  const mark = isLastUsable || !isFirst ? [await planFile(files, enabledMarkFile, record)] : [];
+  const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
+  const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
+  const wanted = unitsWanted(config, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
+  const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
+  const enable = (unit: string) =>
+    unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
+  const linksOnDisk: Step = { run: () => files.syncFolder(bootLink('')) };
+
+  const steps = [
+    ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
+    ...stepsOf(written),
+    ...(await dropInSteps(dropIns, files)),
+    ...stepsOf(removals),
+    ...relinking,
+    ...disabled.map(enable),
+    ...stepsOf(mark).flatMap(step => [linksOnDisk, step]),
+    ...unlinking,
+  ];
+  const notes: string[] = [];
+  if (!isFirst && lastState === 'disabled')
+    notes.push(
+      'the cluster is disabled on this node, so muster does not start it at boot; to enable it: systemctl enable pacemaker corosync',
+    );
+  if (last !== undefined && isFirst && !isLastUsable)
+    notes.push(
+      `${last} is missing or masked, so muster starts the cluster even if it is disabled; once it is there, run muster install again`,
+    );
+  // The daemons of a node of 0.1.0 stay on the list for as long as they cannot be enabled.
+  const notYet = isFirst && !isLastUsable ? record.units.filter(isOfTheCluster) : [];
+  return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
+}
+
+/** After the first installation, a unit of these is disabled because its administrator wants that. */
+export function isOfTheCluster(unit: string): boolean {
+  return [...clusterDaemons, qdevice, pcsd].includes(unit);
+}
+
+/** The services of the file at the first installation, and always the units that an earlier muster has disabled. */
+function unitsWanted({ services }: Config, record: InstallRecord, isFirst: boolean): string[] {
+  if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
+  const units = new Set([...services.map(({ unit }) => unit).filter(unit => unit !== pcsd), ...record.units]);
+  // pacemaker is enabled first, so that a package never restarts corosync alone.
+  return [...units].sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
+}

@@ -1,0 +1,39 @@
+/** Enables and disables units, through a running systemd or in a chroot. */
+import type { CommandResult } from '../ports.ts';
+import type { InstallContext, OfflineContext, Step } from './steps.ts';
+
+export interface UnitFiles {
+  /** As `systemctl is-enabled` says it. */
+  stateOf(unit: string): Promise<string>;
+  enable(unit: string): Promise<void>;
+  disable(unit: string): Promise<void>;
+}
+
+export function unitFilesOnline({ systemd }: InstallContext): UnitFiles {
+  return {
+    stateOf: async unit => (await systemd.unit(unit)).unitFileState,
+    enable: unit => systemd.enable([unit]),
+    disable: unit => systemd.disable([unit]),
+  };
+}
+
+export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
+  // With --root=, systemctl reads only files. SysV scripts do not matter here.
+  const systemctl = (verb: string, unit: string): Promise<CommandResult> => {
+    const argv = ['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', '--root=/', verb, unit];
+    return commands.run(argv, { timeout: 30_000, signal: new AbortController().signal });
+  };
+  const change = async (verb: string, unit: string): Promise<void> => {
+    const { exitCode, stderr, spawnError } = await systemctl(verb, unit);
+    if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
+  };
+  return {
+    stateOf: async unit => (await systemctl('is-enabled', unit)).stdout.trim(),
+    enable: unit => change('enable', unit),
+    disable: unit => change('disable', unit),
+  };
+}
+
+export function unitStep(verb: 'enable' | 'disable', unit: string, unitFiles: UnitFiles, why = ''): Step {
+  return { line: `${verb} ${unit}${why && `, because ${why}`}`, run: () => unitFiles[verb](unit) };
+}
