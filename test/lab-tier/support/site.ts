@@ -2,27 +2,23 @@ import { mkdir, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Finding } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { unit } from '../../../src/setup/embedded.ts';
-import { byHand, filled } from '../../../src/setup/layout.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { poll } from '../../lab/poll.ts';
-
-const launcher = '#!/bin/sh\nexec /opt/muster-src/bin/node /opt/muster-src/dist/muster.mjs "$@"\n';
+import { installAtBoot, unpack } from './deploy.ts';
 
 export interface Deployment {
   /** The prerequisites file. */
   readonly config: string;
-  /** Whether the boot unit is enabled; default true. */
+  /** False for a node that has the program but has not run `muster install`, and so starts no cluster at boot. */
   readonly atBoot?: boolean;
 }
 
 /** Puts muster in place as `muster install` would, while the node may be off: for tests that are not about install. */
 export async function deploy(node: LabNode, { config, atBoot = true }: Deployment): Promise<void> {
-  await node.write('/usr/local/sbin/muster', launcher, 0o755);
+  await unpack(node);
   await node.write('/etc/muster/muster.yaml', config);
-  await node.write('/etc/systemd/system/muster.service', filled(unit, byHand));
   await killPcsdSoon(node);
-  if (atBoot) await enable(node, 'muster.service');
+  if (atBoot) await installAtBoot(node);
 }
 
 /** A pcsd that is stopped right after its start may not hear of it, and systemd would wait 90 s before it kills it and its Ruby part. */
