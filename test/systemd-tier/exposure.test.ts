@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest';
-import { guardUnit as guardName } from '../../src/engine/guard.ts';
-import { unit as bootUnit, guardUnit } from '../../src/setup/embedded.ts';
-import { filled, packaged, unitName } from '../../src/setup/layout.ts';
+import { bootUnit } from '../../src/boot/units.ts';
+import { guardUnit } from '../../src/engine/guard.ts';
+import { units } from '../../src/setup/embedded.ts';
+import { filled, packaged } from '../../src/setup/layout.ts';
 import { suites } from '../lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
-
-const texts: Readonly<Record<string, string>> = { [unitName]: bootUnit, [guardName]: guardUnit };
 
 /**
  * What `systemd-analyze security` says, in tenths: a unit's exposure does not grow. muster.service has no namespace and
@@ -23,7 +22,7 @@ it.each(exposures.filter(([suite]) => suites.includes(suite)))(
   async (suite, unit, most) => {
     await using manager = await PrivateManager.start({ suite });
     const file = `/root/.config/systemd/user/${unit}`;
-    await manager.writeUnit(unit, filled(texts[unit] ?? '', packaged));
+    await manager.writeUnit(unit, filled(units[unit] ?? '', packaged));
     const analyze = ['systemd-analyze', 'security', '--offline=yes', '--no-pager', `--threshold=${most}`, file];
     const { exitCode, stdout, stderr } = await manager.exec(analyze);
     expect([exitCode, stderr], stdout).toEqual([0, '']);

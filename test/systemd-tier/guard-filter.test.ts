@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { guardFolder, guardUnit as guardName } from '../../src/engine/guard.ts';
-import { unit as bootUnit, guardProgram, guardUnit } from '../../src/setup/embedded.ts';
+import { guardFolder, guardUnit } from '../../src/engine/guard.ts';
+import { units, unitScripts } from '../../src/setup/embedded.ts';
 import { filled, packaged } from '../../src/setup/layout.ts';
 import { contractSuites } from '../lab/debian-tree.ts';
 import { PrivateManager } from './support/private-manager.ts';
@@ -17,10 +17,10 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
       suite,
       scope: 'system',
       units: {
-        'muster-guard': guardProgram,
-        [guardName]: filled(guardUnit, { ...packaged, folder }),
-        [`${guardName}.d/old.conf`]: oldFilter,
-        'corosync.service': `[Unit]\nWants=${guardName}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
+        'muster-guard': unitScripts['muster-guard']!,
+        [guardUnit]: filled(units[guardUnit]!, { ...packaged, folder }),
+        [`${guardUnit}.d/old.conf`]: oldFilter,
+        'corosync.service': `[Unit]\nWants=${guardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
         'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}`,
       },
     });
@@ -32,13 +32,13 @@ describe.each(contractSuites)('with a filter that knows no new system calls, on 
       await manager.systemctlChecked('start', 'pacemaker.service');
       expect(await marks(), await manager.log()).toBe('running');
       await manager.exec(['sh', '-c', prepare]);
-      await manager.systemctlChecked('stop', 'corosync.service', guardName);
+      await manager.systemctlChecked('stop', 'corosync.service', guardUnit);
       expect(await marks(), await manager.log()).toBe(mark);
     }
   });
 
   it('muster can run systemctl at boot', async () => {
-    const filter = [...bootUnit.matchAll(/^SystemCall.*$/gm)].join('\n');
+    const filter = [...units['muster.service']!.matchAll(/^SystemCall.*$/gm)].join('\n');
     const asks = '[Service]\nType=oneshot\nExecStart=/bin/sh -c "systemctl show --property=Version"\n';
     await using manager = await PrivateManager.start({
       suite,
