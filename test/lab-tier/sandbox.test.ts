@@ -173,6 +173,36 @@ describe.each(contractSuites)('the boot unit on a damaged node of %s', suite => 
   });
 });
 
+/** Sites have copied this from the docs of 0.1.0 and 0.2.0. */
+const switchedOff = `[Service]
+ProtectSystem=no
+ProtectHome=no
+PrivateTmp=no
+PrivateDevices=no
+DeviceAllow=
+ProtectClock=no
+ProtectProc=default
+CapabilityBoundingSet=~
+SystemCallFilter=
+BindReadOnlyPaths=
+Environment=MUSTER_VIEW=
+`;
+
+const asChild = `version: 1
+prerequisites:
+  child: { command: [sh, -c, "mknod /dev/other c 10 229; true </dev/other && cat /proc/self/cgroup"], contains: /muster.service$, timeout: 10s }
+services: [corosync, pacemaker]
+`;
+
+it('with the sandbox switched off, a command is a child of muster and may open devices', async () => {
+  await using lab = await Lab.create();
+  const node = lab.node('n1');
+  await deploy(node, { config: asChild });
+  await dropIn(node, 'muster.service', switchedOff);
+  await node.boot();
+  expect(await awaitBootRun(node), await node.journal('muster.service')).toBe('active');
+});
+
 const failing = `version: 1
 services:
   - corosync
