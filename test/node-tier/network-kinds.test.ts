@@ -127,7 +127,7 @@ describe('two nodes that each wait for the other to be on the network', () => {
       const looked = await check(n1, kinds);
       return looked.of('good')?.status === 'met' && looked;
     });
-    expect(seen.of('good')?.text).toBe('http https://10.77.0.12:8443/health?…');
+    expect(seen.of('good')?.text).toBe('http https://10.77.0.12:8443/***');
     expect(seen.of('unknown')).toMatchObject({
       status: 'unmet',
       reason: 'https://10.77.0.12:8443/health?…: its certificate is not signed by a trusted authority',

@@ -1,16 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { poll } from '../lab/poll.ts';
-import { Lab } from '../lab/lab.ts';
+import { describe, expect, it } from 'vitest';
 import type { LabNode } from '../lab/lab-node.ts';
-import {
-  addUnit,
-  awaitBootRun,
-  clusterWasNeverStarted,
-  deploy,
-  dropIn,
-  enable,
-  readReport,
-} from '../lab-tier/support/site.ts';
+import { installAtBoot } from '../lab-tier/support/deploy.ts';
+import { addUnit, awaitBootRun, dropIn, enable, findingsOf, readReport } from '../lab-tier/support/site.ts';
 import { entries, story } from '../lab-tier/support/story.ts';
 import { useNode } from './support/use-node.ts';
 
@@ -33,24 +24,20 @@ sleep 2
 `;
 
 describe('a power-off with a resource that takes its time to stop', () => {
-  let lab: Lab;
   let node: LabNode;
-
-  beforeAll(async () => {
-    lab = await Lab.create({ daemons: 'dummy' });
-    node = lab.node('n1');
-    await deploy(node, { config });
-    await addUnit(node, 'storage.service', storage);
-    await node.write('/opt/stop-resource', stopResource, 0o755);
-    await dropIn(node, 'pacemaker.service', '[Service]\nExecStop=/opt/stop-resource\n');
-    await node.boot();
-    await awaitBootRun(node);
+  useNode(made => (node = made), {
+    atBoot: true,
+    prepare: async off => {
+      await addUnit(off, 'storage.service', storage);
+      await off.write('/opt/stop-resource', stopResource, 0o755);
+      await dropIn(off, 'pacemaker.service', '[Service]\nExecStop=/opt/stop-resource\n');
+    },
   });
-  afterAll(() => lab.down());
 
-  it('takes its storage away while it stops, when nothing orders the two; the report warned of that', async () => {
-    const { findings } = await readReport(node);
-    const found = findings.find(({ code }) => code === 'stop-order');
+  it('takes its storage away while it stops, if the file has changed since muster ran; muster plan warns of that', async () => {
+    await awaitBootRun(node);
+    await node.write('/etc/muster/muster.yaml', config);
+    const found = (await findingsOf(node)).find(({ code }) => code === 'stop-order');
     expect(found?.message).toContain('storage.service');
     expect(found?.remedy).toContain('muster plan --fix');
     await node.poweroff();
@@ -58,13 +45,11 @@ describe('a power-off with a resource that takes its time to stop', () => {
     expect(await stopped(node, 'storage.service')).toBeLessThan(await stopped(node, 'pacemaker.service'));
   });
 
-  it('leaves it its storage until Pacemaker has stopped, once muster plan --fix has written the order', async () => {
+  it('leaves it its storage until pacemaker has stopped, because the next run writes the order', async () => {
     await node.write('/var/log/resource', '');
     await node.boot();
     await awaitBootRun(node);
-    const fixed = await node.muster(['plan', '--fix']);
-    expect(fixed.exitCode, fixed.stderr).toBe(0);
-    expect(fixed.stdout).not.toContain('stop-order');
+    expect((await findingsOf(node)).map(({ code }) => code)).not.toContain('stop-order');
     await node.poweroff();
     expect(await node.read('/var/log/resource')).toBe('stopped\n');
     expect(await stopped(node, 'storage.service')).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
@@ -90,32 +75,23 @@ prerequisites:
     },
   });
 
-  it('hold corosync back only while they have a job, and stop after pacemaker', async () => {
-    await node.muster(['plan', '--fix']);
-    await enable(node, 'muster.service');
-    await enable(node, 'hangs.service');
-    await node.poweroff();
-    await node.boot();
-    await poll('muster waits for the job', 60_000, async () =>
-      /jobs that come first.*hangs/.test(await node.journal('muster.service')),
-    );
-    expect(await clusterWasNeverStarted(node)).toBe(true);
-    await node.systemctl('stop', 'hangs.service');
-    await awaitBootRun(node);
-    expect((await readReport(node)).outcome).toBe('ready');
-    await node.systemctl('start', 'sap.service');
+  it('stop after a pacemaker that was running before muster plan --fix, also without muster install', async () => {
+    await node.systemctl('start', 'pacemaker.service', 'sap.service');
+    const fixed = await node.muster(['plan', '--fix']);
+    expect(fixed.exitCode, fixed.stderr).toBe(0);
     await node.poweroff();
     for (const unit of ['storage.service', 'sap.service'])
       expect(await stopped(node, unit)).toBeGreaterThan(await stopped(node, 'pacemaker.service'));
   });
 
-  it('do not keep the node down if their start never ends', async () => {
-    await node.write('/etc/muster/muster.d/short.yaml', 'deadline: 2s\nimplicit: false\n');
+  it('delay no start, even if their own start never ends', async () => {
+    await installAtBoot(node);
+    await enable(node, 'hangs.service');
     await node.boot();
-    await node.waitForUnit('muster.service');
-    const { outcome, findings } = await readReport(node);
-    expect(outcome).toMatch(/^(?:ready|degraded)$/);
-    expect(findings.map(({ code }) => code)).toContain('job-given-up');
+    await awaitBootRun(node);
+    expect(await readReport(node)).toMatchObject({ outcome: 'ready' });
+    expect(await node.unit('hangs.service')).toMatchObject({ activeState: 'activating' });
+    expect(await node.unit('muster-stop-order.target')).toMatchObject({ activeState: 'active' });
   });
 });
 

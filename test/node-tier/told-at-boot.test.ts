@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
-import { awaitBootRun } from '../lab-tier/support/site.ts';
+import { addUnit, awaitBootRun } from '../lab-tier/support/site.ts';
 import { monotonic } from '../lab-tier/support/story.ts';
 import { useNode } from './support/use-node.ts';
 
@@ -31,6 +31,8 @@ describe('a boot that waits is told of', () => {
     prepare: async off => {
       await off.write('/etc/systemd/system/console.service', console);
       await off.write('/etc/systemd/system/sysinit.target.d/console.conf', '[Unit]\nWants=console.service\n');
+      // The console shows only jobs, and muster keeps its own as long as a unit waits for it.
+      await addUnit(off, 'later.service', '[Unit]\nAfter=muster.service\n[Service]\nExecStart=/bin/true\n');
       // Far shorter than the wait below: without a sign of life systemd would kill it.
       await off.write('/etc/systemd/system/muster.service.d/short.conf', '[Service]\nTimeoutStartSec=15s\n');
     },

@@ -103,7 +103,7 @@ const order: Site[] = [
     found: [
       'deadlock warning: behind waits for behind-muster.service … only after muster.service',
       'deadlock warning: itself waits for pcsd.service … only after all prerequisites',
-      'deadlock warning: late waits for late.service … only after multi-user.target',
+      'deadlock warning: late waits for late.service … only after muster.service (through behind-muster.service, multi-user.target)',
       'nothing-starts note: late.service … late',
       'nothing-starts note: pcsd.service … itself',
     ],
