@@ -27,13 +27,13 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
   const atBoot = await collect([...ways], async ([unit, way]) => ((await startsAtBoot(unit, node)) ? [way] : []));
   if (atBoot.length === 0) return checkMuster(node);
   const daemons = atBoot.filter(way => way.length === 1);
-  return (daemons.length > 0 ? daemons : atBoot).map(way => ({
-    code: 'autostart',
+  return collect(daemons.length > 0 ? daemons : atBoot, async (way): Promise<Finding[]> => {
+    const started = way.length === 1 ? 'it' : (way[0] ?? '');
+    const message = `${await describeWay(way, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
     // Before `muster install` it is how the node is meant to start.
-    severity: isInstalled ? 'error' : 'warning',
-    message: `${describeWay(way)}. systemd starts ${way.length === 1 ? 'it' : (way[0] ?? '')} at boot without waiting for any prerequisite`,
-    remedy: 'to let muster start it in order: muster install',
-  }));
+    const severity = isInstalled ? 'error' : 'warning';
+    return [{ code: 'autostart', severity, message, remedy: 'to let muster start it in order: muster install' }];
+  });
 }
 
 /** By unit, the way from a daemon up to the unit that pulls it in or triggers it. Only loaded units are found. */
@@ -57,10 +57,14 @@ async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Pro
   return (await files.list(`/etc/systemd/system/${earlierStartsTarget}.wants`))?.includes(unit) === true;
 }
 
-function describeWay(way: readonly string[]): string {
+async function describeWay(way: readonly string[], node: NodeFacts): Promise<string> {
   const [daemon = '', unit = ''] = [way[0], way.at(-1)];
-  if (way.length === 1) return `${unit} is enabled`;
-  return `${unit} is enabled and pulls in ${daemon}${way.length > 2 ? ` (${way.toReversed().join(' > ')})` : ''}`;
+  const facts = await node.unit(unit);
+  const target = facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(one => reachedAtBoot.test(one));
+  const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
+  if (way.length === 1) return start;
+  const through = way.length > 2 ? ` (${way.toReversed().join(' > ')})` : '';
+  return `${start}${target ? ', and it' : ' and'} pulls in ${daemon}${through}`;
 }
 
 /** Timer, path and socket units of the boot that do nothing but start a daemon. See `loadEnabled`. */
@@ -76,7 +80,7 @@ function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const triggers = [...ways].filter(([unit]) => isTrigger(unit));
   return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
     if (!(await startsAtBoot(unit, node))) return [];
-    const message = `${describeWay(way)}, so it ${whileWaiting}`;
+    const message = `${await describeWay(way, node)}, so it ${whileWaiting}`;
     if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
     const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
     const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${unit}`;
@@ -94,13 +98,12 @@ async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
     return ['', 'no'].includes(restart) || !(await startsAtBoot(unit, node)) ? [] : [unit];
   });
   const parked = await waysFrom(clusterDaemons, restarting, node);
-  return restarting
-    .filter(unit => !parked.has(unit) && !node.services.includes(unit))
-    .map(unit => {
-      const way = ways.get(unit) ?? [];
-      const message = `${describeWay(way)}, so each restart of it (Restart=) ${whileWaiting}`;
-      return { code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) };
-    });
+  const running = restarting.filter(unit => !parked.has(unit) && !node.services.includes(unit));
+  return collect(running, async (unit): Promise<Finding[]> => {
+    const way = ways.get(unit) ?? [];
+    const message = `${await describeWay(way, node)}, so each restart of it (Restart=) ${whileWaiting}`;
+    return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+  });
 }
 
 function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {

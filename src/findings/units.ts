@@ -3,6 +3,7 @@ import { bootUnit } from '../boot/units.ts';
 import { readCib } from '../cluster/cib.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
+import { walk } from '../lib/graph.ts';
 import type { Finding } from '../messages/findings.ts';
 import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
@@ -71,7 +72,7 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const behind = behindTheGate(node.config);
   const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);
-  const [ways, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(node)]);
+  const [ways, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
     // The run continues without it, through an alternative or after its timeout.
     const severity = alternative || !required ? 'warning' : 'error';
@@ -101,14 +102,28 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   });
 }
 
-/** By unit, the daemon that it requires and is ordered after. */
-async function unitsNeedingDaemons(node: NodeFacts): Promise<ReadonlyMap<string, string>> {
+/** For each of the `units`, the daemon that it requires and is ordered after, directly or through other units. */
+async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): Promise<ReadonlyMap<string, string>> {
+  const found = new Map<string, string>();
+  if (units.length === 0) return found;
+  const needing = async (name: string) => {
+    const { requiredBy, boundBy, before } = await node.unit(name);
+    return [...requiredBy, ...boundBy].filter(unit => before.includes(unit));
+  };
   const daemons = node.services.filter(unit => clusterDaemons.includes(unit));
-  const pairs = await collect(daemons, async daemon => {
-    const { requiredBy, boundBy, before } = await node.unit(daemon);
-    return [...requiredBy, ...boundBy].filter(unit => before.includes(unit)).map(unit => [unit, daemon] as const);
-  });
-  return new Map(pairs);
+  const ways = await walk(daemons, level => Promise.all(level.map(needing)));
+  const down = await factsOfThoseDown(units, node);
+  for (const unit of units) {
+    // systemd forgets a unit that nothing pulls in, and then only that unit shows what it needs.
+    const needed = requiredFirst(down.get(unit)).find(other => ways.has(other));
+    const [daemon] = ways.get(needed ?? unit) ?? [];
+    if (daemon !== undefined) found.set(unit, daemon);
+  }
+  return found;
+}
+
+function requiredFirst(facts: UnitFacts | undefined): string[] {
+  return facts ? [...facts.requires, ...facts.bindsTo].filter(other => facts.after.includes(other)) : [];
 }
 
 /** A drop-in can only add to After=, so the whole unit has to be edited. */

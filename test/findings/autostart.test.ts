@@ -1,19 +1,31 @@
-import { expect, test } from 'vitest';
-import { autostart, howToKeep } from '../../src/findings/units.ts';
+import { describe, expect, test } from 'vitest';
+import { checkAutostart, daemonTriggers } from '../../src/findings/autostart.ts';
 import { loadEnabled, look } from '../../src/findings/node-facts.ts';
+import type { Finding } from '../../src/messages/findings.ts';
+import { plainService } from '../support/unit-details.ts';
 import { fakeSystemd, type FakeUnit } from './support/fake-systemd.ts';
 import { config, files, node } from './support/node.ts';
 
 const enabled: FakeUnit = { unitFileState: 'enabled' };
-const found = async (units: Readonly<Record<string, FakeUnit>>, text = '') => {
-  const systemd = fakeSystemd(node(units));
-  const units_ = await autostart(look(config(text), { systemd, files: files({}) }));
-  return {
-    units: units_.map(({ unit, starts }) => (unit === starts ? unit : `${unit} > ${starts}`)),
-    systemd,
-    all: units_,
-  };
-};
+type Units = Readonly<Record<string, FakeUnit>>;
+
+const factsOf = (units: Units, text = '') =>
+  look(config(text), { systemd: fakeSystemd(node(units)), files: files({}) });
+const beforeInstall: Units = { 'muster.service': { unitFileState: 'disabled' } };
+
+async function found(units: Units, text = ''): Promise<Finding[]> {
+  return (await checkAutostart(factsOf(units, text))).filter(({ code }) => code === 'autostart');
+}
+
+/** Each as `unit`, or as `unit > daemon`. */
+async function starters(units: Units, text = ''): Promise<string[]> {
+  const all = await found({ ...beforeInstall, ...units }, text);
+  return all.map(({ message }) =>
+    message.replace(/ is (?:not )?enabled(?: and pulls in (\S+\w))?.*/, (_, daemon?: string) =>
+      daemon ? ` > ${daemon}` : '',
+    ),
+  );
+}
 
 test.each<[string, Record<string, FakeUnit>, string[]]>([
   ['nothing is enabled', {}, []],
@@ -82,25 +94,26 @@ test.each<[string, Record<string, FakeUnit>, string[]]>([
     [],
   ],
   ['what wants pcsd is left alone', { 'web.service': { ...enabled, wants: ['pcsd.service'] } }, []],
-])('%s', async (_, units, expected) => {
-  expect((await found(units)).units).toEqual(expected);
+])('before muster install: %s', async (_, units, expected) => {
+  expect(await starters(units)).toEqual(expected);
 });
 
 test('services of the file count too, even without corosync and pacemaker', async () => {
-  const { units } = await found({ 'pacemaker_remote.service': enabled }, 'services: [pacemaker_remote]');
+  const units = await starters({ 'pacemaker_remote.service': enabled }, 'services: [pacemaker_remote]');
   expect(units).toEqual(['pacemaker_remote.service']);
 });
 
 test('the way from the unit down to the daemon is told', async () => {
-  const { all } = await found({
+  const all = await found({
+    ...beforeInstall,
     'delay.timer': { ...enabled, triggers: ['delay.service'] },
     'delay.service': { wants: ['pacemaker.service'] },
   });
-  expect(all[0]?.chain).toEqual(['delay.timer', 'delay.service', 'pacemaker.service']);
+  expect(all[0]?.message).toContain('(delay.timer > delay.service > pacemaker.service)');
 });
 
 test('a circle of dependencies ends', async () => {
-  const { units } = await found({
+  const units = await starters({
     'a.service': { ...enabled, wants: ['b.service', 'corosync.service'] },
     'b.service': { wants: ['a.service'] },
   });
@@ -110,12 +123,59 @@ test('a circle of dependencies ends', async () => {
 test('all enabled units are loaded by one call, templates left out', async () => {
   const systemd = fakeSystemd(node({ 'getty@.service': enabled, 'cron.service': enabled }));
   await loadEnabled(systemd);
-  expect(systemd.calls).toEqual(['unitFiles', 'list 4']);
+  expect(systemd.calls).toEqual(['unitFiles', 'list 5']);
 });
 
-test.each([
-  ['dlm.service', /add it to services: after pacemaker$/],
-  ['corosync-qdevice.service', /add it to services: between corosync and pacemaker$/],
-  // services: takes no timer.
-  ['backup.timer', /systemctl edit --full backup\.timer$/],
-])('%s, which pulls the cluster in, can be kept', (unit, how) => expect(howToKeep(unit)).toMatch(how));
+describe('with muster in front of the daemons', () => {
+  const timer: FakeUnit = { ...enabled, triggers: ['pacemaker.service'] };
+  const shipped: Units = { 'a.timer': { triggers: ['pacemaker.service'] }, 'timers.target': { wants: ['a.timer'] } };
+  const ofBackup: Units = {
+    'backup.timer': { ...enabled, triggers: ['backup.service'] },
+    'backup.service': { requires: ['pacemaker.service'] },
+  };
+  const restarting: FakeUnit = {
+    ...enabled,
+    wants: ['corosync.service'],
+    service: plainService({ restart: 'always' }),
+  };
+
+  test.each<[string, Units, Finding['severity'], RegExp, RegExp]>([
+    ['a timer of a daemon', { 'a.timer': timer }, 'error', /^a\.timer .* while muster waits/, /muster install$/],
+    ['such a timer of a vendor', shipped, 'error', /^a\.timer /, /^find the link .*\/a\.timer$/],
+    ['the service of a timer', ofBackup, 'warning', /backup\.timer > backup\.service > pacemaker/, /--full backup/],
+    [
+      'a unit that restarts',
+      { 'app.service': restarting },
+      'warning',
+      /each restart of it/,
+      /app\.service on corosync/,
+    ],
+  ])('%s can start the cluster', async (...[, units, severity, message, remedy]) => {
+    expect(await found(units)).toEqual([
+      {
+        code: 'autostart',
+        severity,
+        message: expect.stringMatching(message) as string,
+        remedy: expect.stringMatching(remedy) as string,
+      },
+    ]);
+  });
+
+  test.each<[string, Units]>([
+    ['a unit that only runs once', { 'app.service': { ...restarting, service: plainService({ restart: 'no' }) } }],
+    ['a restarting unit that is parked', { 'app.service': { ...restarting, after: ['corosync.service'] } }],
+    ['a restarting unit that is disabled', { 'app.service': { ...restarting, unitFileState: 'disabled' } }],
+    ['a disabled timer', { 'a.timer': { ...timer, unitFileState: 'disabled' } }],
+  ])('%s cannot', async (_, units) => {
+    expect(await found(units)).toEqual([]);
+  });
+
+  test('a restarting service of the file waits behind the gate', async () => {
+    expect(await found({ 'app.service': restarting }, 'services: [corosync, pacemaker, app]')).toEqual([]);
+  });
+
+  test('only a timer of the boot that starts a daemon itself is the old way of starting', async () => {
+    const units = { ...ofBackup, 'a.timer': timer, 'off.timer': { ...timer, unitFileState: 'disabled' } };
+    expect(await daemonTriggers(factsOf(units))).toEqual(['a.timer']);
+  });
+});

@@ -1,5 +1,5 @@
 /** Findings about what the cluster brings up itself, and about how long it waits for a node. */
-import { stopOrderPath } from '../../../src/cluster/units.ts';
+import { generatedDropIn, stopOrderTarget } from '../../../src/boot/units.ts';
 import { corosyncConf } from '../../lab/cluster-files.ts';
 import type { Case } from './case.ts';
 import { cib, primitive } from './cib.ts';
@@ -228,8 +228,11 @@ export const clusterCases: Case[] = [
   {
     when: 'a unit that muster has ordered has become a resource',
     units: { 'nginx.service': {} },
-    files: { ...resources(web), [stopOrderPath]: '[Unit]\nAfter=nginx.service\nAfter=store.service\n' },
-    found: ['stop-order warning: nginx.service … would wait for each other'],
+    files: {
+      ...resources(web),
+      [generatedDropIn(stopOrderTarget)]: '[Unit]\nAfter=nginx.service\nAfter=store.service\n',
+    },
+    found: ['stop-order warning: nginx.service … wait for each other'],
   },
   {
     when: "/etc/hosts has the installer's line before the right one",

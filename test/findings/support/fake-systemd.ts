@@ -83,6 +83,7 @@ function derive(name: string, units: Readonly<Record<string, FakeUnit>>): UnitDe
   }
   const plain = { ...plainUnit(name), service: undefined, fragmentPath: '', unitFileState: '', ...own };
   for (const [key, names] of Object.entries(reverse)) {
+    if (names.length === 0) continue;
     Object.assign(plain, { [key]: [...new Set([...((own as Record<string, string[]>)[key] ?? []), ...names])] });
   }
   return plain;

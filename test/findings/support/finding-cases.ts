@@ -1,5 +1,4 @@
 /** What each finding is found in: a node in order, and what is different about it. */
-import { startsFolder } from '../../../src/cluster/enabled.ts';
 import { plainService } from '../../support/unit-details.ts';
 import { autostartCases } from './autostart-cases.ts';
 import type { Case } from './case.ts';
@@ -19,35 +18,11 @@ export const store = 'prerequisites: { store: { unit: store } }';
 const started: FakeUnit = { unitFileState: 'enabled', wantedBy: ['multi-user.target'] };
 export const safe: FakeUnit = { ...started, before: ['resource-agents-deps.target'] };
 
+const needing = (unit: string): FakeUnit => ({ requires: [unit], after: [unit] });
+
 export const cases: Case[] = [
   { when: 'a node in order', found: [] },
   ...autostartCases,
-  {
-    when: 'a timer starts pacemaker later',
-    units: {
-      'late.timer': { ...started, triggers: ['late.service'] },
-      'late.service': { wants: ['pacemaker.service'] },
-    },
-    found: [
-      'autostart error: late.timer is enabled and pulls in pacemaker.service (late.timer > late.service > pacemaker.service)',
-    ],
-  },
-  {
-    when: 'nothing starts the cluster at boot',
-    units: { 'muster.service': { unitFileState: 'disabled' } },
-    found: ['not-at-boot note: muster.service is not enabled'],
-  },
-  {
-    when: 'a preset has disabled muster, and pcs has enabled the daemons by way of it',
-    files: { [`${startsFolder}/pacemaker.service`]: '' },
-    units: { 'muster.service': { unitFileState: 'disabled' }, 'pacemaker.service': { unitFileState: 'enabled' } },
-    found: ['not-at-boot error: muster.service is not enabled … although its daemons are enabled'],
-  },
-  {
-    when: 'muster is not installed',
-    units: { 'muster.service': { loadState: 'not-found', unitFileState: '', service: undefined } },
-    found: ['not-at-boot note: muster.service is not installed'],
-  },
   {
     when: 'a service is masked',
     units: { 'pacemaker.service': { loadState: 'masked', unitFileState: 'masked' } },
@@ -127,7 +102,7 @@ export const cases: Case[] = [
     found: ['stop-order warning: store.service'],
   },
   {
-    when: 'a prerequisite is ordered after pacemaker, which has no job at boot that it could wait for',
+    when: 'a prerequisite is ordered after pacemaker, whose job muster parks',
     file: store,
     units: { 'store.service': { ...started, after: ['pacemaker.service'] } },
     found: [],
@@ -143,13 +118,34 @@ export const cases: Case[] = [
     found: ['deadlock error: late waits for late.service … only after muster.service (through middle.service)'],
   },
   {
-    when: 'a prerequisite is ordered after something that is ordered after multi-user.target',
+    when: 'a prerequisite is ordered after something that is ordered after multi-user.target, which does not wait for muster',
     file: 'prerequisites: { late: { unit: late } }',
     units: {
       'late.service': { ...started, after: ['middle.service'] },
       'middle.service': { after: ['multi-user.target'] },
     },
-    found: ['deadlock error: late waits for late.service … only after multi-user.target (through middle.service)'],
+    found: [],
+  },
+  {
+    when: 'a prerequisite requires pacemaker and is ordered after it',
+    file: 'prerequisites: { late: { unit: late } }',
+    units: { 'late.service': { ...started, ...needing('pacemaker.service') } },
+    found: ['deadlock error: late waits for late.service … only after pacemaker.service and cannot run without it'],
+  },
+  {
+    when: 'a prerequisite needs corosync through another unit, and systemd has forgotten it',
+    file: 'prerequisites: { late: { unit: late, start: true } }',
+    units: {
+      'late.service': { ...needing('middle.service'), forgotten: true },
+      'middle.service': { bindsTo: ['corosync.service'], after: ['corosync.service'] },
+    },
+    found: ['deadlock error: late waits for late.service … only after corosync.service'],
+  },
+  {
+    when: 'only a later service requires the prerequisite that needs pacemaker',
+    file: 'prerequisites: { late: { unit: late } }\nservices: [corosync, pacemaker, { unit: web, requires: [late] }]',
+    units: { 'late.service': { ...started, ...needing('pacemaker.service') }, 'web.service': {} },
+    found: ['requires note: web.service requires late'],
   },
   {
     when: 'a prerequisite is ordered after muster',

@@ -12,7 +12,7 @@ export function config(text = ''): Config {
   return read.config;
 }
 
-/** Units of a Debian node, daemons disabled, muster installed; `changes` by name. */
+/** Units of a Debian node, daemons disabled, muster and its gate enabled; `changes` by name. */
 export function node(changes: Readonly<Record<string, FakeUnit>> = {}): Record<string, FakeUnit> {
   const units: Record<string, FakeUnit> = {
     'corosync.service': {
@@ -36,9 +36,9 @@ export function node(changes: Readonly<Record<string, FakeUnit>> = {}): Record<s
     'sbd.service': { unitFileState: 'enabled', before: ['pacemaker.service'] },
     'muster.service': {
       unitFileState: 'enabled',
-      before: ['multi-user.target'],
       service: plainService({ timeoutStartMs: 3 * 3_600_000 }),
     },
+    'muster-gate.service': { unitFileState: 'enabled' },
     'resource-agents-deps.target': {},
     'time-sync.target': {},
     'network-online.target': {},
@@ -74,7 +74,12 @@ export function files(content: Readonly<Record<string, string | Error>>): Pick<F
       const below = Object.keys(content).filter(path => path.startsWith(`${folder}/`));
       return Promise.resolve(below.length > 0 ? below.map(path => path.slice(folder.length + 1)) : undefined);
     },
-    entry: unexpected,
+    entry: path =>
+      Promise.resolve().then(() =>
+        at(path) === undefined
+          ? undefined
+          : { type: 'file', owner: 0, mode: 0o644, target: undefined, modifiedAt: 0, changedAt: 0 },
+      ),
     space: path =>
       Promise.resolve().then(() => ({ free: at(path) === 'full' ? 0 : 2 ** 30, size: 2 ** 30, hasInodes: true })),
     watch: unexpected,

@@ -109,13 +109,14 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [${Array.from({ length: 
     found: [],
   },
   {
-    when: 'a target of the boot pulls in what pulls in pacemaker',
+    when: 'a target of the boot pulls in what pulls in pacemaker, before muster install',
     units: {
-      'multi-user.target': { wants: ['muster.service', 'app.service'] },
+      'muster.service': { unitFileState: 'disabled' },
+      'multi-user.target': { wants: ['app.service'] },
       'app.service': { unitFileState: 'static', wants: ['pacemaker.service'] },
     },
     found: [
-      'autostart error: app.service is not enabled, but multi-user.target pulls it in, and it pulls in pacemaker.service',
+      'autostart warning: app.service is not enabled, but multi-user.target pulls it in, and it pulls in pacemaker.service',
     ],
   },
   {

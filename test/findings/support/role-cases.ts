@@ -23,7 +23,7 @@ export const roleCases: Case[] = [
     ],
   },
   {
-    when: 'a remote node: storage that pacemaker_remote stands on is stopped before it, and something pulls it in',
+    when: 'a remote node: storage that pacemaker_remote stands on is stopped before it, and something pulls it in without the gate',
     file: 'prerequisites: { disk: { unit: disk } }\nservices: [pacemaker_remote, pcsd]',
     units: {
       'pacemaker_remote.service': {
@@ -31,6 +31,7 @@ export const roleCases: Case[] = [
         wantedBy: ['web.service'],
         service: plainService({ timeoutStartMs: 30_000 }),
       },
+      'muster-gate.service': { unitFileState: 'disabled' },
       'web.service': { unitFileState: 'enabled', wantedBy: ['multi-user.target'] },
       'disk.service': { unitFileState: 'enabled', wantedBy: ['multi-user.target'] },
     },
