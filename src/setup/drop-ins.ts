@@ -69,16 +69,28 @@ async function servicesToGate(node: NodeFacts): Promise<string[]> {
 async function laterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
   const last = lastOfTheCluster(node.services);
   const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
-  const earlier = last === undefined ? [] : [last];
+  const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
   const dropIns: DropIn[] = [];
   for (const unit of later) {
     // The order that a unit has by itself wins, because both would be a cycle.
-    const comesAfterIt = await waysFrom([unit], earlier, node);
-    const after = earlier.filter(other => !comesAfterIt.has(other));
+    const behind = await unitsBehind([unit], planned, node);
+    const after = [...planned.keys()].filter(other => !behind.includes(other));
     dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: inSection('Unit', 'After', after) });
-    earlier.push(unit);
+    planned.set(unit, after);
   }
   return dropIns;
+}
+
+/** `firsts`, and the units of `planned` that come after them by their own order or by their planned `After=`. */
+async function unitsBehind(
+  firsts: readonly string[],
+  planned: ReadonlyMap<string, readonly string[]>,
+  node: NodeFacts,
+): Promise<readonly string[]> {
+  const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
+  const ways = await waysFrom(firsts, others, node);
+  const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(one => firsts.includes(one)));
+  return found.length === 0 ? firsts : unitsBehind([...firsts, ...found], planned, node);
 }
 
 /** The steps after which exactly these drop-ins are there. One without lines needs no file. */

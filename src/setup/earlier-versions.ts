@@ -6,7 +6,7 @@ import { bootLink, earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { agentDepsTarget, clusterDaemons, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';
-import { installedHead } from './files.ts';
+import { isWrittenByMuster } from './files.ts';
 import { byHand } from './layout.ts';
 import { planRemoval, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
 import type { UnitFiles } from './unit-files.ts';
@@ -17,9 +17,19 @@ const linkFolder = `${targetPath}.wants`;
 const pacemakerWants = `${unitFolder}/${pacemaker}.wants`;
 const stopOrderPath = `${unitFolder}/${agentDepsTarget}.d/50-muster.conf`;
 
+/** True on a node of 0.2.0, even if its record is lost. */
+export async function hasStartsTarget(files: Files): Promise<boolean> {
+  return (await files.type(targetPath)) !== undefined;
+}
+
+/** True if 0.2.0 starts the cluster of this node only while pacemaker is enabled. */
+export async function dependsOnPacemaker(files: Files): Promise<boolean> {
+  return (await files.read(enabledMark))?.includes(`.wants/${pacemaker}`) === true;
+}
+
 /** True until the node has moved over completely. */
 export async function isOfEarlierVersion(record: InstallRecord, files: Files): Promise<boolean> {
-  if (!record.complete || (await files.type(targetPath)) !== undefined) return true;
+  if (!record.complete || (await hasStartsTarget(files))) return true;
   const mark = await files.read(enabledMark);
   return mark === undefined || mark.includes('ConditionPathExists=');
 }
@@ -29,11 +39,20 @@ export async function earlierStopOrder(files: Files): Promise<string[]> {
   return (await files.read(stopOrderPath))?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 
+/** Removes the earlier stop order, unless it was edited. */
+export function planStopOrderRemoval(record: InstallRecord, files: Files): Promise<FileChange[]> {
+  return dropInRemoval(stopOrderPath, record, files);
+}
+
+export interface Relinking extends Step {
+  readonly unit: string;
+}
+
 export interface Undoing {
   /** Removals of the drop-ins, which have to be gone before `relinking`. */
   readonly removals: readonly FileChange[];
   /** Links each unit that was enabled where its vendor means it. What its administrator has disabled stays disabled. */
-  readonly relinking: readonly Step[];
+  readonly relinking: readonly Relinking[];
   /** Comes last, because these links tell an interrupted run what was enabled. */
   readonly unlinking: readonly Step[];
 }
@@ -44,7 +63,7 @@ export async function planUndoing(
   context: OfflineContext,
 ): Promise<Undoing> {
   const { files } = context;
-  const hasTarget = (await files.type(targetPath)) !== undefined;
+  const hasTarget = await hasStartsTarget(files);
   // The names count, because systemd follows no link to find the unit.
   const linked = ((await files.list(linkFolder)) ?? []).map(unit => ({ unit, link: `${linkFolder}/${unit}` }));
   if (hasTarget && (await files.list(pacemakerWants))?.includes(qdevice))
@@ -52,10 +71,10 @@ export async function planUndoing(
   // pacemaker also starts corosync, so a node without the gate never starts corosync alone.
   linked.sort((a, b) => Number(b.unit === pacemaker) - Number(a.unit === pacemaker));
 
-  const relink = async ({ unit, link }: (typeof linked)[number]): Promise<Step> => {
+  const relink = async ({ unit, link }: (typeof linked)[number]): Promise<Relinking> => {
     const canBeEnabled = ['enabled', 'disabled'].includes(await unitFiles.stateOf(unit));
     const run = () => (canBeEnabled ? unitFiles.enable(unit) : copyLink(link, bootLink(unit), context));
-    return { line: `enable ${unit} in its usual place`, run };
+    return { unit, line: `enable ${unit} in its usual place`, run };
   };
   const unlink = async () => {
     await files.syncFolder(bootLink(''));
@@ -79,21 +98,38 @@ async function copyLink(from: string, to: string, { commands }: OfflineContext):
   if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
 }
 
-/** Finds the drop-ins on the disk, because the record may have been lost. */
+/** Also finds the drop-ins on the disk, because the record may have been lost. */
 async function dropInRemovals(record: InstallRecord, files: Files): Promise<FileChange[]> {
-  const folders = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d') && name !== `${pcsd}.d`);
-  return collect(folders, async folder => {
-    const path = `${unitFolder}/${folder}/50-muster.conf`;
-    const text = await files.read(path);
-    const known = record.files.find(file => file.path === path);
-    if (text === undefined || (!known && !text.startsWith(installedHead))) return [];
-    const planned = known && (await planRemoval(files, known));
-    const redirects = text.includes('[Install]');
-    if (planned && !(planned.kept && redirects)) return [planned];
-    // With this drop-in, `systemctl enable` would link the unit into a target that is gone.
-    const line = `remove ${path}${planned ? ', although it was edited' : ''}`;
-    return [{ path, intent: known, step: { line, run: () => files.remove(path) } }];
-  });
+  const folders = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d'));
+  const onDisk = folders.map(folder => `${unitFolder}/${folder}/50-muster.conf`);
+  const paths = [...new Set([...onDisk, ...record.files.map(({ path }) => path)])];
+  const earlier = paths.filter(path => path.endsWith('.d/50-muster.conf') && !path.includes(`/${pcsd}.d/`));
+  const changes = await collect(earlier, path => dropInRemoval(path, record, files));
+  return changes.map(change => withFolder(change, files));
+}
+
+/** The folder goes with its last drop-in. */
+function withFolder(change: FileChange, files: Files): FileChange {
+  const { path, step } = change;
+  if (!step) return change;
+  const run = async () => {
+    await step.run();
+    await files.removeFolder(path.slice(0, path.lastIndexOf('/')));
+  };
+  return { ...change, step: { ...step, run } };
+}
+
+async function dropInRemoval(path: string, record: InstallRecord, files: Files): Promise<FileChange[]> {
+  const text = await files.read(path);
+  const known = record.files.find(file => file.path === path);
+  if (!known && !isWrittenByMuster(text)) return [];
+  const planned = known && (await planRemoval(files, known));
+  if (planned && !planned.kept) return [planned];
+  // It stays in the record, because only that tells the next run that it was edited.
+  if (planned && !text?.includes('[Install]')) return [{ ...planned, result: known }];
+  // With an [Install] section, `systemctl enable` would link the unit into a target that is gone.
+  const line = `remove ${path}${planned ? ', although it was edited' : ''}`;
+  return [{ path, intent: known, step: { line, run: () => files.remove(path) } }];
 }
 
 const unitFolders = [unitFolder, '/usr/local/lib/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];
@@ -102,7 +138,15 @@ const unitFolders = [unitFolder, '/usr/local/lib/systemd/system', '/usr/lib/syst
 export async function onlyStartsDaemon(unit: string, files: Files): Promise<boolean> {
   const [, name] = /^(.+)\.(?:timer|path|socket)$/.exec(unit) ?? [];
   if (name === undefined) return false;
-  const texts = await Promise.all(unitFolders.map(folder => files.read(`${folder}/${unit}`)));
-  const named = texts.find(text => text !== undefined)?.match(/(?<=^\s*(?:Unit|Service)\s*=\s*)\S+/gm);
-  return clusterDaemons.includes(named?.at(-1) ?? `${name}.service`);
+  const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
+  const paths = names.flatMap(one => unitFolders.map(folder => `${folder}/${one}`));
+  const unitFile = (await Promise.all(paths.map(path => files.read(path)))).find(text => text !== undefined);
+  const dropIns = await collect(paths, path => dropInTexts(`${path}.d`, files));
+  const named = [unitFile, ...dropIns].join('\n').match(/(?<=^\s*(?:Unit|Service)\s*=[ \t]*)\S+/gm);
+  return (named ?? [`${name}.service`]).some(one => clusterDaemons.includes(one));
+}
+
+async function dropInTexts(folder: string, files: Files): Promise<string[]> {
+  const names = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.conf'));
+  return Promise.all(names.map(async name => (await files.read(`${folder}/${name}`)) ?? ''));
 }

@@ -4,9 +4,18 @@ import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../boot/units.ts'
 import { pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
+import { collect } from '../findings/node-facts.ts';
+import type { Files } from '../ports.ts';
 import { schemas, units, unitScripts } from './embedded.ts';
 import { byHand, filled, manFolder } from './layout.ts';
-import { InstallError, textFile, type DesiredFile, type InstallContext } from './steps.ts';
+import {
+  InstallError,
+  textFile,
+  type DesiredFile,
+  type FileRecord,
+  type InstallContext,
+  type InstallRecord,
+} from './steps.ts';
 
 /** muster's units that have an [Install] section. The gate comes last, because it makes the boot depend on muster. */
 export const unitsToEnable = [guardUnit, unparkUnit, stopOrderUnit, bootUnit, gateUnit];
@@ -60,7 +69,7 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
 
 // These files belong to the node, even with a package.
 
-export const installedHead = '# Written by muster install: put lines of your own in another file.\n';
+const installedHead = '# Written by muster install: put lines of your own in another file.\n';
 
 const nodeFile = (path: string, what: string, text: string): DesiredFile => textFile(path, what, installedHead + text);
 
@@ -91,7 +100,21 @@ export const enabledMarkFile = nodeFile(
   '# muster install has enabled the cluster. While this file exists, muster does not start a disabled cluster at boot.\n',
 );
 
-export const nodeFilePaths = [presets, needrestart, pcsdRuby, enabledMarkFile].map(({ path }) => path);
+/** True for a file of the node that `muster install` of any version has written. */
+export function isWrittenByMuster(text: string | undefined): boolean {
+  return text?.startsWith('# Written by muster') === true;
+}
+
+/** Adds the files of the node that a lost record has named. Otherwise they would be kept as somebody else's. */
+export async function withUnrecorded(record: InstallRecord, files: Files): Promise<InstallRecord> {
+  const paths = [presets, needrestart, pcsdRuby, enabledMarkFile].map(({ path }) => path);
+  const unknown = paths.filter(path => !record.files.some(known => known.path === path));
+  const found = await collect(unknown, async (path): Promise<FileRecord[]> => {
+    const there = isWrittenByMuster(await files.read(path)) ? await files.digest(path) : undefined;
+    return there ? [{ path, sha256: [there.sha256], replaced: null }] : [];
+  });
+  return { ...record, files: [...record.files, ...found] };
+}
 
 /** All of them but the mark, which has to wait until the daemons are enabled. */
 export function nodeFiles({ services }: Pick<Config, 'services'>): DesiredFile[] {

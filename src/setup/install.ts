@@ -16,15 +16,16 @@ import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { daemonTriggers } from '../findings/autostart.ts';
-import { loadEnabled, look } from '../findings/node-facts.ts';
+import { collect, loadEnabled, look } from '../findings/node-facts.ts';
 import { checkVersions } from '../findings/programs.ts';
 import { unitsToStopLater } from '../findings/stop-order.ts';
 import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
 import { joinNames } from '../lib/words.ts';
 import type { Files } from '../ports.ts';
 import { dropInsOf, enforceStopOrder, refreshDropIns } from './drop-ins.ts';
+import { planStopOrderRemoval } from './earlier-versions.ts';
 import { example, units } from './embedded.ts';
-import { programFiles, unitFile } from './files.ts';
+import { programFiles, unitFile, withUnrecorded } from './files.ts';
 import { byHand, configPath, layoutOf, packaged, recordPath, starterFile, type Layout } from './layout.ts';
 import {
   emptyRecord,
@@ -56,12 +57,12 @@ export async function install(config: Config, context: InstallContext): Promise<
   const tooOld = await checkVersions(node, commands, new AbortController().signal);
   for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
   const layout = await layoutOf(files, context.program);
-  const known = (await readRecord(files)) ?? { ...emptyRecord, complete: false };
+  const known = await withUnrecorded((await readRecord(files)) ?? { ...emptyRecord, complete: false }, files);
   await refuseOther(layout, known, files);
   if ((await files.type(enabledMark)) === undefined) await refuseUnusable(config, context);
 
   await loadEnabled(systemd);
-  const triggers = await daemonTriggers(look(config, context));
+  const triggers = await enabledTriggers(config, context);
   const disabled = new Set([...known.units.filter(unit => unit !== earlierStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
   const unitFiles = unitFilesOnline(context);
@@ -99,6 +100,13 @@ export async function install(config: Config, context: InstallContext): Promise<
   );
 }
 
+/** One that only a link under /usr starts is left out, because `muster uninstall` must not enable it. */
+async function enabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
+  const node = look(config, context);
+  const triggers = await daemonTriggers(node);
+  return collect(triggers, async unit => ((await node.unit(unit)).unitFileState === 'enabled' ? [unit] : []));
+}
+
 /** `muster plan --fix`. A node that starts its cluster by hand gets the two units of the stop order too. */
 export async function fixStopOrder(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd } = context;
@@ -112,6 +120,17 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
     await runSteps([begin, ...stepsOf(changes), enabling, { run: () => systemd.reload() }, end], context);
   }
   await refreshDropIns(config, context);
+  await removeEarlierStopOrder(context);
+}
+
+/** Nothing updates it any more, so it would keep a unit that has become a resource. */
+async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
+  const record = await readRecord(context.files);
+  const changes = await planStopOrderRemoval(record ?? emptyRecord, context.files);
+  const removing = stepsOf(changes);
+  if (removing.length === 0) return;
+  const [, end] = recordSteps(context.files, record ?? emptyRecord, changes);
+  await runSteps([...removing, reloadStep(context), ...(record ? [end] : [])], context);
 }
 
 /** The starter file belongs to the administrator, so it is never recorded and never removed. */

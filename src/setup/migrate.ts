@@ -7,16 +7,19 @@ import { bootUnit } from '../boot/units.ts';
 import type { Config } from '../config/config.ts';
 import { writtenStopOrder } from '../findings/stop-order.ts';
 import { dropInsWithoutSystemd } from './drop-ins.ts';
-import { earlierStopOrder, isOfEarlierVersion } from './earlier-versions.ts';
-import { readRecord, recordSteps, runSteps, type OfflineContext } from './steps.ts';
+import { earlierStopOrder, hasStartsTarget, isOfEarlierVersion } from './earlier-versions.ts';
+import { withUnrecorded } from './files.ts';
+import { emptyRecord, readRecord, recordSteps, runSteps, type OfflineContext } from './steps.ts';
 import { planTakeover } from './takeover.ts';
 import { unitFilesOffline } from './unit-files.ts';
 
 /** Does nothing if this node does not use muster, or has moved over already. */
 export async function migrate(config: Config, context: OfflineContext): Promise<void> {
   const { files, say } = context;
-  const known = await readRecord(files);
-  if (!known || (await files.entry(bootLink(bootUnit))) === undefined) return;
+  const recorded = await readRecord(files);
+  if (!recorded && !(await hasStartsTarget(files))) return;
+  if ((await files.entry(bootLink(bootUnit))) === undefined) return;
+  const known = await withUnrecorded(recorded ?? emptyRecord, files);
   if (!(await isOfEarlierVersion(known, files))) return;
 
   const record = { ...known, complete: true, units: known.units.filter(unit => unit !== earlierStartsTarget) };

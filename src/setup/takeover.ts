@@ -53,19 +53,23 @@ export async function planTakeover(
   const enable = (unit: string) =>
     unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
   const linksOnDisk: Step = { run: () => files.syncFolder(bootLink('')) };
+  const marking = stepsOf(mark).flatMap(step => [linksOnDisk, step]);
+  const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
 
   const steps = [
     ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
     ...stepsOf(written),
     ...(await dropInSteps(dropIns, files)),
+    // The condition of 0.2.0 keeps muster from running on a disabled node, and only muster parks what is linked next.
+    ...(isClusterDisabled ? marking : []),
     ...stepsOf(removals),
     ...relinking,
     ...disabled.map(enable),
-    ...stepsOf(mark).flatMap(step => [linksOnDisk, step]),
+    ...(isClusterDisabled ? [] : marking),
     ...unlinking,
   ];
   const notes: string[] = [];
-  if (!isFirst && lastState === 'disabled')
+  if (isClusterDisabled)
     notes.push(
       'the cluster is disabled on this node, so muster does not start it at boot; to enable it: systemctl enable pacemaker corosync',
     );

@@ -6,15 +6,14 @@ import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { lastValidPath } from '../config/load-config.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
-import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { dropInSteps } from './drop-ins.ts';
-import { planUndoing } from './earlier-versions.ts';
-import { installedHead, nodeFilePaths, unitsToEnable } from './files.ts';
+import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
+import { unitsToEnable, withUnrecorded } from './files.ts';
 import { byHand, recordPath, replacedFolder } from './layout.ts';
-import type { FileRecord, InstallContext, InstallRecord } from './steps.ts';
+import type { InstallContext, InstallRecord } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, stepsOf } from './steps.ts';
 import { isOfTheCluster } from './takeover.ts';
 import { unitFilesOnline, unitStep } from './unit-files.ts';
@@ -25,28 +24,32 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const unitFiles = unitFilesOnline(context);
   const factsOf = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
   const known = await readRecord(files);
-  const recorded = known ?? emptyRecord;
-  const record = { ...recorded, files: [...recorded.files, ...(await unrecorded(recorded, files))] };
+  const record = await withUnrecorded(known ?? emptyRecord, files);
   const own = (await factsOf(unitsToEnable.toReversed())).filter(({ unitFileState }) => unitFileState === 'enabled');
   const earlier = await planUndoing(record, unitFiles, context);
-  if (!known && own.length + record.files.length + earlier.removals.length === 0) {
+  const generated = await dropInSteps([], files);
+  if (!known && own.length + record.files.length + earlier.removals.length + generated.length === 0) {
     say(`nothing to do, because muster is not installed (there is no ${recordPath})`);
     return true;
   }
-  const hasEnabledDaemons = (await files.type(enabledMark)) !== undefined;
+  // An interrupted run may have removed the mark already.
+  const wasMarked = record.complete && record.files.some(({ path }) => path === enabledMark);
+  const hasEnabledDaemons = wasMarked || (await files.type(enabledMark)) !== undefined;
   if (!known && !hasEnabledDaemons)
     say(`there is no ${recordPath}, so enable by hand whatever started the cluster before muster`);
 
-  const toEnable = await unitsToGiveBack(record, hasEnabledDaemons, context);
+  const linked = earlier.relinking.map(({ unit }) => unit);
+  const { toEnable, toRelink } = await unitsToGiveBack(record, linked, hasEnabledDaemons, context);
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
   const steps = [
     ...stepsOf(earlier.removals),
-    ...earlier.relinking,
+    ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
     ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
     ...own.map(({ name }) => unitStep('disable', name, unitFiles)),
     ...earlier.unlinking,
-    ...(await dropInSteps([], files)),
+    { run: () => forgetRuns(files) },
+    ...generated,
     ...stepsOf(removals),
     reloadStep(context),
     { line: `delete the record of the installation (${recordPath})`, run: () => forget(record, files) },
@@ -62,50 +65,56 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   return missing.length === 0;
 }
 
-/** The units of the record that are to be enabled again. Says why the others are not. */
+interface GivenBack {
+  /** Units of the record that are disabled. */
+  readonly toEnable: readonly string[];
+  /** Those of the `linked` units, which 0.2.0 has started, that belong into the boot. */
+  readonly toRelink: readonly string[];
+}
+
+/** Says why the other units are left out. */
 async function unitsToGiveBack(
   record: InstallRecord,
+  linked: readonly string[],
   hasEnabledDaemons: boolean,
-  { systemd, say }: InstallContext,
-): Promise<string[]> {
+  { systemd, files, say }: InstallContext,
+): Promise<GivenBack> {
   const whyLeft = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
     const again = name === pacemaker ? 'corosync pacemaker' : typed(name);
     if (loadState === 'masked') return `as it is: it is masked; after you have unmasked it: systemctl enable ${again}`;
     if (loadState === 'not-found') return 'as it is: it is not installed';
-    const isChosen = hasEnabledDaemons && isOfTheCluster(name) && unitFileState === 'disabled';
+    const isChosen =
+      hasEnabledDaemons && isOfTheCluster(name) && unitFileState === 'disabled' && !linked.includes(name);
     return isChosen ? 'disabled, because it was disabled after muster was installed' : undefined;
   };
-  const names = record.units.filter(unit => unit !== earlierStartsTarget);
+  const names = [...new Set([...record.units, ...linked])].filter(unit => unit !== earlierStartsTarget);
   // pacemaker also starts corosync, so after the first step the node can start its whole cluster without muster.
   names.sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
-  const lacksManager = names.includes(pacemaker) && whyLeft(await systemd.unit(pacemaker)) !== undefined;
+  const hasManager = names.includes(pacemaker) || (await dependsOnPacemaker(files));
+  const lacksManager = hasManager && whyLeft(await systemd.unit(pacemaker)) !== undefined;
 
-  const units = await Promise.all(names.map(unit => systemd.unit(unit)));
-  return units.flatMap(facts => {
+  const toEnable: string[] = [];
+  const toRelink: string[] = [];
+  for (const facts of await Promise.all(names.map(unit => systemd.unit(unit)))) {
     const { name, requires, requisite, bindsTo, wants, unitFileState } = facts;
-    if (unitFileState === 'enabled') return [];
+    const isLinked = linked.includes(name);
+    if (unitFileState === 'enabled' && !isLinked) continue;
     const startsCorosync = [name, ...requires, ...requisite, ...bindsTo, ...wants].includes(corosync);
     const isHalf = lacksManager && startsCorosync && name !== pacemaker;
     const why = isHalf ? `disabled, because without ${pacemaker} this node would vote but not act` : whyLeft(facts);
     if (why) say(`leave ${name} ${why}`);
-    return why ? [] : [name];
-  });
+    else (isLinked ? toRelink : toEnable).push(name);
+  }
+  return { toEnable, toRelink };
 }
 
-/** Finds muster's files that are not in the record, because the record was lost. */
-function unrecorded(record: InstallRecord, files: Files): Promise<FileRecord[]> {
-  const unknown = nodeFilePaths.filter(path => !record.files.some(known => known.path === path));
-  return collect(unknown, async path => {
-    const isOurs = (await files.read(path))?.startsWith(installedHead) === true;
-    const there = isOurs ? await files.digest(path) : undefined;
-    return there ? [{ path, sha256: [there.sha256], replaced: null }] : [];
-  });
+/** Outdated records must not hold this node if muster is installed again. */
+async function forgetRuns(files: Files): Promise<void> {
+  for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
+  await files.remove(lastValidPath);
 }
 
 async function forget(record: InstallRecord, files: Files): Promise<void> {
-  // Outdated records must not hold this node if muster is installed again.
-  for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
-  await files.remove(lastValidPath);
   for (const { replaced } of record.files) if (replaced) await files.remove(replaced.backup);
   const parents = record.files.map(({ path }) => path.slice(0, path.lastIndexOf('/')));
   const dropIns = parents.filter(folder => folder.endsWith('.d') || folder.endsWith('/system-preset'));

@@ -196,3 +196,28 @@ it('pings a fence device that speaks SNMP', async () => {
   expect(proposed.text).toMatch(/fence-\S+: \{ ping: /);
   expect(proposed.text).not.toMatch(/fence-\S+: \{ tcp: /);
 });
+
+it.each([
+  [['corosync.service', 'pve-cluster.service'], ['corosync']],
+  [
+    ['corosync.service', 'pacemaker.service'],
+    ['corosync', 'pacemaker'],
+  ],
+  // The cluster is not installed yet.
+  [[], ['corosync', 'pacemaker']],
+])('on a node with %j, the services are %j', async (enabled, services) => {
+  const site = { ...sites['plain-address']!, enabled, disabled: [] };
+  const { text } = propose(await look(site), byHand.schema);
+  expect(parse(text)).toMatchObject({ services });
+  expect(readConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
+});
+
+it('takes no prerequisite from a drop-in that muster has written', async () => {
+  const site = sites['plain-address']!;
+  const proposed = async (name: string) => {
+    const files = { ...site.files, [`/etc/systemd/system/pcsd.service.d/${name}`]: '[Unit]\nAfter=web.service\n' };
+    return propose(await look({ ...site, files, enabled: [...site.enabled, 'web.service'] }), byHand.schema).text;
+  };
+  expect(await proposed('site.conf')).toContain('web.service');
+  expect(await proposed('60-muster.conf')).not.toContain('web.service');
+});

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { example, unit } from '../../src/setup/embedded.ts';
+import { example, units } from '../../src/setup/embedded.ts';
 import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
 import { config } from '../findings/support/node.ts';
 
+const unit = units['muster.service'] ?? '';
 const settings = (key: string) => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(match => match[1] ?? '');
 
 test('the starter file is valid and holds nothing up: a node that has no other still starts', () => {
@@ -26,10 +27,17 @@ test('the boot unit begins again after a deadline and after no other exit status
 });
 
 test('the boot unit is ordered against nothing that it starts', () => {
-  expect([...settings('After'), ...settings('Before'), ...settings('Wants'), ...settings('Requires')]).toEqual([
+  const named = ['After', 'Before', 'Wants', 'Requires'].flatMap(settings).flatMap(line => line.split(' '));
+  expect([...new Set(named)].toSorted()).toEqual([
+    'basic.target',
     'dbus.service',
-    'dbus.service',
+    'muster-fallback.service',
+    'muster-waiting.target',
+    'shutdown.target',
+    'sysinit.target',
   ]);
+  // Otherwise multi-user.target would wait for the whole run.
+  expect(settings('DefaultDependencies')).toEqual(['no']);
 });
 
 test('the longest run of a file with the defaults fits the time limit of the unit', () => {

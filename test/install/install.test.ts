@@ -1,53 +1,49 @@
 import { describe, expect, test } from 'vitest';
-import { conditionPath } from '../../src/cluster/enabled.ts';
+import { enabledMark } from '../../src/boot/enabled.ts';
 import { config } from '../findings/support/node.ts';
-import { daemonsByMuster, redirections } from './support/lines.ts';
-import { distribution, machine, nextBoot } from './support/machine.ts';
+import { scripts, stopOrder, takeover, unitFiles } from './support/lines.ts';
+import { distribution, installed, machine, stack } from './support/machine.ts';
+import { nextBoot } from './support/next-boot.ts';
 
 const plain = config();
 const storage = config(
   'prerequisites: { data: { mount: /srv/data }, store: { unit: store }, opt: { unit: x, required: false } }',
 );
-const ours = ['pcsd.service', 'muster.service', 'muster-guard.service'];
 const paths = {
   bundle: '/usr/local/lib/muster/muster.mjs',
   runtime: '/usr/local/lib/muster/node',
   launcher: '/usr/local/sbin/muster',
   unit: '/etc/systemd/system/muster.service',
-  stopOrder: '/etc/systemd/system/resource-agents-deps.target.d/50-muster.conf',
+  stopOrder,
 };
 
 test('says line by line what it does, and starts and stops nothing', async () => {
   const node = machine();
   expect(await node.install(storage)).toEqual([
-    'record in /var/lib/muster/install.json that corosync.service and pacemaker.service are enabled',
     'write /usr/local/lib/muster/muster.mjs (the program)',
     'write /usr/local/lib/muster/node (Node.js)',
     'write /usr/local/sbin/muster (the command)',
     'write /usr/local/lib/muster/schema.json (the JSON Schema of the prerequisites file, for editors)',
     'write /usr/local/share/man/man8/muster.8 (the man page of muster)',
     'write /usr/local/share/man/man5/muster.yaml.5 (the man page of the prerequisites file)',
-    'write /usr/local/lib/muster/muster-guard (the rejoin guard)',
-    'write /etc/systemd/system/muster-guard.service (the unit of the rejoin guard)',
+    ...scripts.map(path => `write ${path} (a script of the units)`),
+    ...unitFiles.map(path => `write ${path} (a unit of muster)`),
     'write /etc/systemd/system/muster.service (the boot unit)',
     'try /usr/local/sbin/muster --version',
-    'enable muster-guard.service',
-    'enable muster.service',
-    ...redirections,
-    'write /etc/systemd/system/resource-agents-deps.target.d/50-muster.conf (the stop order)',
-    ...daemonsByMuster,
-    'reload the unit files of systemd',
+    ...takeover,
   ]);
-  expect(node.enabledUnits()).toEqual(ours);
+  expect(node.enabledUnits()).toEqual(installed);
   expect(node.systemd.calls.filter(call => !/^(unit|settings|order|list|unitFiles)/.test(call))).toEqual([
     'reload',
-    'enable muster-guard.service',
-    'enable muster.service',
-    'enable corosync.service',
-    'enable pacemaker.service',
+    ...takeover.filter(line => line.startsWith('enable ')),
     'reload',
   ]);
-  expect(node.commands).toEqual(['corosync -v', 'crm_mon --version', '/usr/local/sbin/muster --version']);
+  expect(node.commands).toEqual([
+    'systemctl --version',
+    'corosync -v',
+    'crm_mon --version',
+    '/usr/local/sbin/muster --version',
+  ]);
 });
 
 test('the launcher needs no PATH, and the stop order names what stays up', async () => {
@@ -128,7 +124,7 @@ test('a cluster that somebody has disabled since stays disabled when muster is i
     expect.stringMatching(/^note: the cluster is disabled on this node, so muster does not start it/),
     'nothing to do, because muster is installed',
   ]);
-  expect([node.enabledUnits(), nextBoot(node)]).toEqual([ours, 'nothing']);
+  expect([node.enabledUnits(), nextBoot(node)]).toEqual([installed.filter(unit => !stack.includes(unit)), 'nothing']);
 });
 
 test('a new version writes what is new and nothing else', async () => {
@@ -142,24 +138,36 @@ test('a new version writes what is new and nothing else', async () => {
   ]);
 });
 
-test('what was enabled at first is never forgotten, and what was enabled since is remembered as well', async () => {
-  const node = machine({ 'dlm.service': { unitFileState: 'disabled', requires: ['corosync.service'] } });
+test('no service of somebody else is disabled, whatever it pulls in', async () => {
+  const others = {
+    'dlm.service': { unitFileState: 'enabled', requires: ['corosync.service'] },
+    'backup.timer': { unitFileState: 'enabled', triggers: ['backup.service'] },
+  };
+  const node = machine({ ...others, 'backup.service': { requires: ['pacemaker.service'] } });
   await node.install(plain);
-  await node.systemd.enable(['dlm.service']);
-  expect(await node.install(plain)).toEqual([
-    expect.stringMatching(
-      /^note: dlm\.service pulls in corosync\.service, so it is disabled too; .* add it to services: after pacemaker$/,
-    ),
-    'record in /var/lib/muster/install.json that dlm.service is enabled',
-    'disable dlm.service',
-    'reload the unit files of systemd',
+  expect([node.enabledUnits(), node.record()?.units]).toEqual([[...installed, ...Object.keys(others)], []]);
+});
+
+test('a timer that only starts a daemon is disabled after the daemons are enabled, and is never forgotten', async () => {
+  const off = { unitFileState: 'disabled' };
+  const node = machine({
+    'corosync.service': off,
+    'pacemaker.service': off,
+    'pacemaker.timer': { unitFileState: 'enabled', triggers: ['pacemaker.service'] },
+    'corosync.path': { ...off, triggers: ['corosync.service'] },
+  });
+  expect((await node.install(plain)).filter(line => /^(record|enable [cp]|disable)/.test(line))).toEqual([
+    'record in /var/lib/muster/install.json that pacemaker.timer is enabled',
+    'enable pacemaker.service',
+    'enable corosync.service',
+    'disable pacemaker.timer, because it starts the cluster without muster',
   ]);
-  expect(node.record()?.units).toEqual([
-    'corosync.service',
-    'pacemaker.service',
-    'muster-starts.target',
-    'dlm.service',
-  ]);
+  expect(await node.install(plain)).toEqual(['nothing to do, because muster is installed']);
+  await node.systemd.enable(['corosync.path']);
+  await node.install(plain);
+  expect([node.enabledUnits(), node.record()?.units]).toEqual([installed, ['pacemaker.timer', 'corosync.path']]);
+  await node.uninstall();
+  expect(node.enabledUnits()).toEqual([...distribution, 'pacemaker.timer', 'corosync.path']);
 });
 
 test('the stop order makes no circle of a unit that starts only after the cluster', async () => {
@@ -177,10 +185,10 @@ describe('a node that would not start its cluster any more is left as it is', ()
   test.each([
     ['a prerequisite waits for muster', late, 'late: { unit: late }', /never start its cluster.* prerequisite late/],
     [
-      'pcsd is missing',
-      { 'pcsd.service': { loadState: 'not-found' } },
+      'pacemaker is missing',
+      { 'pacemaker.service': { loadState: 'not-found' } },
       '',
-      /because muster could not start the cluster on this node: pcsd\.service, a service, does not exist/,
+      /because muster could not start the cluster on this node: pacemaker\.service, a service, does not exist/,
     ],
     [
       'pacemaker is masked',
@@ -195,10 +203,16 @@ describe('a node that would not start its cluster any more is left as it is', ()
     expect([node.enabledUnits(), node.disk()]).toEqual(before);
   });
 
+  test('but one without pcsd is installed, because the cluster starts without it', async () => {
+    const node = machine({ 'pcsd.service': { loadState: 'not-found', unitFileState: '' } });
+    await node.install(plain);
+    expect(nextBoot(node)).toBe('through muster');
+  });
+
   test('but one that only loses a minute to an optional prerequisite is installed', async () => {
     const node = machine(late);
     await node.install(config('prerequisites: { late: { unit: late, required: false, timeout: 1min } }'));
-    expect(node.enabledUnits()).toEqual(ours);
+    expect(node.enabledUnits()).toEqual(installed);
   });
 });
 
@@ -209,7 +223,7 @@ test('before pacemaker is there, install says when to run it again, and then hee
   expect(await node.install(plain)).toContainEqual(
     expect.stringMatching(/^note: pacemaker\.service is missing.*run muster install again/),
   );
-  expect(node.tree.text(conditionPath)).toBeUndefined();
+  expect(node.tree.text(enabledMark)).toBeUndefined();
 });
 
 test('a file that was there before is put aside, and put back by uninstalling', async () => {
@@ -245,19 +259,6 @@ test('a stop order that is needed no more goes away', async () => {
   expect(node.tree.text(paths.stopOrder)).toBeUndefined();
 });
 
-test('plan --fix writes the stop order alone, once, and uninstalling takes it away', async () => {
-  const node = machine();
-  expect(await node.fix(storage)).toEqual([
-    `write ${paths.stopOrder} (the stop order)`,
-    'reload the unit files of systemd',
-  ]);
-  expect(await node.fix(storage)).toEqual([]);
-  expect(node.enabledUnits()).toEqual(distribution);
-  await node.uninstall();
-  expect(node.tree.text(paths.stopOrder)).toBeUndefined();
-  expect(node.enabledUnits()).toEqual(distribution);
-});
-
 test('a dry run says the same and changes nothing', async () => {
   const node = machine();
   const before = node.disk();
@@ -274,32 +275,32 @@ test('a program that does not run is not enabled', async () => {
   expect(node.enabledUnits()).toEqual(distribution);
 });
 
-test('a service that muster does not start any more is not left enabled for nobody', async () => {
-  const node = machine({ 'site.service': { unitFileState: 'enabled' } });
-  await node.install(config('services: [corosync, pacemaker, site]'));
-  expect(node.systemd.stateOf('site.service')).toBe('enabled');
-  expect(await node.install(plain)).toContain('disable site.service, because the prerequisites file does not list it');
-  expect(node.systemd.stateOf('site.service')).toBe('disabled');
-  await node.uninstall();
+test('a service that the file does not list any more stays enabled, and no longer waits for muster', async () => {
+  const node = machine({ 'site.service': { unitFileState: 'enabled', after: ['basic.target'] } });
+  await node.install(config('services: [corosync, pacemaker, pcsd, site]'));
+  expect((await node.install(plain)).filter(line => /^(remove|disable)/.test(line))).toEqual([
+    'remove /etc/systemd/system/muster-gate.service.d/60-muster.conf',
+    'remove /etc/systemd/system/site.service.d/60-muster.conf',
+  ]);
   expect(node.enabledUnits()).toContain('site.service');
 });
 
-test('what a target of the boot pulls in without being enabled is not remembered, and said to be left', async () => {
+test('a timer that a target of the boot pulls in without being enabled is not remembered, and said to be left', async () => {
   const node = machine({
-    'shipped.service': { requires: ['corosync.service'] },
-    'multi-user.target': { wants: ['shipped.service'] },
+    'shipped.timer': { triggers: ['corosync.service'] },
+    'multi-user.target': { wants: ['shipped.timer'] },
   });
   const failure = await node.install(config()).catch((error: unknown) => error);
   expect(failure).toMatchObject({
     code: 'still-enabled',
-    message: expect.stringMatching(/but shipped\.service could not be disabled .*: muster plan$/) as string,
+    message: expect.stringMatching(/but shipped\.timer could not be disabled .*: muster plan$/) as string,
   });
   expect(node.tree.content.get('/var/lib/muster/install.json')?.text).not.toContain('shipped');
-  expect(node.enabledUnits()).toEqual(['pcsd.service', 'muster.service', 'muster-guard.service']);
+  expect(node.enabledUnits()).toEqual(installed);
 });
 
 test('a prerequisite that waits for muster itself is refused before anything is changed', async () => {
-  const node = machine({ 'late.service': { after: ['multi-user.target'] } });
+  const node = machine({ 'late.service': { after: ['muster.service'] } });
   const before = node.disk();
   await expect(node.install(config('prerequisites: { late: { unit: late } }'))).rejects.toThrow(
     /nothing was changed, because this node would never start its cluster.* prerequisite late waits for late.service/,

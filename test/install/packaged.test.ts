@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { guardUnit, unit } from '../../src/setup/embedded.ts';
+import { units } from '../../src/setup/embedded.ts';
 import { byHand, filled, layoutOf, packaged } from '../../src/setup/layout.ts';
 import { config } from '../findings/support/node.ts';
-import { daemonsByMuster, presetAndWatchdog, redirections, takenBack } from './support/lines.ts';
-import { distribution, machine, nextBoot } from './support/machine.ts';
+import { lastRemovals, scripts, takenBack, takeover, unitFiles } from './support/lines.ts';
+import { distribution, installed, machine } from './support/machine.ts';
+import { nextBoot } from './support/next-boot.ts';
 
 const plain = config();
 const storage = config('prerequisites: { store: { unit: store } }');
-const stopOrder = '/etc/systemd/system/resource-agents-deps.target.d/50-muster.conf';
+const { 'muster.service': unit = '', 'muster-guard.service': guardUnit = '' } = units;
 const unitByHand = '/etc/systemd/system/muster.service';
-const ours = ['pcsd.service', 'muster.service', 'muster-guard.service'];
 
 function packagedMachine() {
   const node = machine();
@@ -20,17 +20,8 @@ function packagedMachine() {
 
 test('the program of a package copies neither itself nor its units', async () => {
   const node = packagedMachine();
-  expect(await node.install(storage)).toEqual([
-    'record in /var/lib/muster/install.json that corosync.service and pacemaker.service are enabled',
-    'try /usr/sbin/muster --version',
-    'enable muster-guard.service',
-    'enable muster.service',
-    ...redirections,
-    `write ${stopOrder} (the stop order)`,
-    ...daemonsByMuster,
-    'reload the unit files of systemd',
-  ]);
-  expect(node.enabledUnits()).toEqual(ours);
+  expect(await node.install(storage)).toEqual(['try /usr/sbin/muster --version', ...takeover]);
+  expect(node.enabledUnits()).toEqual(installed);
   expect(nextBoot(node)).toBe('through muster');
   expect(await node.install(storage)).toEqual(['nothing to do, because muster is installed']);
 });
@@ -39,14 +30,7 @@ test('what it did is taken back, and the files of the package stay', async () =>
   const node = packagedMachine();
   const before = node.disk();
   await node.install(storage);
-  expect(await node.uninstall()).toEqual([
-    ...takenBack,
-    ...presetAndWatchdog,
-    `remove ${stopOrder}`,
-    'reload the unit files of systemd',
-    'delete the record of the installation (/var/lib/muster/install.json)',
-    'keep /etc/muster and the reports in /var/lib/muster',
-  ]);
+  expect(await node.uninstall()).toEqual([...takenBack, ...lastRemovals]);
   expect(node.disk()).toEqual(before);
   expect(node.enabledUnits()).toEqual(distribution);
 });
@@ -70,13 +54,12 @@ test('a node without a file gets a starter file that names the schema of the pac
 });
 
 test('one that was installed by hand goes: its units first, and what was enabled before muster stays known', async () => {
-  const node = machine();
+  const node = machine({ 'pacemaker.timer': { unitFileState: 'enabled', triggers: ['pacemaker.service'] } });
   await node.install(storage);
   node.usePackage();
   expect(await node.install(storage)).toEqual([
     `remove ${unitByHand}`,
-    'remove /etc/systemd/system/muster-guard.service',
-    'remove /usr/local/lib/muster/muster-guard',
+    ...[...scripts, ...unitFiles].toReversed().map(path => `remove ${path}`),
     'remove /usr/local/share/man/man5/muster.yaml.5',
     'remove /usr/local/share/man/man8/muster.8',
     'remove /usr/local/lib/muster/schema.json',
@@ -88,7 +71,7 @@ test('one that was installed by hand goes: its units first, and what was enabled
   ]);
   expect(node.record()).toMatchObject({
     complete: true,
-    units: ['corosync.service', 'pacemaker.service', 'muster-starts.target'],
+    units: ['pacemaker.timer'],
   });
   expect(JSON.stringify(node.record())).not.toContain('/usr/local');
   expect(await node.install(storage)).toEqual(['nothing to do, because muster is installed']);
@@ -144,7 +127,7 @@ test.each([
   const node = packagedMachine();
   node.tree.put(unitByHand, form(filled(unit, packaged)).replace('TimeoutStopSec=2min', 'TimeoutStopSec=3min'));
   await node.install(plain);
-  expect(node.enabledUnits()).toEqual(ours);
+  expect(node.enabledUnits()).toEqual(installed);
   expect(node.tree.text(unitByHand)).toContain('3min');
 });
 
@@ -178,11 +161,10 @@ test('only the command of the package itself counts as packaged, also where /usr
 });
 
 test.each([byHand, packaged])('the units name what $command has beside it, and no placeholder is left', layout => {
-  const text = filled(unit + guardUnit, layout);
-  expect([...text.matchAll(/^Exec\w+=\/bin\/sh (?:-c 'exec )?(\S+)/gm)].map(([, program]) => program)).toEqual([
-    layout.command,
-    `${layout.folder}/muster-guard`,
-    `${layout.folder}/muster-guard`,
-  ]);
+  const text = filled(Object.values(units).join(''), layout);
+  const programs = text.match(/^Exec.*/gm)?.flatMap(line => line.match(/\/usr\/\S+/g) ?? []);
+  expect(new Set(programs)).toEqual(
+    new Set([layout.command, `${layout.folder}/muster-guard`, `${layout.folder}/muster-fallback`]),
+  );
   expect(text).not.toMatch(/@\w+@/);
 });

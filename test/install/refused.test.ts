@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { config } from '../findings/support/node.ts';
-import { distribution, machine, nextBoot } from './support/machine.ts';
+import { distribution, machine, stack } from './support/machine.ts';
+import { nextBoot } from './support/next-boot.ts';
 
 const plain = config();
-const stack = ['corosync.service', 'pacemaker.service'];
 const path = '/etc/systemd/system/muster.service';
 
 test('nothing is enabled or disabled where systemd refuses the boot unit', async () => {

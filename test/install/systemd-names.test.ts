@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { outsideArgv } from '../../src/host/commands.ts';
-import { guardUnit, unit } from '../../src/setup/embedded.ts';
+import { units } from '../../src/setup/embedded.ts';
 import { read, root } from '../docs/support/pages.ts';
 import { config } from '../findings/support/node.ts';
 import { machine } from './support/machine.ts';
@@ -16,12 +16,12 @@ async function writtenUnits(): Promise<string> {
   for (const node of nodes) await node.install(stopOrder);
   const files = nodes.flatMap(node => Object.entries(node.disk()));
   const own = files.filter(([path]) => /^\/etc\/systemd\/system\/.*\.(service|target|conf)$/.test(path));
-  return [unit, guardUnit, ...own.map(([, text]) => text)].join('\n');
+  return [...Object.values(units), ...own.map(([, text]) => text)].join('\n');
 }
 
 const sources = ['src', 'units', 'deploy', 'docs']
   .flatMap(folder => readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map(name => `${folder}/${name}`))
-  .filter(path => /\.(ts|ya?ml|md|service)$|\/muster-guard$|scripts\/\w+$/.test(path));
+  .filter(path => /\.(ts|ya?ml|md|service|target)$|\/muster-(guard|fallback)$|scripts\/\w+$/.test(path));
 const hints = sources.map(path => (path.endsWith('.ts') ? withoutComments(read(path)) : read(path))).join('\n');
 
 function withoutComments(source: string): string {

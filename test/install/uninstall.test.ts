@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { config } from '../findings/support/node.ts';
-import { presetAndWatchdog, takenBack } from './support/lines.ts';
-import { distribution, machine, nextBoot, type Machine } from './support/machine.ts';
+import { changeRecord, nodeOf020 } from './support/earlier.ts';
+import { lastRemovals, scripts, takenBack, unitFiles } from './support/lines.ts';
+import { distribution, installed, killedEverywhere, machine, stack } from './support/machine.ts';
+import { nextBoot } from './support/next-boot.ts';
 
 const plain = config();
 const storage = config('prerequisites: { store: { unit: store } }');
 const disabled = { unitFileState: 'disabled' };
-const stack = ['corosync.service', 'pacemaker.service'];
 
-test('puts back exactly what was there, pacemaker first, and starts nothing', async () => {
+test('puts back exactly what was there, the gate first, and starts nothing', async () => {
   const node = machine();
   const before = node.disk();
   await node.install(storage);
@@ -20,14 +21,9 @@ test('puts back exactly what was there, pacemaker first, and starts nothing', as
     'remove /usr/local/lib/muster/schema.json',
     'remove /usr/local/share/man/man8/muster.8',
     'remove /usr/local/share/man/man5/muster.yaml.5',
-    'remove /usr/local/lib/muster/muster-guard',
-    'remove /etc/systemd/system/muster-guard.service',
+    ...[...scripts, ...unitFiles].map(path => `remove ${path}`),
     'remove /etc/systemd/system/muster.service',
-    ...presetAndWatchdog,
-    'remove /etc/systemd/system/resource-agents-deps.target.d/50-muster.conf',
-    'reload the unit files of systemd',
-    'delete the record of the installation (/var/lib/muster/install.json)',
-    'keep /etc/muster and the reports in /var/lib/muster',
+    ...lastRemovals,
   ]);
   expect(node.disk()).toEqual(before);
   expect(node.enabledUnits()).toEqual(distribution);
@@ -43,20 +39,19 @@ test('what was disabled before stays disabled', async () => {
   expect(node.enabledUnits()).toEqual(['corosync.service', 'pacemaker.service']);
 });
 
-test('a cluster that somebody has disabled since stays disabled, and says so', async () => {
-  const node = machine();
-  await node.install(plain);
+test('a cluster that somebody has disabled under 0.2.0 stays disabled, and says so', async () => {
+  const node = nodeOf020('by hand');
+  changeRecord(node, { units: stack });
   await node.systemd.disable(stack);
   expect(await node.uninstall()).toContain(
     'leave pacemaker.service disabled, because it was disabled after muster was installed',
   );
-  expect([node.enabledUnits(), nextBoot(node)]).toEqual([['pcsd.service'], 'nothing']);
+  expect(nextBoot(node)).toBe('nothing');
 });
 
-test('what is enabled by way of muster is enabled for the boot, also where it was disabled before muster', async () => {
+test('the cluster that muster has started stays enabled, also where it was disabled before muster', async () => {
   const node = machine({ 'corosync.service': disabled, 'pacemaker.service': disabled });
   await node.install(plain);
-  await node.systemd.enable(stack);
   await node.uninstall();
   expect([node.enabledUnits(), nextBoot(node)]).toEqual([distribution, 'as before']);
 });
@@ -70,25 +65,27 @@ test.each([true, false])('a node whose record is lost starts its cluster, instal
   await node.uninstall();
   expect([node.enabledUnits(), nextBoot(node)]).toEqual([distribution, 'as before']);
   expect(Object.keys(node.disk()).filter(path => path.startsWith('/etc') && !before.includes(path))).toEqual([
-    '/etc/systemd/system/muster-guard.service',
+    ...unitFiles,
     '/etc/systemd/system/muster.service',
   ]);
 });
 
-test('a quorum device that came after muster is kept, and is not enabled without pacemaker', async () => {
+test('a quorum device that came after 0.2.0 is kept, and is not enabled without pacemaker', async () => {
   const qdevice = 'corosync-qdevice.service';
-  const units = { 'pacemaker.service': disabled, [qdevice]: { ...disabled, wants: ['corosync.service'] } };
-  const node = machine(units);
-  await node.install(plain);
-  await node.systemd.enable([qdevice]);
+  const withDevice = async () => {
+    const node = nodeOf020('by hand', { [qdevice]: { ...disabled, wants: ['corosync.service'] } });
+    await node.systemd.enable([qdevice]);
+    return node;
+  };
+  const node = await withDevice();
   await node.uninstall();
-  expect(node.enabledUnits()).toEqual([...distribution, qdevice]);
-  const other = machine(units);
-  await other.install(plain);
-  await other.systemd.enable([qdevice]);
+  expect(node.enabledUnits()).toContain(qdevice);
+  const other = await withDevice();
   await other.systemd.disable(['pacemaker.service']);
-  await other.uninstall();
-  expect([other.enabledUnits(), nextBoot(other)]).toEqual([['pcsd.service'], 'nothing']);
+  expect(await other.uninstall()).toContain(
+    `leave ${qdevice} disabled, because without pacemaker.service this node would vote but not act`,
+  );
+  expect(other.systemd.stateOf(qdevice)).toBe('disabled');
 });
 
 test('what has been changed, masked or removed since is left as it is and named', async () => {
@@ -115,7 +112,6 @@ test('corosync is not enabled without a pacemaker, which somebody has masked sin
     'corosync.service': { unitFileState: 'disabled' },
     'dlm.service': { unitFileState: 'disabled', requires: ['corosync.service'] },
     'pacemaker.service': { loadState: 'masked', unitFileState: 'masked' },
-    'muster.service': { unitFileState: 'enabled' },
   });
   const units = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'dlm.service'];
   const record = { schema: 'muster.install/1', complete: true, units, files: [] };
@@ -136,28 +132,9 @@ test('a dry run changes nothing', async () => {
   const before = node.disk();
   const said = await node.uninstall(true);
   expect(node.disk()).toEqual(before);
-  expect(node.enabledUnits()).toEqual(['pcsd.service', 'muster.service', 'muster-guard.service']);
+  expect(node.enabledUnits()).toEqual(installed);
   expect(await node.uninstall()).toEqual(said);
 });
-
-/** Kills at the first change, then at the second, and so on until one run comes to its end. */
-async function killedEverywhere(
-  prepare: () => Promise<Machine>,
-  verb: (node: Machine) => Promise<unknown>,
-  afterwards: (node: Machine, instant: number) => Promise<void>,
-): Promise<number> {
-  for (let instant = 0; ; instant++) {
-    const node = await prepare();
-    node.killAfter(instant);
-    const killed = await verb(node).then(
-      () => false,
-      () => true,
-    );
-    node.killAfter(Infinity);
-    if (!killed) return instant;
-    await afterwards(node, instant);
-  }
-}
 
 test('killed at any instant of installing, the node starts as before or through muster, and a second run ends the work', async () => {
   const before = machine().disk();
@@ -170,7 +147,7 @@ test('killed at any instant of installing, the node starts as before or through 
       await node.systemd.enable(stack);
       expect(`${instant}: ${nextBoot(node)}`).toMatch(/as before|through muster/);
       await node.install(storage);
-      expect(node.enabledUnits()).toEqual(['pcsd.service', 'muster.service', 'muster-guard.service']);
+      expect(node.enabledUnits()).toEqual(installed);
       expect(nextBoot(node)).toBe('through muster');
       expect(await node.install(storage)).toEqual(['nothing to do, because muster is installed']);
       await node.uninstall();

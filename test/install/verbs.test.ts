@@ -3,7 +3,8 @@ import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
 import type { Ports } from '../../src/ports.ts';
 import type { Systemd } from '../../src/systemd/systemd.ts';
-import { distribution, machine } from './support/machine.ts';
+import { stopOrder } from './support/lines.ts';
+import { distribution, installed as withMuster, machine } from './support/machine.ts';
 
 /** The command line on a machine in memory. */
 function commandLine(changes: Partial<System> = {}, node = machine()) {
@@ -17,7 +18,6 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
   const host = {
     files: {
       ...node.tree,
-      list: () => Promise.resolve(undefined),
       entry: (path: string) =>
         Promise.resolve({ ...trusted, type: node.tree.content.has(path) ? ('file' as const) : ('directory' as const) }),
     },
@@ -44,6 +44,7 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
       folders: () => ({ runtime: '/run/muster', boots: '/var/lib/muster/boots' }),
       tellConsole: unexpected,
       notify: undefined,
+      giveSign: () => undefined,
       lock: path => Promise.resolve({ acquired: true, release: () => void released.push(path) }),
       program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
       stopOnSignals: () => undefined,
@@ -70,7 +71,7 @@ test('install and uninstall print one line a step on stdout, under a lock', asyn
   expect(installed).toMatchObject({ code: 0, err: fromTheNextBoot });
   expect(installed.out.split('\n')).toContain('enable muster.service');
   expect(await node.tree.read('/usr/local/share/man/man8/muster.8')).toContain('.TH MUSTER 8 "" "muster 1.2.3"');
-  expect(node.enabledUnits()).toEqual(['pcsd.service', 'muster.service', 'muster-guard.service']);
+  expect(node.enabledUnits()).toEqual(withMuster);
   expect(await run('uninstall')).toMatchObject({ code: 0, err: '' });
   expect(node.enabledUnits()).toEqual(distribution);
   expect(released).toEqual(['/run/muster/install.lock', '/run/muster/install.lock']);
@@ -126,7 +127,7 @@ test('a node without pcs and without a file gets the starter file and starts wha
   const { run } = commandLine({}, node);
   expect(await run('install')).toMatchObject({ code: 0, err: fromTheNextBoot });
   expect(node.tree.text('/etc/muster/muster.yaml')).toContain('version: 1');
-  expect(node.enabledUnits()).toEqual(['muster.service', 'muster-guard.service']);
+  expect(node.enabledUnits()).toEqual(withMuster.filter(unit => unit !== 'pcsd.service'));
 });
 
 test('two at once: the second one ends with 75', async () => {
@@ -154,7 +155,7 @@ test('plan prints text or one JSON document, and --fix writes the stop order bef
   expect((await run('plan')).out).toContain('└─ corosync-config'.slice(3));
   const { out, err } = await run('plan', '--fix', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ schema: 'muster.plan/1', deadlineMs: 600_000 });
-  expect(err).toContain('write /etc/systemd/system/resource-agents-deps.target.d/50-muster.conf (the stop order)\n');
+  expect(err).toContain(`write ${stopOrder} (the stop order)\n`);
   expect((await run('plan', '--fix')).err).toBe('');
 });
 
@@ -162,6 +163,6 @@ test('one that fails half-way says what it has done by then, and how to go on', 
   const { run, node } = commandLine();
   node.killAfter(4);
   const { code, out, err } = await run('install');
-  expect([code, out]).toEqual([1, expect.stringMatching(/^record in .*\nwrite /)]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/^write .*\nwrite /)]);
   expect(err).toMatch(/^muster: install-unfinished: .*the steps above are done .*\n$/);
 });

@@ -26,6 +26,11 @@ test.each(Object.entries(lost))('%s: all that was released is there', (part, har
   expect(gone, harm).toEqual([]);
 });
 
+test('a recording would have fallback:, and the codes parked and fell-back', () => {
+  expect(today.file).toEqual(expect.arrayContaining(['fallback: "start"', 'fallback: "hold"']));
+  expect(today.codes).toEqual(expect.arrayContaining(['parked', 'fell-back']));
+});
+
 describe('each JSON document has the keys and types that were released', () => {
   test.each(Object.entries(released.documents))('%s', (schema, keys) => {
     const now = today.documents[schema];

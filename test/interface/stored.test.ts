@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../src/config/read-config.ts';
 import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { machine } from '../install/support/machine.ts';
+import { nodeOf010, nodeOf020 } from '../install/support/earlier.ts';
 import { memoryTree } from '../install/support/memory-tree.ts';
 
 const folder = `${import.meta.dirname}/stored`;
@@ -27,6 +27,12 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
     const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text: stored('muster.yaml') }]);
     expect(diagnostics).toBeUndefined();
     expect(config?.prerequisites).toHaveLength(prerequisites);
+  });
+
+  test('muster.yaml: systemd starts the cluster if muster cannot run, unless fallback: hold is added', () => {
+    const fallbackOf = (text: string) => readConfig([{ file: 'muster.yaml', text }]).config?.fallback;
+    expect(fallbackOf(stored('muster.yaml'))).toBe('start');
+    expect(fallbackOf(`${stored('muster.yaml')}fallback: hold\n`)).toBe('hold');
   });
 
   test('boots/: each run that was kept is reported as it was', async () => {
@@ -71,15 +77,8 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
 });
 
 describe('install.json: uninstalling puts back what the released version had replaced and disabled', () => {
-  const off = { unitFileState: 'disabled' };
-
   test('0.1.0', async () => {
-    const one = machine({
-      ...{ 'corosync.service': off, 'pacemaker.service': off, 'pcsd.service': off },
-      'muster.service': { unitFileState: 'enabled' },
-    });
-    one.tree.put('/var/lib/muster/install.json', read('0.1.0/install.json'));
-    one.tree.put('/var/lib/muster/replaced/usr-local-sbin-muster', 'an older script', 0o755);
+    const one = nodeOf010('by hand');
     await one.uninstall();
     expect(one.enabledUnits()).toEqual(['corosync.service', 'pacemaker.service', 'pcsd.service']);
     expect(one.disk()['/usr/local/sbin/muster']).toBe('an older script');
@@ -87,26 +86,16 @@ describe('install.json: uninstalling puts back what the released version had rep
   });
 
   test('0.2.0', async () => {
-    const { files, links } = JSON.parse(read('0.2.0/installed.json')) as Record<
-      'files' | 'links',
-      Record<string, string>
-    >;
-    const one = machine({
-      'corosync.service': off,
-      'pacemaker.service': off,
-      'exporter.service': off,
-      'site-app.service': off,
-    });
-    for (const [path, text] of Object.entries(files)) one.tree.put(path, text);
-    // The disk in memory has an empty file for each link.
-    for (const path of Object.keys(links)) one.tree.put(path, '');
+    const one = nodeOf020('by hand');
     await one.uninstall();
     expect(one.enabledUnits().toSorted()).toEqual([
       'corosync.service',
       'exporter.service',
       'pacemaker.service',
       'pcsd.service',
+      'sapinit.service',
       'site-app.service',
+      'storage.service',
     ]);
     expect(Object.keys(one.disk()).filter(path => /^\/(etc\/systemd|usr\/local)\/.*muster/.test(path))).toEqual([]);
     expect(one.record()).toBeNull();

@@ -1,8 +1,10 @@
 /** The units that the cluster needs: those of drop-ins, of resources and of the time daemon. */
+import { generatedDropIn } from '../../boot/units.ts';
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { isBelow } from '../../findings/cluster-provides.ts';
 import { isSleep } from '../../findings/delays.ts';
 import { completeUnitName, isUnitName, simplifyPath, unitType } from '../../systemd/unit-name.ts';
+import { isWrittenByMuster } from '../files.ts';
 import { exists, isEnabled, isIdle, nameFrom, optional, type Evidence, type Part } from './evidence.ts';
 import { readFstab, whyLeftOut, type Mount } from './storage.ts';
 
@@ -18,7 +20,8 @@ const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlock
 export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Part {
   const mounts = readFstab(evidence.fstab);
   const settings = evidence.dropIns.flatMap(({ unit, path, text }) => {
-    const lines = text.startsWith('# Written by muster') ? [] : text.replaceAll('\\\n', ' ').split('\n');
+    const isOwn = isWrittenByMuster(text) || path === generatedDropIn(unit);
+    const lines = isOwn ? [] : text.replaceAll('\\\n', ' ').split('\n');
     const found = lines.map(line => /^\s*([A-Za-z]+)\s*=\s*(.*?)\s*$/.exec(line)).filter(match => match !== null);
     return found.map(([, key = '', value = '']) => ({ unit, path, key, value }));
   });

@@ -1,36 +1,46 @@
-/** What `muster install` says of the daemons, from which it takes the boot and not the word `enabled`. */
+/** What `muster install` and `muster uninstall` say, with a package and without one. */
 const folder = '/etc/systemd/system';
+const own = [
+  'muster-guard.service',
+  'muster-unpark.service',
+  'muster-stop-order.service',
+  'muster.service',
+  'muster-gate.service',
+];
 
-export const redirections = [
-  `write ${folder}/muster-starts.target (systemctl enable puts its links there)`,
-  'write /etc/systemd/system-preset/50-muster.preset (keeps presets from changing the autostart)',
-  `write ${folder}/corosync.service.d/50-muster.conf (muster starts corosync.service if it is enabled)`,
-  `write ${folder}/corosync-qdevice.service.d/50-muster.conf (muster starts corosync-qdevice.service if it is enabled)`,
-  `write ${folder}/pacemaker.service.d/50-muster.conf (muster starts pacemaker.service if it is enabled)`,
-  `write ${folder}/sbd.service.d/50-muster.conf (sbd.service runs as long as the cluster)`,
+export const stopOrder = `${folder}/muster-stop-order.target.d/60-muster.conf`;
+
+/** The units of an installation by hand, in the order in which they are written before the boot unit. */
+export const unitFiles = [
+  'muster-fallback.service',
+  'muster-gate.service',
+  'muster-guard.service',
+  'muster-stop-order.service',
+  'muster-stop-order.target',
+  'muster-unpark.service',
+  'muster-waiting.target',
+].map(name => `${folder}/${name}`);
+
+export const scripts = ['/usr/local/lib/muster/muster-fallback', '/usr/local/lib/muster/muster-guard'];
+
+export const takeover = [
+  ...own.map(unit => `enable ${unit}`),
+  'write /etc/systemd/system-preset/50-muster.preset (keeps presets from disabling muster)',
+  'write /etc/needrestart/conf.d/muster.conf (needrestart leaves a waiting muster alone)',
   `write ${folder}/pcsd.service.d/50-muster.conf (pcsd.service starts pcsd-ruby.service too)`,
+  `write ${stopOrder} (the stop order)`,
+  `write ${folder}/muster.service.d/50-enabled.conf (muster starts the cluster as long as it is enabled)`,
+  'reload the unit files of systemd',
 ];
 
-export const daemonsByMuster = [
-  'enable corosync.service, started by muster',
-  'enable pacemaker.service, started by muster',
-  `write ${folder}/muster.service.d/50-enabled.conf (muster starts the cluster as long as pacemaker.service is enabled)`,
-];
+export const takenBack = [...own.toReversed().map(unit => `disable ${unit}`), `remove ${stopOrder}`];
 
-export const takenBack = [
-  `remove ${folder}/muster.service.d/50-enabled.conf`,
-  `remove ${folder}/pacemaker.service.d/50-muster.conf`,
-  `remove ${folder}/corosync-qdevice.service.d/50-muster.conf`,
-  `remove ${folder}/corosync.service.d/50-muster.conf`,
-  'enable pacemaker.service',
-  'enable corosync.service',
-  'disable muster.service',
-  'disable muster-guard.service',
-  `remove ${folder}/muster-starts.target and the links into it`,
-];
-
-export const presetAndWatchdog = [
+export const lastRemovals = [
   'remove /etc/systemd/system-preset/50-muster.preset',
-  `remove ${folder}/sbd.service.d/50-muster.conf`,
+  'remove /etc/needrestart/conf.d/muster.conf',
   `remove ${folder}/pcsd.service.d/50-muster.conf`,
+  `remove ${folder}/muster.service.d/50-enabled.conf`,
+  'reload the unit files of systemd',
+  'delete the record of the installation (/var/lib/muster/install.json)',
+  'keep /etc/muster and the reports in /var/lib/muster',
 ];

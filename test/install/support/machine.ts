@@ -1,19 +1,24 @@
 /** A node with an in-memory disk and a systemd that stands still, on which muster can be installed and killed. */
 import type { Config } from '../../../src/config/config.ts';
+import { messageOf } from '../../../src/lib/words.ts';
 import type { CommandResult, Program } from '../../../src/ports.ts';
-import { applyStopOrder } from '../../../src/setup/files.ts';
-import { install } from '../../../src/setup/install.ts';
+import { refreshDropIns } from '../../../src/setup/drop-ins.ts';
+import { units as unitTexts, unitScripts } from '../../../src/setup/embedded.ts';
+import { fixStopOrder, install } from '../../../src/setup/install.ts';
+import { filled, packaged } from '../../../src/setup/layout.ts';
 import { migrate } from '../../../src/setup/migrate.ts';
-import type { InstallContext } from '../../../src/setup/steps.ts';
+import type { InstallContext, InstallRecord } from '../../../src/setup/steps.ts';
 import { uninstall } from '../../../src/setup/uninstall.ts';
 import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';
 import { node } from '../../findings/support/node.ts';
 import { memoryTree, type MemoryTree } from './memory-tree.ts';
 
 export const distribution = ['corosync.service', 'pacemaker.service', 'pcsd.service'];
-const packageFiles = ['/usr/sbin/muster', '/usr/lib/muster/muster-guard', '/usr/lib/systemd/system/muster.service'];
+/** What the boot starts after `muster install`. */
+export const installed = [...distribution, 'muster.service', 'muster-gate.service'];
+export const stack = ['corosync.service', 'pacemaker.service'];
 const enabled: FakeUnit = { unitFileState: 'enabled' };
-const unitFolder = '/etc/systemd/system';
+export const unitFolder = '/etc/systemd/system';
 const ok: CommandResult = {
   exitCode: 0,
   signal: undefined,
@@ -35,8 +40,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   };
   const units = node({
     ...Object.fromEntries(distribution.map(unit => [unit, enabled])),
-    'muster.service': { unitFileState: 'disabled' },
-    'muster-guard.service': { unitFileState: 'disabled' },
+    ...Object.fromEntries(Object.keys(unitTexts).map(unit => [unit, { unitFileState: 'disabled' }])),
     ...others,
   });
   const tree = memoryTree(killed);
@@ -44,6 +48,10 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     if (unitFileState === 'enabled' && isLinked(unit)) tree.put(`${unitFolder}/multi-user.target.wants/${unit}`, '');
   }
   const systemd = withLinks(fakeSystemd(units), tree);
+  const start = (unit: string) => {
+    systemd.calls.push(`start ${unit}`);
+    return Promise.resolve(undefined as never);
+  };
   tree.put('/opt/muster/muster.mjs', 'the program, version 1');
   tree.put('/opt/node/bin/node', 'a node', 0o755);
   tree.put('/etc/muster/muster.yaml', 'version: 1\n');
@@ -55,6 +63,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     manPages: () => Promise.resolve({ command: '.TH MUSTER 8\n', file: '.TH MUSTER.YAML 5\n' }),
     systemd: {
       ...systemd,
+      start,
       enable: names =>
         Promise.resolve()
           .then(() => killed(`enable ${names.join(' ')}`))
@@ -72,7 +81,8 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     commands: {
       run: async argv => {
         commands.push(argv.join(' '));
-        if (!argv.includes('systemctl')) return trial;
+        if (argv[0] === 'cp') return tree.copy(argv.at(-2) ?? '', argv.at(-1) ?? '', 0o644).then(() => ok);
+        if (!argv.includes('--root=/')) return trial;
         const [verb = '', unit = ''] = argv.slice(-2);
         if (verb !== 'enable') return { ...ok, stdout: `${systemd.stateOf(unit)}\n` };
         killed(`enable ${unit}`);
@@ -92,6 +102,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   };
   return {
     systemd,
+    units,
     tree,
     lines,
     commands,
@@ -101,43 +112,45 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     /** At an upgrade of the package. */
     migrate: (config: Config) => run(context => migrate(config, context)),
     uninstall: (dryRun?: boolean) => run(uninstall, dryRun),
-    fix: (config: Config) => run(context => applyStopOrder(config, context)),
+    fix: (config: Config) => run(context => fixStopOrder(config, context)),
+    /** At the end of a run, and when pacemaker stops. */
+    refresh: (config: Config) => run(context => refreshDropIns(config, context)),
     /** The process dies right before its change number `changes` from now on. */
     killAfter: (changes: number) => (left = changes),
     answerTrial: (answer: Partial<CommandResult>) => (trial = { ...ok, ...answer }),
     /** From here on systemd does not take what the unit's file says. */
     refuse: (unit: string) => void Object.assign(units[unit] ?? {}, { loadState: 'bad-setting' }),
     runAs: (other: Program) => (program = other),
-    /** As 0.1.0 left a node after `muster install`: it starts the daemons, and has disabled them. */
-    async installReleased() {
-      this.usePackage();
-      await systemd.disable(distribution);
-      await systemd.enable(['muster-guard.service', 'muster.service']);
-      const units = ['corosync.service', 'pcsd.service', 'pacemaker.service'];
-      const record = { schema: 'muster.install/1', complete: true, units, files: [] };
-      tree.put('/var/lib/muster/install.json', JSON.stringify(record));
-    },
     /** From here on muster is that of a package, which is unpacked. */
     usePackage() {
-      for (const path of packageFiles) tree.put(path, 'of the package');
+      tree.put(packaged.command, 'of the package');
+      for (const name of Object.keys(unitScripts)) tree.put(`${packaged.folder}/${name}`, 'of the package');
+      for (const [name, text] of Object.entries(unitTexts))
+        tree.put(`${packaged.unitFolder}/${name}`, filled(text, packaged));
       program = { form: 'executable', executable: '/usr/sbin/muster' };
     },
     /** What systemd starts at boot by itself. */
     enabledUnits: () =>
       Object.keys(units).filter(unit => tree.content.has(`${unitFolder}/multi-user.target.wants/${unit}`)),
-    record: () =>
-      JSON.parse(tree.text('/var/lib/muster/install.json') ?? 'null') as { units: string[]; complete: boolean } | null,
+    record: () => JSON.parse(tree.text('/var/lib/muster/install.json') ?? 'null') as InstallRecord | null,
     disk: () => Object.fromEntries([...tree.content].map(([path, { text }]) => [path, text])),
   };
 }
 
-/** `enable` and `disable` as links on the disk, where the drop-ins say, and `enabled` by what links are there. */
+/** `enable` and `disable` as links on the disk, where [Install] says, and `enabled` by what links are there. */
 function withLinks(systemd: FakeSystemd, tree: MemoryTree): FakeSystemd {
   const { content } = tree;
   const linksOf = (unit: string) =>
     [...content.keys()].filter(path => path.startsWith(unitFolder) && path.endsWith(`.wants/${unit}`));
+  const fileOf = (unit: string) => tree.text(`${unitFolder}/${unit}`) ?? tree.text(`${packaged.unitFolder}/${unit}`);
+  const isMissing = (unit: string) => unit in unitTexts && fileOf(unit) === undefined;
+  const setting = (key: string, unit: string) => {
+    const texts = [tree.text(`${unitFolder}/${unit}.d/50-muster.conf`), fileOf(unit)].join('\n');
+    return new RegExp(`^${key}=(.+)$`, 'm').exec(texts)?.[1]?.split(' ');
+  };
+  const withAlso = (units: readonly string[]) => units.flatMap(unit => [unit, ...(setting('Also', unit) ?? [])]);
   const stateOf = (unit: string) => {
-    const state = systemd.stateOf(unit);
+    const state = isMissing(unit) ? '' : systemd.stateOf(unit);
     if (!isLinked(unit) || (state !== 'enabled' && state !== 'disabled')) return state;
     return linksOf(unit).length > 0 ? 'enabled' : 'disabled';
   };
@@ -146,6 +159,7 @@ function withLinks(systemd: FakeSystemd, tree: MemoryTree): FakeSystemd {
     stateOf,
     unit: async name => {
       const details = await systemd.unit(name);
+      if (isMissing(name)) return { ...details, loadState: 'not-found', unitFileState: '' };
       const wantedBy = linksOf(name).map(path => path.split('/').at(-2)?.replace('.wants', '') ?? '');
       // Nothing has loaded it, so no unit knows that it is wanted by it.
       const loaded = wantedBy.filter(unit => unit !== 'muster-starts.target');
@@ -153,16 +167,16 @@ function withLinks(systemd: FakeSystemd, tree: MemoryTree): FakeSystemd {
       return { ...details, unitFileState, wantedBy: [...new Set([...details.wantedBy, ...loaded])] };
     },
     async enable(units) {
+      const refused = units.find(unit => ['', 'masked'].includes(stateOf(unit)));
+      if (refused !== undefined) throw new Error(`Unit file ${refused} is masked or does not exist.`);
       await systemd.enable(units);
-      for (const unit of units) {
-        const dropIn = tree.text(`${unitFolder}/${unit}.d/50-muster.conf`) ?? '';
-        const target = /^WantedBy=(.+)$/m.exec(dropIn)?.[1] ?? 'multi-user.target';
-        tree.put(`${unitFolder}/${target}.wants/${unit}`, '');
-      }
+      for (const unit of withAlso(units))
+        for (const target of setting('WantedBy', unit) ?? ['multi-user.target'])
+          tree.put(`${unitFolder}/${target}.wants/${unit}`, '');
     },
     async disable(units) {
       await systemd.disable(units);
-      for (const link of units.flatMap(linksOf)) content.delete(link);
+      for (const link of withAlso(units).flatMap(linksOf)) content.delete(link);
     },
   };
 }
@@ -173,22 +187,19 @@ function isLinked(unit: string): boolean {
 
 export type Machine = ReturnType<typeof machine>;
 
-/** What the next boot would do. */
-export function nextBoot({ tree }: Machine): 'as before' | 'through muster' | 'half' | 'nothing' {
-  const has = (path: string) => tree.content.has(path);
-  const boots = (unit: string) =>
-    has(`${unitFolder}/multi-user.target.wants/${unit}`) ||
-    (has(`${unitFolder}/multi-user.target.wants/muster-starts.target`) &&
-      has(`${unitFolder}/muster-starts.target`) &&
-      has(`${unitFolder}/muster-starts.target.wants/${unit}`));
-  if (boots('pacemaker.service')) return 'as before';
-  if (boots('corosync.service')) return 'half';
-  const byHand = ['/usr/local/lib/muster/muster.mjs', '/usr/local/lib/muster/node', '/usr/local/sbin/muster'];
-  // A unit below /etc wins over the package's.
-  const program = has(`${unitFolder}/muster.service`) ? byHand : packageFiles;
-  const conditions = [
-    ...(tree.text(`${unitFolder}/muster.service.d/50-enabled.conf`) ?? '').matchAll(/^ConditionPathExists=\|(.+)$/gm),
-  ];
-  const holds = conditions.length === 0 || conditions.some(([, path]) => has(path ?? ''));
-  return program.every(has) && boots('muster.service') && holds ? 'through muster' : 'nothing';
+/** Kills before the first change, then before the second, and so on. Returns how many changes a whole run makes. */
+export async function killedEverywhere(
+  prepare: () => Machine | Promise<Machine>,
+  verb: (node: Machine) => Promise<unknown>,
+  afterwards: (node: Machine, instant: number) => Promise<void>,
+): Promise<number> {
+  for (let instant = 0; ; instant++) {
+    const node = await prepare();
+    node.killAfter(instant);
+    const failure = await verb(node).then(() => undefined, messageOf);
+    node.killAfter(Infinity);
+    if (failure === undefined) return instant;
+    if (!failure.includes('killed before')) throw new Error(failure);
+    await afterwards(node, instant);
+  }
 }

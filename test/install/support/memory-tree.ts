@@ -9,6 +9,8 @@ interface MemoryFile {
 
 export interface MemoryTree extends Files {
   readonly content: Map<string, MemoryFile>;
+  /** Paths of `content` that are links to nothing. */
+  readonly dangling: Set<string>;
   text(path: string): string | undefined;
   put(path: string, text: string, mode?: number): void;
 }
@@ -20,12 +22,14 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
       onChange(what);
       apply();
     });
-  const get = (path: string) => Promise.resolve(content.get(path));
+  const dangling = new Set<string>();
+  const get = (path: string) => Promise.resolve(dangling.has(path) ? undefined : content.get(path));
   const unexpected = () => {
     throw new Error('not expected here');
   };
   return {
     content,
+    dangling,
     text: path => content.get(path)?.text,
     put: (path, text, mode = 0o644) => void content.set(path, { text, mode }),
     digest: async path => {
@@ -51,7 +55,11 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
       );
       return Promise.resolve(names.length === 0 ? undefined : [...new Set(names)]);
     },
-    entry: unexpected,
+    entry: path => {
+      const file = content.get(path);
+      const plain = { type: 'file', owner: 0, target: undefined, modifiedAt: 0, changedAt: 0 } as const;
+      return Promise.resolve(file && { ...plain, mode: file.mode });
+    },
     watch: unexpected,
     space: () => Promise.resolve(undefined),
     watchMounts: unexpected,

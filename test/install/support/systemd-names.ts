@@ -7,11 +7,12 @@ const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** Known to systemd 239-61 of RHEL 8, the oldest supported one. */
 export const directives = words(`
-  After Before BindReadOnlyPaths CapabilityBoundingSet ConditionKernelCommandLine ConditionPathExists Conflicts Description DeviceAllow
+  After Also Before BindReadOnlyPaths BindsTo CapabilityBoundingSet ConditionKernelCommandLine ConditionPathExists Conflicts DefaultDependencies
+  Description DeviceAllow
   DevicePolicy Documentation Environment EnvironmentFile ExecCondition ExecReload ExecStart ExecStartPost ExecStartPre ExecStop ExecStopPost IPAddressDeny
   IgnoreOnIsolate IgnoreSIGPIPE KeyringMode KillMode KillSignal LimitMEMLOCK LockPersonality LogLevelMax MemoryDenyWriteExecute NoNewPrivileges NotifyAccess
   OnFailure PartOf PrivateDevices PrivateMounts PrivateNetwork PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules
-  ProtectKernelTunables ProtectSystem ReadWritePaths RefuseManualStart RemainAfterExit RequiredBy RequiresMountsFor Restart
+  ProtectKernelTunables ProtectSystem ReadWritePaths RefuseManualStart RemainAfterExit RequiredBy Requires Requisite RequiresMountsFor Restart
   RestartPreventExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID RuntimeDirectory
   RuntimeDirectoryPreserve RuntimeMaxSec StandardOutput StartLimitIntervalSec StateDirectory StopWhenUnneeded SuccessExitStatus
   SyslogIdentifier SystemCallArchitectures SystemCallErrorNumber SystemCallFilter TimeoutStartSec TimeoutStopSec Type User WantedBy Wants
@@ -32,7 +33,7 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
 };
 
 /** These are no directives, but answers of `systemctl show`. */
-export const properties = ['ActiveState', 'ExecMainStatus', 'Result'];
+export const properties = ['ActiveState', 'ExecMainStatus', 'InvocationID', 'Job', 'MainPID', 'Result'];
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so there are no newer ones. */
 export const commands: Readonly<Record<string, readonly string[]>> = {
@@ -43,8 +44,9 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   `),
   systemctl: words(`
     cat daemon-reload disable edit emergency enable is-active is-enabled is-system-running isolate kill list-dependencies list-jobs mask
-    reenable rescue reset-failed restart show start status stop unmask
-    -p -s --after --before --full --job-mode --kill-who --no-block --now --property --reverse --root --runtime --signal --user --value --version
+    reenable rescue reset-failed restart show start status stop try-restart unmask
+    -p -s --after --before --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
+    --signal --user --value --version
   `),
   'systemd-analyze': words('security verify'),
   'systemd-cat': words('--identifier --priority'),

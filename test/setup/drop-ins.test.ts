@@ -1,0 +1,169 @@
+import { describe, expect, test } from 'vitest';
+import { generatedDropIn } from '../../src/boot/units.ts';
+import { cibPath } from '../../src/cluster/cib.ts';
+import { look } from '../../src/findings/node-facts.ts';
+import { writtenStopOrder } from '../../src/findings/stop-order.ts';
+import { dropInsOf, hasDropIns } from '../../src/setup/drop-ins.ts';
+import { cib, primitive } from '../findings/support/cib.ts';
+import { fakeSystemd, type FakeUnit } from '../findings/support/fake-systemd.ts';
+import { config, files, node } from '../findings/support/node.ts';
+import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from '../install/support/earlier.ts';
+import { distribution, killedEverywhere, machine, unitFolder } from '../install/support/machine.ts';
+
+const usual: FakeUnit = { after: ['basic.target'] };
+const storage = config('prerequisites: { store: { unit: store } }');
+const stopOrder = generatedDropIn('muster-stop-order.target');
+
+/** By unit, the settings of each drop-in that needs a file. */
+async function written(file: string, units: Record<string, FakeUnit> = {}): Promise<Record<string, string>> {
+  const dropIns = await dropInsOf(look(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }));
+  const filled = dropIns.filter(({ lines }) => lines.length > 0);
+  return Object.fromEntries(
+    filled.map(({ unit, lines }) => [unit, lines.slice(1).join(' ').replaceAll('.service', '')]),
+  );
+}
+
+test('the usual services need no drop-in', async () => {
+  expect(await written('services: [corosync, corosync-qdevice, pacemaker, pcsd]', { 'pcsd.service': usual })).toEqual(
+    {},
+  );
+});
+
+test('the gate stands before no unit of the early boot, and before none that muster comes after', async () => {
+  const units = {
+    'multipathd.service': { before: ['local-fs.target'] },
+    'first.service': { ...usual, before: ['muster.service'] },
+    'dlm.service': usual,
+    'agent.service': usual,
+  };
+  const file = 'services: [multipathd, first, corosync, dlm, pacemaker, { unit: agent, evenIfHeld: true }]';
+  expect(await written(file, units)).toEqual({ 'muster-gate.service': 'Before=dlm' });
+});
+
+describe('later services', () => {
+  const file = 'services: [corosync, pacemaker, a, b, c]';
+  const plain = { 'a.service': usual, 'b.service': usual, 'c.service': usual };
+
+  test('stop in reverse order, and before pacemaker', async () => {
+    expect(await written(file, plain)).toEqual({
+      'muster-gate.service': 'Before=a Before=b Before=c',
+      'a.service': 'After=pacemaker',
+      'b.service': 'After=pacemaker After=a',
+      'c.service': 'After=pacemaker After=a After=b',
+    });
+  });
+
+  test('make no cycle with a unit that comes before corosync', async () => {
+    const found = await written(file, { ...plain, 'b.service': { ...usual, before: ['corosync.service'] } });
+    expect([found['a.service'], found['b.service']]).toEqual(['After=pacemaker', undefined]);
+  });
+
+  test('make no cycle together: a comes after c, and b after a', async () => {
+    expect(await written(file, { ...plain, 'c.service': { ...usual, before: ['a.service'] } })).toMatchObject({
+      'b.service': 'After=pacemaker After=a',
+      'c.service': 'After=pacemaker',
+    });
+  });
+
+  test('come after corosync on a node without pacemaker', async () => {
+    expect(await written('services: [corosync, a]', plain)).toMatchObject({ 'a.service': 'After=corosync' });
+  });
+});
+
+test.each([
+  ['fallback: start', undefined],
+  ['fallback: hold', 'always'],
+  ['rejoin: { afterUncleanShutdown: hold }', 'crash'],
+  ['rejoin: { maxUncleanBoots: 2 }', 'loop'],
+  ['fallback: hold\nrejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 2 }', 'always crash loop'],
+])('the fallback learns of %j', async (file, holds) => {
+  expect((await written(file))['muster-fallback.service']).toBe(holds && `Environment="MUSTER_HOLDS=${holds}"`);
+});
+
+describe('a refresh', () => {
+  test('drops a unit that has become a resource, and reloads only after a change', async () => {
+    const one = machine();
+    await one.install(storage);
+    expect(await one.refresh(storage)).toEqual([]);
+    one.tree.put(cibPath, cib(primitive('store', 'systemd:store')));
+    expect(await one.refresh(storage)).toEqual([`remove ${stopOrder}`, 'reload the unit files of systemd']);
+  });
+
+  test('leaves a file of the same name that muster has not written', async () => {
+    const one = machine();
+    one.tree.put(generatedDropIn('sshd.service'), '[Unit]\n');
+    expect(await one.refresh(config())).toEqual([]);
+  });
+
+  test.each([
+    ['active', ['start muster-stop-order.service']],
+    ['inactive', []],
+  ] as const)('puts the order in force only for a pacemaker that runs: %s', async (activeState, starts) => {
+    const one = machine({ 'pacemaker.service': { activeState } });
+    await one.refresh(storage);
+    expect(one.systemd.calls.filter(call => call.startsWith('start'))).toEqual(starts);
+  });
+});
+
+describe('plan --fix on a node without muster install', () => {
+  test('writes the stop order and its units, once, and uninstall takes them away', async () => {
+    const one = machine();
+    const before = one.disk();
+    expect(await one.fix(storage)).toEqual([
+      `write ${unitFolder}/muster-stop-order.target (a unit of muster)`,
+      `write ${unitFolder}/muster-stop-order.service (a unit of muster)`,
+      'enable muster-stop-order.service',
+      `write ${stopOrder} (the stop order)`,
+      'reload the unit files of systemd',
+    ]);
+    expect(await one.fix(storage)).toEqual([]);
+    expect([one.enabledUnits(), await hasDropIns(one.tree)]).toEqual([distribution, true]);
+    await one.uninstall();
+    expect(one.disk()).toEqual(before);
+  });
+
+  test('uses the units of a package, and an upgrade does not install muster then', async () => {
+    const one = machine();
+    one.usePackage();
+    expect((await one.fix(storage))[0]).toBe('enable muster-stop-order.service');
+    expect([await one.migrate(storage), one.enabledUnits()]).toEqual([[], distribution]);
+  });
+
+  test('changes nothing if nothing has to stop later', async () => {
+    const one = machine();
+    expect([await one.fix(config()), one.changes, await hasDropIns(one.tree)]).toEqual([[], [], false]);
+  });
+
+  test('leaves no other drop-in that uninstall overlooks', async () => {
+    const one = machine();
+    await one.fix(config('fallback: hold'));
+    expect(tracesOfMuster(one)).toHaveLength(1);
+    await one.uninstall();
+    expect(tracesOfMuster(one)).toEqual([]);
+  });
+
+  test('is finished by a second run if it was killed', async () => {
+    const instants = await killedEverywhere(
+      machine,
+      one => one.fix(storage),
+      async one => {
+        await one.fix(storage);
+        expect([await writtenStopOrder(one.tree), await hasDropIns(one.tree)]).toEqual([['store.service'], true]);
+        await one.uninstall();
+        expect(tracesOfMuster(one)).toEqual([]);
+      },
+    );
+    expect(instants).toBeGreaterThan(5);
+  });
+
+  test('replaces the stop order of an earlier muster, which would go stale', async () => {
+    const earlier = nodeOf020('a package');
+    const one = machine();
+    one.tree.put(earlierStopOrder, earlier.tree.text(earlierStopOrder) ?? '');
+    const recorded = earlier.record()?.files.filter(({ path }) => path === earlierStopOrder) ?? [];
+    changeRecord(one, { schema: 'muster.install/1', complete: true, units: [], files: recorded });
+    expect(await one.fix(storage)).toContain(`remove ${earlierStopOrder}`);
+    expect(one.changes.indexOf(`write ${stopOrder}`)).toBeLessThan(one.changes.indexOf(`remove ${earlierStopOrder}`));
+    expect(JSON.stringify(one.record())).not.toContain(earlierStopOrder);
+  });
+});

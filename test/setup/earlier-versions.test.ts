@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { onlyStartsDaemon } from '../../src/setup/earlier-versions.ts';
+import { earlierStopOrder, nodeOf020, siteFile } from '../install/support/earlier.ts';
+import { unitFolder } from '../install/support/machine.ts';
+import { memoryTree } from '../install/support/memory-tree.ts';
+
+const vendor = '/usr/lib/systemd/system';
+const ofPacemaker = '[Timer]\nUnit=pacemaker.service\n';
+
+test.each<[string, Record<string, string>, boolean]>([
+  ['pacemaker.timer', { [`${unitFolder}/pacemaker.timer`]: '[Timer]\nOnBootSec=60\n' }, true],
+  ['pacemaker.timer', { [`${unitFolder}/pacemaker.timer`]: '[Timer]\nUnit=check.service\n' }, false],
+  ['ring.path', { [`${vendor}/ring.path`]: '[Path]\n Unit = corosync.service\n' }, true],
+  ['remote.socket', { [`${unitFolder}/remote.socket`]: '[Socket]\nService=pacemaker_remote.service\n' }, true],
+  ['late@60.timer', { [`${unitFolder}/late@.timer`]: ofPacemaker }, true],
+  ['late.timer', { [`${vendor}/late.timer`]: '[Timer]\n', [`${unitFolder}/late.timer.d/a.conf`]: ofPacemaker }, true],
+  ['late.timer', { [`${vendor}/late.timer`]: '[Timer]\n', [`${unitFolder}/late.timer.d/a.bak`]: ofPacemaker }, false],
+  ['late.timer', { [`${vendor}/late.timer`]: ofPacemaker, [`${unitFolder}/late.timer`]: '[Timer]\n' }, false],
+  ['late.timer', { [`${unitFolder}/late.timer`]: '[Timer]\n#Unit=pacemaker.service\n' }, false],
+  ['pacemaker.service', {}, false],
+])('%s with %j only starts a daemon: %s', async (unit, files, expected) => {
+  const tree = memoryTree();
+  for (const [path, text] of Object.entries(files)) tree.put(path, text);
+  expect(await onlyStartsDaemon(unit, tree)).toBe(expected);
+});
+
+test('an edited drop-in stays at each later run, unless it redirects systemctl enable', async () => {
+  const node = nodeOf020('a package');
+  const [redirecting, ofSbd] = [
+    `${unitFolder}/pacemaker.service.d/50-muster.conf`,
+    `${unitFolder}/sbd.service.d/50-muster.conf`,
+  ];
+  for (const path of [redirecting, ofSbd, earlierStopOrder])
+    node.tree.put(path, `${node.tree.text(path) ?? ''}# ours\n`);
+  expect(await node.migrate(siteFile)).toContain(`remove ${redirecting}, although it was edited`);
+  await node.install(siteFile);
+  await node.fix(siteFile);
+  expect(await node.uninstall()).toContain(`keep ${earlierStopOrder}, because it was edited`);
+  expect([redirecting, ofSbd, earlierStopOrder].map(path => node.tree.content.has(path))).toEqual([false, true, true]);
+});
+
+test('a drop-in of somebody else with the same name stays', async () => {
+  const node = nodeOf020('a package');
+  const path = `${unitFolder}/sshd.service.d/50-muster.conf`;
+  node.tree.put(path, '[Unit]\nBefore=muster.service\n');
+  await node.install(siteFile);
+  await node.uninstall();
+  expect(node.tree.content.has(path)).toBe(true);
+});

@@ -1,0 +1,74 @@
+/** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
+import { expect, test } from 'vitest';
+import { writtenStopOrder } from '../../src/findings/stop-order.ts';
+import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, siteFile } from '../install/support/earlier.ts';
+import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from '../install/support/machine.ts';
+import { nextBoot } from '../install/support/next-boot.ts';
+
+test.each([
+  ['0.1.0', nodeOf010, ['storage.service']],
+  ['0.2.0', nodeOf020, ['storage.service', 'sapinit.service']],
+])('the stop order of %s is carried over without a running systemd, and is never missing', async (_, nodeOf, units) => {
+  const node = nodeOf('a package');
+  await node.migrate(siteFile);
+  expect([await writtenStopOrder(node.tree), node.tree.text(earlierStopOrder)]).toEqual([units, undefined]);
+  expect(node.systemd.calls.filter(call => !call.startsWith('enable '))).toEqual([]);
+  expect(node.commands.filter(command => !command.includes('systemctl --root=/ '))).toEqual([]);
+  await killedEverywhere(
+    () => nodeOf('a package'),
+    one => one.migrate(siteFile),
+    async one => {
+      if (one.tree.text(earlierStopOrder) !== undefined) return;
+      expect([await writtenStopOrder(one.tree), one.systemd.stateOf('muster-stop-order.service')]).toEqual([
+        units,
+        'enabled',
+      ]);
+    },
+  );
+});
+
+test('a node that the guard holds stays out from the first boot on', async () => {
+  const node = nodeOf020('a package');
+  await node.migrate(siteFile);
+  expect(node.tree.text(`${unitFolder}/muster-fallback.service.d/60-muster.conf`)).toContain('MUSTER_HOLDS=loop');
+});
+
+test('after the upgrade and its refresh, nothing is left to do', async () => {
+  const node = nodeOf020('a package');
+  await node.migrate(siteFile);
+  await node.refresh(siteFile);
+  expect(await node.migrate(siteFile)).toEqual([]);
+  expect(await node.install(siteFile)).toEqual(['nothing to do, because muster is installed']);
+});
+
+test.each([true, false])(
+  'a cluster that was disabled after the upgrade stays so; record complete: %s',
+  async complete => {
+    const node = nodeOf010('a package');
+    await node.migrate(siteFile);
+    changeRecord(node, { complete });
+    await node.systemd.disable(stack);
+    expect(await node.migrate(siteFile)).toEqual([]);
+    expect([nextBoot(node), node.record()?.complete]).toEqual(['nothing', true]);
+  },
+);
+
+test('a node that does not start by muster is left alone', async () => {
+  const never = machine();
+  const enabledByHand = machine();
+  enabledByHand.usePackage();
+  await enabledByHand.systemd.enable(['muster.service']);
+  const switchedOff = nodeOf020('a package');
+  await switchedOff.systemd.disable(['muster.service']);
+  for (const node of [never, enabledByHand, switchedOff])
+    expect([await node.migrate(siteFile), node.changes]).toEqual([[], []]);
+  expect(never.enabledUnits()).toEqual(distribution);
+});
+
+test('pcs has enabled the daemons past 0.1.0: from the upgrade on they wait for muster', async () => {
+  const node = nodeOf010('a package');
+  await node.systemd.enable(stack);
+  expect(nextBoot(node)).toBe('as before');
+  await node.migrate(siteFile);
+  expect([node.enabledUnits(), nextBoot(node)]).toEqual([installed, 'through muster']);
+});
