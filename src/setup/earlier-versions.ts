@@ -3,6 +3,7 @@
  * into a target that no boot reaches. Both disabled other units that pull the daemons in.
  */
 import { bootLink, earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
+import { bootUnit } from '../boot/units.ts';
 import { agentDepsTarget, clusterDaemons, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';
@@ -32,6 +33,14 @@ export async function isOfEarlierVersion(record: InstallRecord, files: Files): P
   if (!record.complete || (await hasStartsTarget(files))) return true;
   const mark = await files.read(enabledMark);
   return mark === undefined || mark.includes('ConditionPathExists=');
+}
+
+/** True if the boot unit is an administrator's copy of an earlier one, which `muster install` does not replace. */
+export async function keepsEarlierSandbox(record: InstallRecord, files: Files): Promise<boolean> {
+  const path = `${unitFolder}/${bootUnit}`;
+  if (!(await files.read(path))?.includes('BindReadOnlyPaths=/:/run/muster/view')) return false;
+  const known = record.files.find(file => file.path === path);
+  return known === undefined || (await planRemoval(files, known)).kept === true;
 }
 
 /** The units of the earlier stop order. */

@@ -94,6 +94,22 @@ const pcsdRuby = nodeFile(
   '[Unit]\nWants=pcsd-ruby.service\n',
 );
 
+/** An earlier boot unit hid /home, /tmp and devices, and its program looked past that. This program does not. */
+export const withoutNamespace = nodeFile(
+  `${byHand.unitFolder}/${bootUnit}.d/40-sandbox.conf`,
+  `your copy of an earlier ${bootUnit} hides no files from muster`,
+  `[Service]
+ProtectSystem=no
+ProtectHome=no
+PrivateTmp=no
+PrivateDevices=no
+ProtectProc=default
+ProtectHostname=no
+ProtectKernelLogs=no
+BindReadOnlyPaths=
+`,
+);
+
 export const enabledMarkFile = nodeFile(
   enabledMark,
   'muster starts the cluster as long as it is enabled',
@@ -107,7 +123,7 @@ export function isWrittenByMuster(text: string | undefined): boolean {
 
 /** Adds the files of the node that a lost record has named. Otherwise they would be kept as somebody else's. */
 export async function withUnrecorded(record: InstallRecord, files: Files): Promise<InstallRecord> {
-  const paths = [presets, needrestart, pcsdRuby, enabledMarkFile].map(({ path }) => path);
+  const paths = [presets, needrestart, pcsdRuby, withoutNamespace, enabledMarkFile].map(({ path }) => path);
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
   const found = await collect(unknown, async (path): Promise<FileRecord[]> => {
     const there = isWrittenByMuster(await files.read(path)) ? await files.digest(path) : undefined;

@@ -8,8 +8,8 @@ import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../c
 import type { Config } from '../config/config.ts';
 import { collect } from '../findings/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
-import { onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
-import { enabledMarkFile, nodeFiles, unitsToEnable } from './files.ts';
+import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
+import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';
 import { planFile, stepsOf, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
 import { unitStep, type UnitFiles } from './unit-files.ts';
 
@@ -44,7 +44,10 @@ export async function planTakeover(
   const ownUnits = await collect(unitsToEnable, async unit =>
     (await unitFiles.stateOf(unit)) === 'enabled' ? [] : [unit],
   );
-  const written = await Promise.all(nodeFiles(config).map(file => planFile(files, file, record)));
+  const forEarlierUnit = (await keepsEarlierSandbox(record, files)) ? [withoutNamespace] : [];
+  const written = await Promise.all(
+    [...nodeFiles(config), ...forEarlierUnit].map(file => planFile(files, file, record)),
+  );
   const mark = isLastUsable || !isFirst ? [await planFile(files, enabledMarkFile, record)] : [];
   const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
   const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));

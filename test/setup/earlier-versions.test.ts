@@ -47,3 +47,18 @@ test('a drop-in of somebody else with the same name stays', async () => {
   await node.uninstall();
   expect(node.tree.content.has(path)).toBe(true);
 });
+
+test('an edited boot unit of an earlier version loses its namespace, for as long as it stays', async () => {
+  const [unit, dropIn] = [`${unitFolder}/muster.service`, `${unitFolder}/muster.service.d/40-sandbox.conf`];
+  const untouched = nodeOf020('by hand');
+  await untouched.install(siteFile);
+  expect(untouched.tree.content.has(dropIn)).toBe(false);
+
+  const edited = nodeOf020('by hand');
+  edited.tree.put(unit, `${edited.tree.text(unit) ?? ''}# ours\n`);
+  await edited.install(siteFile);
+  expect(edited.tree.text(dropIn)).toContain('ProtectHome=no');
+  edited.tree.content.delete(unit);
+  await edited.install(siteFile);
+  expect(edited.tree.content.has(dropIn)).toBe(false);
+});
