@@ -1,7 +1,7 @@
 /** The virtual systemd of rehearsals, with what only tests need: unit files, all dependencies and a slow bus. */
 import type { Milliseconds } from '../../src/lib/duration.ts';
 import type { VirtualClock } from '../../src/rehearsal/virtual/clock.ts';
-import { VirtualManager, type Transaction, type VirtualJob } from '../../src/rehearsal/virtual/jobs.ts';
+import { VirtualManager, type JobType, type Transaction, type VirtualJob } from '../../src/rehearsal/virtual/jobs.ts';
 import * as plain from '../../src/rehearsal/virtual/systemd.ts';
 import type { Death, LiveUnit } from '../../src/rehearsal/virtual/unit.ts';
 import { SystemdError, type JobRequest, type Refusal } from '../../src/systemd/systemd.ts';
@@ -15,6 +15,8 @@ export interface VirtualSystemd extends plain.VirtualSystemd {
   erase(unit: string): void;
   daemonReload(): void;
   kill(unit: string, death: Death): void;
+  /** `systemctl try-restart`, which leaves a unit that is down alone, and all that is part of it. */
+  tryRestart(unit: string): void;
   /** The bus starts the owner of an activatable name for whoever calls it. */
   readonly names: plain.VirtualSystemd['names'] & { makeActivatable(name: string): void };
   delaySignals(delay: Milliseconds): void;
@@ -86,6 +88,9 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
       systemd.appear(name);
     },
     kill: (name, death) => manager.known(name).die(death),
+    tryRestart(name) {
+      if (!manager.known(name).isDown) throw new Error('the virtual systemd cannot restart a running unit');
+    },
     names: { ...systemd.names, makeActivatable: name => void activatable.add(name) },
     loseBus() {
       bus.losses += 1;
@@ -138,11 +143,14 @@ class FullManager extends VirtualManager {
     super.finish(job, result);
   }
 
+  override requestAlone(type: JobType, unit: FullUnit): Refusal | undefined {
+    const refused = refusalByHand(type, unit) ?? (type === 'start' ? unit.loadProblem : undefined);
+    return refused ?? super.requestAlone(type, unit);
+  }
+
   protected override plan(transaction: Transaction & { readonly anchor: FullUnit }): Refusal | undefined {
-    const { name, refuseManualStart } = transaction.anchor.file;
-    const message = `Operation refused, unit ${name} may be requested by dependency only (it is configured to refuse manual start/stop).`;
-    if (transaction.type === 'start' && refuseManualStart) return { error: 'OnlyByDependency', message };
-    return super.plan(transaction) ?? (isCyclic([...transaction.jobs.keys()]) ? cyclic : undefined);
+    const refused = refusalByHand(transaction.type, transaction.anchor) ?? super.plan(transaction);
+    return refused ?? (isCyclic([...transaction.jobs.keys()]) ? cyclic : undefined);
   }
 
   protected override addStart(unit: FullUnit, transaction: Transaction): Refusal | undefined {
@@ -167,6 +175,12 @@ class FullManager extends VirtualManager {
     if (needed.some(name => this.find(name)?.activeState !== 'active')) this.finish(job, 'dependency');
     else super.begin(job);
   }
+}
+
+function refusalByHand(type: JobType, { file }: FullUnit): Refusal | undefined {
+  const message = `Operation refused, unit ${file.name} may be requested by dependency only (it is configured to refuse manual start/stop).`;
+  const refuses = type === 'start' ? file.refuseManualStart : file.refuseManualStop;
+  return refuses ? { error: 'OnlyByDependency', message } : undefined;
 }
 
 const cyclic: Refusal = {

@@ -32,10 +32,12 @@ export interface VirtualUnit extends Omit<plain.VirtualUnit, 'initially' | 'star
   readonly before?: readonly string[];
   readonly requisite?: readonly string[];
   readonly bindsTo?: readonly string[];
+  readonly partOf?: readonly string[];
   readonly conflicts?: readonly string[];
   readonly upheldBy?: readonly string[];
   readonly triggeredBy?: readonly string[];
   readonly refuseManualStart?: boolean;
+  readonly refuseManualStop?: boolean;
   readonly dropInPaths?: readonly string[];
   readonly execStartPre?: readonly (readonly string[])[];
   readonly jobTimeout?: Milliseconds;
@@ -98,12 +100,16 @@ export class FullUnit extends plain.LiveUnit {
     return super.needs(other) || (this.file.requisite?.includes(other.file.name) ?? false);
   }
 
+  override stopsWith(other: FullUnit): boolean {
+    return super.stopsWith(other) || (this.file.partOf?.includes(other.file.name) ?? false);
+  }
+
   override isAfter(other: FullUnit): boolean {
     return super.isAfter(other) || (other.file.before?.includes(this.file.name) ?? false);
   }
 
   override refersTo({ file: { name, aliases = [] } }: FullUnit): boolean {
-    const keys = ['requires', 'requisite', 'wants', 'bindsTo', 'after', 'before', 'conflicts'] as const;
+    const keys = ['requires', 'requisite', 'wants', 'bindsTo', 'partOf', 'after', 'before', 'conflicts'] as const;
     return keys.some(key => this.file[key]?.some(named => named === name || aliases.includes(named)));
   }
 

@@ -1,5 +1,6 @@
 import { describe } from 'vitest';
 import { describeExpectedStarts } from './expected-start-contract.ts';
+import { describeGate } from './gate-contract.ts';
 import { describeNames } from './name-contract.ts';
 import { describeReading } from './read-contract.ts';
 import { describeRestarts } from './restart-contract.ts';
@@ -18,6 +19,7 @@ export function describeSystemd(name: string, open: () => Promise<World>): void 
     describeExpectedStarts(open);
     describeStartsTogether(open);
     describeStandingAgainst(open);
+    describeGate(open);
     describeRestarts(open);
     describeWatches(open);
     describeReading(open);

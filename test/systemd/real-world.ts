@@ -60,6 +60,9 @@ export async function openRealWorld(
     async administratorStops(unit) {
       await manager.systemctlChecked('stop', '--no-block', unit);
     },
+    async administratorTriesRestart(unit) {
+      await manager.systemctlChecked('try-restart', unit);
+    },
     async shutDown() {
       await manager.systemctlChecked('start', '--no-block', '--job-mode=replace-irreversibly', 'exit.target');
     },

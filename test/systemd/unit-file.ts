@@ -24,10 +24,12 @@ function unitSection(unit: VirtualUnit): string[] {
     ...dependencies('Requisite', unit.requisite),
     ...dependencies('Wants', unit.wants),
     ...dependencies('BindsTo', unit.bindsTo),
+    ...dependencies('PartOf', unit.partOf),
     ...dependencies('Conflicts', unit.conflicts),
     ...(ends.includes('condition-unmet') ? ['ConditionPathExists=/nonexistent'] : []),
     ...(ends.includes('assert-unmet') ? ['AssertPathExists=/nonexistent'] : []),
     ...(unit.refuseManualStart ? ['RefuseManualStart=yes'] : []),
+    ...(unit.refuseManualStop ? ['RefuseManualStop=yes'] : []),
     ...(unit.jobTimeout ? [`JobTimeoutSec=${seconds(unit.jobTimeout)}`] : []),
     ...(unit.description ? [`Description=${unit.description}`] : []),
     unit.startLimit

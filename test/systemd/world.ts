@@ -15,6 +15,7 @@ export interface World {
   daemonReexec(): Promise<void>;
   administratorStarts(unit: string): Promise<void>;
   administratorStops(unit: string): Promise<void>;
+  administratorTriesRestart(unit: string): Promise<void>;
   /** The system begins to go down. */
   shutDown(): Promise<void>;
   /** Kills the main process with SIGKILL. */

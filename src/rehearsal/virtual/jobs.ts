@@ -5,7 +5,13 @@ import type { VirtualClock } from './clock.ts';
 import { LiveUnit, type VirtualUnit } from './unit.ts';
 
 export type JobType = 'start' | 'stop';
-export type VirtualJob = { readonly id: number; readonly type: JobType; readonly unit: LiveUnit; isRunning?: true };
+export interface VirtualJob {
+  readonly id: number;
+  readonly type: JobType;
+  readonly unit: LiveUnit;
+  readonly ignoresOrder?: boolean;
+  isRunning?: true;
+}
 
 /** A request, and the jobs that it means. */
 export interface Transaction {
@@ -74,7 +80,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
-  /** Replaces the job of one unit, and leaves the jobs of all others as they are. */
+  /** Replaces the job of one unit, and leaves the jobs of all others as they are. Such a stop waits for nothing. */
   requestAlone(type: JobType, unit: LiveUnit): Refusal | undefined {
     const queued = this.queue.get(unit);
     if (queued?.type === type) return undefined;
@@ -82,7 +88,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
       this.queue.delete(unit);
       this.emit('removed', queued.id, 'canceled');
     }
-    this.enqueue({ id: ++this.#lastId, type, unit });
+    this.enqueue({ id: ++this.#lastId, type, unit, ignoresOrder: type === 'stop' });
     this.#pump();
     return undefined;
   }
@@ -92,7 +98,8 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
   }
 
   /** What a job waits for. */
-  blockers({ unit, type }: VirtualJob): VirtualJob[] {
+  blockers({ unit, type, ignoresOrder }: VirtualJob): VirtualJob[] {
+    if (ignoresOrder) return [];
     const isAhead = (other: VirtualJob) =>
       (type === 'start' && unit.isAfter(other.unit)) || (other.type === 'stop' && other.unit.isAfter(unit));
     return [...this.queue.values()].filter(other => other.unit !== unit && isAhead(other));
@@ -132,7 +139,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     const addStop = (unit: LiveUnit): void => {
       jobs.set(unit, 'stop');
       for (const other of this.all)
-        if (other.needs(unit) && (!other.isDown || other.job) && !jobs.has(other)) addStop(other);
+        if (other.stopsWith(unit) && (!other.isDown || other.job) && !jobs.has(other)) addStop(other);
     };
     addStop(anchor);
     return undefined;

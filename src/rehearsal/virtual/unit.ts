@@ -87,6 +87,10 @@ export class LiveUnit {
     return this.script.requires?.includes(script.name) ?? false;
   }
 
+  stopsWith(other: LiveUnit): boolean {
+    return this.needs(other);
+  }
+
   isAfter({ script }: LiveUnit): boolean {
     return this.script.after?.includes(script.name) ?? false;
   }
