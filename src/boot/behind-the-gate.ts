@@ -63,7 +63,8 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
     [...wants, ...requires, ...bindsTo].filter(unit => inQueue.has(unit));
   const ownDaemons = clusterDaemons.filter(unit => own.has(unit));
   const withDaemons = await reach(ownDaemons, factsOf, pulledIn);
-  const afterLater = new Set(inStartOrder(graph, laterUnits).map(({ unit }) => unit));
+  const withLater = [...pullingLater].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
+  const late = new Set([...withLater, ...inStartOrder(graph, withLater).map(({ unit }) => unit)]);
 
   const roleOf = ({ name, requisite }: UnitFacts): Role => {
     if (own.has(name)) return 'own';
@@ -80,7 +81,7 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
       unit,
       jobId: id,
       role: roleOf(facts),
-      isLate: !own.has(unit) && (afterLater.has(unit) || pullingLater.has(unit)),
+      isLate: !own.has(unit) && late.has(unit),
       comesWithDaemon: withDaemons.has(unit) && !ownDaemons.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other)),

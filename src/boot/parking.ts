@@ -32,7 +32,19 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
     else await systemd.cancel(jobId);
   }
   for (const jobId of cancelLast) await systemd.cancel(jobId);
+  await stopsEnded(units, ports);
   return listed;
+}
+
+/** Even the stop of an inactive unit is a job. Until a busy systemd has run it, it refuses a start of that unit. */
+async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
+  const states = await systemd.list(units.map(({ unit }) => unit));
+  const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
+  for (const { name } of stopping) {
+    const job = await systemd.follow(name);
+    // Somebody may have requested a start meanwhile, which waits for the gate.
+    if (stopping.some(state => state.job?.id === job.id)) await job.ended;
+  }
 }
 
 /** The request is on its way to systemd when this returns its promise. */

@@ -18,8 +18,8 @@ export function signsOfLife(call: Call, ports: Ports): Disposable {
 }
 
 /** A run that could not reach systemd has decided nothing, so it leaves the cluster to the fallback. */
-export function giveLastSign({ atBoot, system }: Call, { exitCode, culprit }: RunResult): void {
-  if (atBoot && culprit !== 'systemd') system.giveSign(exitCode === goesOnStatus ? 'again' : 'ended');
+export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }: RunResult): void {
+  if (atBoot && !lostSystemd) system.giveSign(exitCode === goesOnStatus ? 'again' : 'ended');
 }
 
 /**

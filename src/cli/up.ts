@@ -131,7 +131,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
     },
   }).finally(() => over.abort(new Error('the run is over')));
-  const { outcome, reason, advice, exitCode, culprit } = result;
+  const { outcome, reason, advice, exitCode, lostSystemd } = result;
   living[Symbol.dispose]();
   giveLastSign(call, result);
   await Promise.all([progress.close(), status?.close(), stateFile?.close()]);
@@ -141,7 +141,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   if (call.atBoot && needsSomebody.has(outcome))
     await system.tellConsole(`muster: ${outcome}: ${reason}; to do: ${advice}`);
   if (!dryRun) await keep(call, report, file);
-  if (!dryRun && outcome !== 'interrupted' && culprit !== 'systemd') await refreshAfterRun(call, ports);
+  if (!dryRun && outcome !== 'interrupted' && !lostSystemd) await refreshAfterRun(call, ports);
   // If a run by hand has started the cluster and failed, muster.service must not try again: an administrator decides.
   const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
   if (!dryRun && !call.atBoot && needsSomebody.has(outcome) && hasStarted) await endBootRun(ports).catch(() => false);

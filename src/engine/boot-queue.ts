@@ -3,7 +3,7 @@
  * prerequisites are met, and parks them if that takes longer.
  */
 import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../boot/behind-the-gate.ts';
-import type { ParkedUnit } from '../boot/parked-list.ts';
+import { readParked, type ParkedUnit } from '../boot/parked-list.ts';
 import { leaveQueue, openGate, park, unpark } from '../boot/parking.ts';
 import { gateUnit } from '../boot/units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
@@ -11,7 +11,7 @@ import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/words.ts';
-import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { isUp, startersOf, SystemdError } from '../systemd/systemd.ts';
 import { isBoot, isGateShut, isRestarted, stackOf, Wakeup, type RunContext } from './context.ts';
 
 /** Most prerequisites come within this time, and the boot then keeps all its jobs. */
@@ -22,8 +22,8 @@ const lookEvery: Milliseconds = 500;
 export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
-  /** The units that have stood behind the gate in this run. */
-  readonly #seen = new Map<string, QueuedUnit>();
+  /** The site's units that have stood behind the gate or on the list in this run. */
+  readonly #seen = new Set<string>();
   /** One change of the queue runs at a time. */
   #latest: Promise<unknown> = Promise.resolve();
   #isStarting = false;
@@ -39,6 +39,7 @@ export class BootQueue {
   begin(): void {
     if (!this.#isInUse) return;
     this.#context.board.onChange(gateUnit, () => this.#changes.poke());
+    this.#inTurn(async () => this.#remember(await readParked(this.#context.ports))).catch(() => undefined);
     // It ends only by the order to stop, or with the run.
     this.#tend().catch(() => undefined);
   }
@@ -53,6 +54,12 @@ export class BootQueue {
   startWaiting(): void {
     this.#isStarting = false;
     this.#review();
+  }
+
+  /** The wait before another attempt of corosync is over, so nothing may park the jobs of that attempt. */
+  startAgain(): void {
+    this.#isStarting = true;
+    this.#changes.poke();
   }
 
   /**
@@ -79,7 +86,9 @@ export class BootQueue {
     };
     await this.#inTurn(async () => {
       if (board.get(gateUnit)?.job === undefined) return;
-      const queued = await this.#look(await jobsBehindTheGate(ports.systemd));
+      const graph = await jobsBehindTheGate(ports.systemd);
+      if (graph.size === 0) return;
+      const queued = await this.#look(graph);
       await park(queued.filter(mustWait), ports);
       stop.signal.throwIfAborted();
       const opening = openGate(ports);
@@ -91,7 +100,11 @@ export class BootQueue {
 
   /** Parks all at once, because this run starts no cluster. */
   async parkNow(): Promise<void> {
-    if (this.#isInUse && stackOf(this.#context) === 'down') await this.#inTurn(() => this.#parkAll());
+    if (!this.#isInUse || stackOf(this.#context) !== 'down') return;
+    await this.#inTurn(async () => {
+      await this.#parkAll();
+      if (this.#mustReview) await this.#requestDue();
+    });
   }
 
   /** All services have had their turn, so nothing has to stay parked. */
@@ -103,10 +116,11 @@ export class BootQueue {
     await this.#inTurn(async () => {
       await unpark(() => true, ports);
       // A failed attempt of a daemon has failed the jobs of the units that need it. They have never been tried.
-      for (const { unit, role, comesWithDaemon } of this.#seen.values()) {
-        if (role === 'own' || comesWithDaemon) continue;
-        const { conditionAt, job } = await ports.systemd.unit(unit);
-        if (conditionAt === 0 && job === undefined) await ports.systemd.start(unit);
+      for (const unit of this.#seen) {
+        const facts = await ports.systemd.unit(unit);
+        // systemd forgets the run of a unit that nothing pulls in, so that one might run twice.
+        const isUntried = facts.conditionAt === 0 && facts.job === undefined && startersOf(facts).length > 0;
+        if (isUntried) await ports.systemd.start(unit);
       }
     });
   }
@@ -195,8 +209,12 @@ export class BootQueue {
     const found = await unitsBehindTheGate(graph, config.services, ports.systemd);
     // A later service may wait for such a unit, so that unit cannot wait for the later services.
     const queued = found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
-    for (const one of queued) this.#seen.set(one.unit, one);
+    this.#remember(queued.filter(({ comesWithDaemon }) => !comesWithDaemon));
     return queued;
+  }
+
+  #remember(units: readonly ParkedUnit[]): void {
+    for (const { unit, role } of units) if (role !== 'own') this.#seen.add(unit);
   }
 
   async #requestDue(): Promise<void> {

@@ -17,6 +17,8 @@ export interface Ending {
   readonly advice: string;
   /** The prerequisite or unit that decided, if there is one. */
   readonly culprit?: string;
+  /** systemd did not answer, so the run has decided nothing. `culprit` cannot tell, because a prerequisite may have any name. */
+  readonly lostSystemd?: true;
   /** The reason as a code, where the diagnosis depends on it. */
   readonly why?: Why | undefined;
   /** Starting again cannot help. */
@@ -129,10 +131,13 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
  * The part of the stack that ended the run; empty if systemd itself failed. Undefined if there is nothing to find out:
  * a prerequisite such as a missing disk explains itself, and so does a held run.
  */
-function stackCulprit({ config, dryRun }: RunContext, { outcome, culprit = '' }: Ending): string | undefined {
+function stackCulprit(
+  { config, dryRun }: RunContext,
+  { outcome, culprit = '', lostSystemd }: Ending,
+): string | undefined {
   if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
   if (unitsOf(config).includes(culprit)) return culprit;
   const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
   if (kind === 'corosync-config') return kind;
-  return outcome === 'failed' || culprit === 'systemd' ? '' : undefined;
+  return outcome === 'failed' || lostSystemd ? '' : undefined;
 }

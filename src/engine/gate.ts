@@ -190,8 +190,11 @@ export function heedStops(context: RunContext): HeldByStop {
     const stillWaits = done.attempts.get(corosync) === requestsBefore;
     if (wasUp && isDown(state) && stillWaits) judge().catch(() => undefined);
   });
-  // muster itself has stopped the target if it has stopped the stack for another attempt.
-  if (board.get(waitingTarget)?.loadState === 'loaded') ports.systemd.start(waitingTarget).catch(() => undefined);
-  board.follow([waitingTarget]).catch(() => undefined);
+  // muster itself has stopped the target if it has stopped corosync, in an earlier attempt or in a run by hand.
+  const follow = async () => {
+    await board.follow([waitingTarget]);
+    if (board.get(waitingTarget)?.loadState === 'loaded' && !wasUp) await ports.systemd.start(waitingTarget);
+  };
+  follow().catch(() => undefined);
   return () => ending;
 }

@@ -110,7 +110,7 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   await stopLoneCorosync(context).catch(expected);
   if (outcome === 'interrupted') return interruptedEnding(context);
   // Without systemd, muster has decided nothing, and the jobs of the boot must stay for the fallback.
-  if (ending.culprit !== 'systemd') await queue.parkNow().catch(expected);
+  if (!ending.lostSystemd) await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
   return { ...ending, ...(await advising) };
 }
@@ -137,7 +137,8 @@ async function endingOf(context: RunContext, error: unknown): Promise<Ending> {
   const advice = 'check whether D-Bus and systemd answer: systemctl is-system-running';
   // A daemon-reload with a hanging generator blocks systemd for half a minute. At boot only a late run is restarted,
   // and the next run finds out what became of the requests.
-  return { outcome: error.mayPass ? 'late' : 'failed', culprit: 'systemd', reason: error.message, advice };
+  const outcome = error.mayPass ? 'late' : 'failed';
+  return { outcome, culprit: 'systemd', lostSystemd: true, reason: error.message, advice };
 }
 
 function interruptedEnding({ done, stop }: RunContext): Ending {

@@ -19,7 +19,7 @@ import { seeMissing, stopFirst, type Ending, type FailedService } from './ending
 import { unmetOf } from './probes.ts';
 import { Start, Together } from './start-service.ts';
 import { Verification } from './verify.ts';
-import type { Waits } from './wait.ts';
+import { unusableEnding, type Waits } from './wait.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
@@ -40,9 +40,9 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
   let unusable: Ending | undefined;
   try {
     for (const service of together?.order ?? config.services) {
-      const isUsable = context.board.get(service.unit)?.loadState === 'loaded';
+      const notLoaded = unusableEnding(service.unit, context.board.get(service.unit));
       if (waits.waitsFor(service)) verifyPrevious();
-      failure = isUsable ? await waits.beforeStart(service, verification) : undefined;
+      failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
       if (failure) break;
       const starting = new Start(context, service, waits, together).run();
       verifyPrevious();
@@ -52,7 +52,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
       else if (result === 'finished') emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
       else if (!service.required) lacking.push(result);
       // A masked or removed pcsd is no reason to leave the services after it down.
-      else if (!isUsable && behindTheCluster(config.services).includes(service)) unusable ??= result.ending;
+      else if (notLoaded && behindTheCluster(config.services).includes(service)) unusable ??= notLoaded;
       else failure = result.ending;
       if (failure) break;
     }

@@ -10,14 +10,14 @@ import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
 import { describeSpec } from '../kinds/spec.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed } from '../lib/words.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/why.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
 import { failedBy, type Ending } from './ending.ts';
 import type { Plan } from './event.ts';
 import { blockedEnding, heedStops, type Gate, type HeldByStop } from './gate.ts';
-import { isUnmet, type Standpoints, type Unmet } from './judge.ts';
+import { isOpen, isUnmet, type Standpoints, type Unmet } from './judge.ts';
 import type { Verification } from './verify.ts';
 import { sameContent, Watchlist } from './watchlist.ts';
 
@@ -67,7 +67,9 @@ export class Waits {
     if (!this.#passed) return undefined;
     this.missing = new Set(this.#passed.missing);
     const waited = await this.atTheGate(this.#passed.gate);
-    return typeof waited === 'object' ? waited : undefined;
+    if (typeof waited === 'object') return waited;
+    this.queue.startAgain();
+    return undefined;
   }
 
   async #untilOpen(gate: Gate, deadlineAt: Milliseconds, heldByStop?: HeldByStop): Promise<Waited | 'reloaded'> {
@@ -130,10 +132,14 @@ export class Waits {
    * late, so it gets one deadline.
    */
   #cannotStartAnyway(awaited: ReadonlySet<string>, standpoints: Standpoints): boolean {
-    const [missing, ...others] = notHolding(awaited, standpoints);
-    const ownTest = this.#context.config.prerequisites.at(-1);
-    if (others.length > 0 || !ownTest?.implicit || ownTest.name !== missing) return false;
-    const { status, why } = this.watchlist.observationOf(missing);
+    const { prerequisites } = this.#context.config;
+    // An optional prerequisite that the run has given up, or one that is skipped, keeps nothing waiting.
+    const [missing, ...others] = prerequisites.filter(({ name, required }) => {
+      const is = standpoints.get(name)?.is;
+      return awaited.has(name) && (required ? is !== 'holds' && is !== 'skipped' : isOpen(is));
+    });
+    if (others.length > 0 || !missing?.implicit) return false;
+    const { status, why } = this.watchlist.observationOf(missing.name);
     if (status !== 'unmet' && status !== 'broken') return false;
     return why !== 'no-ring-address' || isRestarted(this.#context);
   }
@@ -256,11 +262,17 @@ export const withinDeadline = (deadline: Milliseconds): string => `within the de
 export function unusableService({ services }: Config, states: Pick<RunContext['board'], 'get'>): Ending | undefined {
   const later = behindTheCluster(services);
   for (const { unit, required } of services.filter(service => !later.includes(service))) {
-    const state = states.get(unit);
-    const why = required && state && whyNotLoaded(unit, state);
-    if (why) return { ...failedBy(unit, `${unit} ${why.fact}`), outcome: 'broken', advice: why.remedy };
+    const ending = required && unusableEnding(unit, states.get(unit));
+    if (ending) return ending;
   }
   return undefined;
+}
+
+/** Says what is wrong with a unit that systemd has not loaded, and how to repair it. */
+export function unusableEnding(unit: string, state: UnitState | undefined): Ending | undefined {
+  const why = state && whyNotLoaded(unit, state);
+  if (!why) return undefined;
+  return { ...failedBy(unit, `${unit} ${why.fact}`), outcome: 'broken', advice: why.remedy };
 }
 
 /** Draws a delay. It follows the prerequisites, because nodes that waited for the same thing would start together. */
