@@ -69,7 +69,7 @@ test.each([
   expect(await boot()).toMatchObject({ code: 78 });
 });
 
-test('a file that was deleted does not come back, and neither does a drop-in', async () => {
+test('a drop-in that was deleted does not come back', async () => {
   const { files, one, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { old: { path: /srv/gone } }\n' });
   files.put('/srv/gone');
@@ -78,9 +78,26 @@ test('a file that was deleted does not come back, and neither does a drop-in', a
   files.remove(dropIn);
   files.put(configFile, { text: typo });
   expect((await boot()).code).toBe(0);
+  expect(one.locks.size).toBe(0);
+});
+
+test('a boot whose file was deleted uses the last valid one, with the drop-ins that went with it', async () => {
+  const { files, told, boot, byHand } = machine();
+  files.put(dropIn, { text: 'prerequisites: { more: { path: /srv/ready } }\n' });
+  await byHand('up');
+  files.remove(dropIn);
+  files.remove(configFile);
+  expect(await boot()).toMatchObject({ code: 0, err: expect.stringContaining('last-valid-used') as string });
+  expect(told).toEqual([expect.stringContaining('this boot uses the last valid one')]);
+  const report = JSON.parse((await byHand('report', '--format', 'json')).out) as { prerequisites: { name: string }[] };
+  expect(report.prerequisites.map(({ name }) => name)).toEqual(expect.arrayContaining(['ready', 'more']));
+  expect((await byHand('up')).code).toBe(78);
+});
+
+test('a boot whose file was deleted ends with 78 if nothing was kept', async () => {
+  const { files, boot } = machine();
   files.remove(configFile);
   expect((await boot()).code).toBe(78);
-  expect(one.locks.size).toBe(0);
 });
 
 test('no run fails where it cannot be kept', async () => {

@@ -45,6 +45,7 @@ describe('defaults', () => {
         standby: 'keep',
       },
       stopAfterPacemaker: [],
+      fallback: 'start',
       publish: false,
       rejoin: { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 },
     } satisfies Config);

@@ -1,16 +1,15 @@
 import { describe } from 'vitest';
-import { conditionPath, linksOf } from '../../src/cluster/enabled.ts';
+import { bootLink, enabledMark } from '../../src/boot/enabled.ts';
 import { event } from './support/needs.ts';
 import { schedules } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';
 import type { World } from './support/world.ts';
 
-const links = linksOf('pacemaker.service');
-const [link = ''] = links;
-const disable = ({ host }: World) => links.forEach(path => host.files.remove(path));
+const link = bootLink('pacemaker.service');
+const disable = ({ host }: World) => host.files.remove(link);
 const enabled = {
   '0s': ({ host }: World) => {
-    host.files.put(conditionPath);
+    host.files.put(enabledMark);
     host.files.put(link);
   },
 };

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { BootQueue } from '../../src/engine/boot-queue.ts';
 import { Stop, Wakeup, type RunContext } from '../../src/engine/context.ts';
-import { openGate } from '../../src/engine/gate.ts';
+import { watchJobsAhead } from '../../src/engine/gate.ts';
 import { createVirtualClock } from '../simulation/clock.ts';
 import type { JobEnd } from '../../src/systemd/systemd.ts';
 
@@ -27,7 +28,7 @@ test('a target that was asked for counts as queued before systemd has told of it
     dryRun: false,
   } as unknown as RunContext;
 
-  const gate = await openGate(context);
+  const gate = await watchJobsAhead(context, new BootQueue(context));
   expect(gate.blockers()).toEqual([`${target}/start`]);
   end({} as JobEnd);
   await ended;

@@ -83,10 +83,11 @@ describe('what no further try can help is not tried again', () => {
       says: /^pacemaker\.service cannot be loaded/,
     },
     {
-      title: 'pcsd itself is not installed',
+      title: 'pcsd itself is not installed, which keeps no cluster down',
       daemons: { pcsd: { loadState: 'not-found' } },
-      comes: ['0s start pcsd', '0s broken 4'],
+      comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start pcsd', '2.3s broken 4'],
       says: /^pcsd\.service does not exist/,
+      advises: /^corosync and pacemaker work; .*install/,
     },
     {
       title: 'masked while the prerequisites are awaited',

@@ -1,42 +1,39 @@
 import { describe, expect, test } from 'vitest';
-import { stopOrderPath } from '../../src/cluster/units.ts';
+import { stopOrderTarget } from '../../src/boot/units.ts';
 import type { VirtualUnit } from '../simulation/unit.ts';
 import { unit } from './support/needs.ts';
 import { play, schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp } from './support/stories.ts';
-import type { World } from './support/world.ts';
 
 const stopAfterPacemaker = ['sap.service'];
 const target: VirtualUnit = { name: 'resource-agents-deps.target', initially: 'active', after: stopAfterPacemaker };
+const order: VirtualUnit = { name: stopOrderTarget, after: stopAfterPacemaker, before: ['pacemaker.service'] };
 const sap: VirtualUnit = { name: 'sap.service', type: 'oneshot', timeoutStart: Infinity };
 const starting = (takes: number): VirtualUnit => ({ ...sap, initially: 'starting', starts: [{ takes }] });
 
 describe('a unit that is only in the stop order', () => {
   schedules([
-    { title: 'is not waited for', stopAfterPacemaker, units: [target, sap], comes: bringsUp('0s') },
-    { title: 'counts while it has a job', stopAfterPacemaker, units: [target, starting(7000)], comes: bringsUp('7s') },
+    { title: 'is not waited for', stopAfterPacemaker, units: [order, sap], comes: bringsUp('0s') },
     {
-      title: 'does not count if it was left out of the order, because its job may wait for muster',
+      title: 'delays no start while it has a job',
       stopAfterPacemaker,
-      units: [starting(7000)],
+      units: [order, starting(7000)],
       comes: bringsUp('0s'),
     },
   ]);
+});
 
+describe('a unit that the site has ordered before resource-agents-deps.target', () => {
   const optional = { sap: unit('lost 1000s', { required: false, timeout: '1s' }) };
-  const isWritten = {
-    '1s': ({ host }: World) => host.files.put(stopOrderPath, { text: '[Unit]\nAfter=sap.service\n' }),
-  };
   const after = ['corosync.service', target.name, sap.name];
 
   test.each<[string, Partial<Schedule>, number | undefined]>([
     ['is given up at the deadline', { stopAfterPacemaker }, 600_000],
     ['also if it is optional', { needs: optional }, 600_000],
-    ['also if only the drop-in still has it', { happens: isWritten }, 600_000],
     ['also if a later service waits for it', { stopAfterPacemaker, daemons: { pcsd: { after } } }, 600_000],
     ['is given up at once if it is skipped', { needs: optional, without: ['sap'] }, 0],
     ['stays if pacemaker itself waits for it', { stopAfterPacemaker, daemons: { pacemaker: { after } } }, undefined],
-    ['stays if the site has ordered it', {}, undefined],
+    ['stays if the file does not name it', {}, undefined],
   ])('a job that hangs %s', async (_, schedule, passedAt) => {
     const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', target.name];
     const { state } = await play({

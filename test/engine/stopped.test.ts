@@ -1,7 +1,8 @@
 import { describe } from 'vitest';
+import { waitingTarget } from '../../src/boot/units.ts';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { event } from './support/needs.ts';
-import { schedules } from './support/schedule.ts';
+import { schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';
 import type { World } from './support/world.ts';
 
@@ -16,8 +17,13 @@ const stopCluster = ({ systemd }: World) => {
   systemd.administrator.stop('corosync.service');
 };
 
+const target = { name: waitingTarget, partOf: ['corosync.service'] };
+/** muster.service has pulled the target in. */
+const withTarget = (all: readonly Schedule[]) =>
+  schedules(all.map(one => ({ ...one, units: [{ ...target, initially: 'active' }, ...(one.units ?? [])] })));
+
 describe('a cluster that somebody stops while a boot waits', () => {
-  schedules([
+  withTarget([
     {
       title: 'is not started in this boot',
       trigger: 'boot',
@@ -34,7 +40,7 @@ describe('a cluster that somebody stops while a boot waits', () => {
       needs: { a: event('met 5s') },
       onEvent: installed,
       happens: { '2s': upgraded, '3s': stopCluster },
-      comes: bringsUp('5s'),
+      comes: [`3s start ${waitingTarget}`, ...bringsUp('5s')],
     },
     {
       title: 'is started where an upgrade of its package did that twice',
@@ -42,6 +48,14 @@ describe('a cluster that somebody stops while a boot waits', () => {
       needs: { a: event('met 5s') },
       onEvent: installed,
       happens: { '2s': upgraded, '3s': stopCluster, '4s': stopCluster },
+      comes: [`3s start ${waitingTarget}`, `4s start ${waitingTarget}`, ...bringsUp('5s')],
+    },
+    {
+      title: 'is started after a try-restart, as needrestart and package scripts do it',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      onEvent: installed,
+      happens: { '3s': ({ systemd }) => systemd.tryRestart('corosync.service') },
       comes: bringsUp('5s'),
     },
     {
@@ -86,6 +100,18 @@ describe('a cluster that somebody stops while a boot waits', () => {
       onEvent: installed,
       happens: { '3s': stopCluster },
       comes: bringsUp('5s'),
+    },
+  ]);
+
+  schedules([
+    {
+      title: 'is not started either if an earlier run by hand has stopped corosync, and the target with it',
+      trigger: 'boot',
+      needs: { a: event('met 5s') },
+      units: [target],
+      onEvent: installed,
+      happens: { '3s': stopCluster },
+      comes: [`0s start ${waitingTarget}`, ...onlyPcsd('3s', 'held 3')],
     },
   ]);
 });

@@ -1,6 +1,6 @@
 /** The program as it is shipped: one file, alone in a folder. */
 import { spawn, spawnSync, type StdioOptions } from 'node:child_process';
-import { constants, copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -48,8 +48,11 @@ export function buildExecutable(): Shipped {
   return shipped(program, plainPath);
 }
 
+/** Everybody may read it, because muster does not quote a file that only its owner can reach. */
 function emptyFolder(): string {
-  return mkdtempSync(join(tmpdir(), 'muster-shipped-'));
+  const folder = mkdtempSync(join(tmpdir(), 'muster-shipped-'));
+  chmodSync(folder, 0o755);
+  return folder;
 }
 
 function build(script: string, ...args: string[]): void {

@@ -236,6 +236,7 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
     stopAfterPacemaker: schedule.stopAfterPacemaker ?? [],
     stack: { ...defaults.stack, ...stack },
     rejoin: defaults.rejoin,
+    fallback: defaults.fallback,
     publish: schedule.publish ?? defaults.publish,
   };
 }

@@ -190,8 +190,8 @@ src/engine/context.ts:
   queued-pacemaker-missed:
     test: test/engine/found-stack.test.ts
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
-    code: if (manager?.job &&
-    becomes: if (false &&
+    code: if (isQueued ||
+    becomes: if (false ||
   second-cause-wins:
     test: test/engine/stop.test.ts
     means: the exit status is that of an order that changed nothing
@@ -430,8 +430,8 @@ src/engine/start-in-order.ts:
   test: test/engine/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: else lacking.push(result); if (failure) break;
-    becomes: else lacking.push(result);
+    code: else failure = result.ending; if (failure) break;
+    becomes: else failure = result.ending;
   retry-without-gate:
     test: test/engine/starting.test.ts
     means: corosync is tried again while what it needs is gone

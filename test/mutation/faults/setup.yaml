@@ -1,17 +1,5 @@
 src/setup/install.ts:
   test: test/install/install.test.ts
-  disabled-is-enabled-again:
-    means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
-    code: isFirst && known.has(unit) && isDisabled(unit)
-    becomes: known.has(unit) && isDisabled(unit)
-  left-for-the-boot:
-    means: the boot starts pacemaker past muster, before its prerequisites hold
-    code: 'for (const other of others(wantedBy)) await files.remove(`${unitFolder}/${other}.wants/${unit}`);'
-    becomes: ''
-  cluster-disable-ignored:
-    means: muster starts the cluster at boot after pcs cluster disable, since its condition was never written
-    code: '...links.steps, ...last]'
-    becomes: '...links.steps]'
   broken-program-enabled:
     means: a program that does not run becomes the only way in which the node starts
     code: if (exitCode !== 0) throw new Error(`the installed program
@@ -34,33 +22,44 @@ src/setup/steps.ts:
     becomes: ''
     test: test/install/uninstall.test.ts
 
-src/setup/migrate.ts:
-  test: test/install/migrating.test.ts
+src/setup/takeover.ts:
+  test: test/install/install.test.ts
+  disabled-is-enabled-again:
+    means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
+    code: if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
+    becomes: ''
+  left-for-the-boot:
+    means: the gate is not enabled, so the boot starts pacemaker past muster, before its prerequisites hold
+    code: "...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),"
+    becomes: ''
+  cluster-disable-ignored:
+    means: muster starts the cluster at boot after pcs cluster disable, because the mark was never written
+    code: '...stepsOf(mark).flatMap(step => [linksOnDisk, step]),'
+    becomes: ''
   upgrade-enables-disabled:
     means: an upgrade of the package enables the cluster that somebody had disabled
-    code: if ((await files.type(conditionPath)) !== undefined) {
-    becomes: if (false) {
+    code: const isFirst = (await files.type(enabledMark)) === undefined;
+    becomes: const isFirst = true;
+    test: test/install/migrating.test.ts
 
-src/setup/files.ts:
+src/setup/drop-ins.ts:
   test: test/install/install.test.ts
   drop-in-not-written:
-    means: systemctl enable of a daemon means the boot again, which starts it before its prerequisites hold
-    code: ...units.map(unit => dropIn(unit,
-    becomes: ...[].map(unit => dropIn(unit,
+    means: the gate does not stand before the other services of the file, which start before their prerequisites hold
+    code: inSection('Unit', 'Before', gated)
+    becomes: inSection('Unit', 'Before', [])
   stop-order-turned-round:
     means: at power-off the storage goes away below the resources that use it, and the node is fenced
-    code: '`After=${name}`'
-    becomes: '`Before=${name}`'
+    code: inSection('Unit', 'After', stopLater)
+    becomes: inSection('Unit', 'Before', stopLater)
 
 src/setup/uninstall.ts:
   test: test/install/uninstall.test.ts
   daemons-left-disabled:
-    means: after muster uninstall nothing starts the cluster at boot
-    code: |-
-      ...enabling,
-          ...(trace.isClusterDisabled
-    becomes: ...(trace.isClusterDisabled
+    means: after muster uninstall, the units that muster has disabled stay disabled
+    code: "...toEnable.map(unit => unitStep('enable', unit, unitFiles)),"
+    becomes: ''
   disabled-comes-back:
     means: muster uninstall enables a cluster that an administrator has disabled
-    code: return trace.isLeftDisabled(facts) ?
+    code: return isChosen ?
     becomes: return false ?

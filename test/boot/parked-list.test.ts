@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { readParked, writeParked, type ParkedUnit } from '../../src/boot/parked-list.ts';
+import { runFolder } from '../../src/boot/units.ts';
+import { boot } from './support/boot.ts';
+
+const own: ParkedUnit = { unit: 'corosync.service', role: 'own', isLate: false };
+const late: ParkedUnit = { unit: 'app.service', role: 'needs', isLate: true };
+const mark = `${runFolder}/unpark`;
+
+test('the list has the lines that the fallback reads, and the mark only while a unit of the site is on it', async () => {
+  const { ports, stores } = await boot();
+  const list = `${runFolder}/parked.${(await ports.systemd.unit('sysinit.target')).invocationId}`;
+  await writeParked([own, late], ports);
+  expect([stores.text(list), stores.text(mark)]).toEqual(['corosync.service own\napp.service needs late\n', '']);
+  expect(await readParked(ports)).toEqual([own, late]);
+  await writeParked([own], ports);
+  expect(stores.names()).toEqual([list]);
+  await writeParked([], ports);
+  expect(stores.names()).toEqual([]);
+});
+
+test('a line with an unknown role is left out', async () => {
+  const { ports, stores } = await boot();
+  await writeParked([own], ports);
+  stores.put(stores.names()[0] ?? '', 'a.service nee\n\ncorosync.service own\n');
+  expect(await readParked(ports)).toEqual([own]);
+});
+
+test('the list does not outlive a soft-reboot', async () => {
+  const one = await boot();
+  await writeParked([own, late], one.ports);
+  one.world.systemd.vanish('sysinit.target');
+  one.world.systemd.administrator.start('sysinit.target');
+  await one.pass(0);
+  expect(await readParked(one.ports)).toEqual([]);
+});
+
+test('a full /run fails neither writing nor reading', async () => {
+  const { ports, stores } = await boot();
+  stores.fail(runFolder, 'ENOSPC');
+  await writeParked([own, late], ports);
+  expect(await readParked(ports)).toEqual([]);
+});

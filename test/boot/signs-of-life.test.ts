@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { giveSignsOfLife, signLine } from '../../src/boot/signs-of-life.ts';
+import { seconds } from '../engine/support/times.ts';
+import { createWorld } from '../engine/support/world.ts';
+
+/** The signs until `end`, with a bus that is away between the two times. */
+async function signsUntil(end: number, [from, to]: readonly number[] = []): Promise<string[]> {
+  const { ports, systemd, host } = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: '' });
+  const { clock } = host;
+  const signs: string[] = [];
+  const over = new AbortController();
+  if (from === 0) systemd.loseBus();
+  else if (from !== undefined) clock.schedule(from, () => systemd.loseBus());
+  if (to !== undefined) clock.schedule(to, () => systemd.restoreBus());
+  clock.schedule(end, () => over.abort(new Error('the run is over')));
+  await clock.run(giveSignsOfLife(sign => void signs.push(`${seconds(clock.now())} ${sign}`), ports, over.signal));
+  return signs;
+}
+
+test('a muster that ends within 3s gives no sign', async () => {
+  expect(await signsUntil(2999)).toEqual([]);
+});
+
+test('the first sign comes after 3s, and then one every 5s', async () => {
+  expect(await signsUntil(14_000)).toEqual(['3s alive', '8s alive', '13s alive']);
+});
+
+test('a bus that has never answered makes muster unable at once, until it answers', async () => {
+  expect(await signsUntil(12_000, [0, 10_000])).toEqual(['3.001s unable', '10s alive']);
+});
+
+test('a bus that has answered gets its usual time to come back', async () => {
+  expect(await signsUntil(12_000, [4000, 10_000])).toEqual(['3s alive', '10s alive']);
+  expect(await signsUntil(34_000, [4000])).toEqual(['3s alive', '33s unable']);
+});
+
+test('an answer that comes after the end gives no sign, which would replace the last one', async () => {
+  expect(await signsUntil(9000, [4000, 10_000])).toEqual(['3s alive']);
+});
+
+test('a line has three words, also without an id', () => {
+  expect([signLine('alive', 7, 'abc'), signLine('ended', 8, '')]).toEqual(['alive 7 abc\n', 'ended 8 none\n']);
+});

@@ -1,0 +1,118 @@
+/** A virtual node at the moment of its boot at which the jobs of the enabled cluster wait behind the shut gate. */
+import { bootLink, enabledMark } from '../../../src/boot/enabled.ts';
+import { readParked } from '../../../src/boot/parked-list.ts';
+import type { Sign } from '../../../src/boot/signs-of-life.ts';
+import { bootUnit, gateUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
+import type { Trigger } from '../../../src/engine/event.ts';
+import type { Milliseconds } from '../../../src/lib/duration.ts';
+import type { Ports } from '../../../src/ports.ts';
+import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
+import { seconds } from '../../engine/support/times.ts';
+import type { VirtualUnit } from '../../simulation/unit.ts';
+
+export const multiUser = 'multi-user.target';
+export const sbdUnit = 'sbd.service';
+
+/** Units of a site. `follows` is only ordered after pacemaker, and the other two pull it in. */
+export const follows: VirtualUnit = { name: 'follows.service', type: 'simple', after: [pacemaker] };
+export const wants: VirtualUnit = { ...follows, name: 'wants.service', wants: [pacemaker] };
+export const needs: VirtualUnit = { ...follows, name: 'needs.service', requires: [pacemaker] };
+
+/** What sbd's package adds to a node. */
+export const withSbd = {
+  units: [{ name: sbdUnit, before: [pacemaker], partOf: [corosync], refuseManualStart: true, refuseManualStop: true }],
+  daemons: { corosync: { requires: ['network-online.target', sbdUnit] } },
+} satisfies BootOptions;
+
+export interface BootOptions extends NodeOptions {
+  /** Units that multi-user.target wants, beside the daemons. `units` are only installed. */
+  readonly enabled?: readonly VirtualUnit[];
+  /** Further units that the gate stands before, as it does for the services of the file. */
+  readonly gated?: readonly string[];
+}
+
+export interface Boot extends CliNode {
+  readonly ports: Pick<Ports, 'files' | 'systemd'>;
+  /** The signs for the fallback, as `3s alive`. */
+  readonly signs: readonly string[];
+  /** Who runs the next command. Default: muster.service. */
+  trigger: Trigger;
+  pass(time: Milliseconds): Promise<void>;
+  at(time: Milliseconds, action: () => unknown): void;
+  /** The lines of the list of parked units. */
+  parked(): Promise<string[]>;
+  /** Those of the units that have a job. */
+  queued(...units: string[]): Promise<string[]>;
+  /** When the unit became active, each time. */
+  startsOf(unit: string): Milliseconds[];
+  /** The units that have become active, in that order. */
+  started(): string[];
+}
+
+export async function boot({ enabled = [], gated = [], units = [], ...options }: BootOptions = {}): Promise<Boot> {
+  const names = [corosync, pacemaker, pcsd, ...enabled.map(({ name }) => name)];
+  const never = { type: 'oneshot', starts: [{ ends: 'never' }] } as const;
+  const waitedFor = names.filter(name => !enabled.some(one => one.name === name && one.after?.includes(multiUser)));
+  const signs: string[] = [];
+  let pid = 0;
+  const one = node({
+    ...options,
+    units: [
+      { name: 'sysinit.target', initially: 'active' },
+      { name: waitingTarget, initially: 'active', partOf: [corosync] },
+      { name: gateUnit, ...never, before: [corosync, pacemaker, sbdUnit, ...gated] },
+      { name: bootUnit, ...never, initially: 'starting' },
+      { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
+      ...enabled,
+      ...units,
+    ],
+    system: {
+      identity: () => ({ host: 'n1', bootId, trigger: booted.trigger, pid, version: '0.3.0' }),
+      giveSign: (sign: Sign) => void signs.push(`${seconds(clock.now())} ${sign}`),
+      ...options.system,
+    },
+  });
+  const { systemd, host } = one.world;
+  const { clock } = host;
+  host.files.put(enabledMark);
+  host.files.put(bootLink(pacemaker));
+  host.files.put(`/usr/lib/systemd/system/${corosync}`, { changedAt: 1 });
+
+  const starts: { readonly unit: string; readonly at: Milliseconds }[] = [];
+  for (const unit of [...names, multiUser, ...units.map(({ name }) => name)]) {
+    let wasActive = false;
+    const note = (isActive: boolean) => {
+      if (isActive && !wasActive) starts.push({ unit, at: clock.now() });
+      wasActive = isActive;
+    };
+    systemd.watch(unit, ({ activeState }) => note(activeState === 'active'), new AbortController().signal);
+  }
+  await clock.advance(0);
+  pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
+
+  const ports = { files: one.stores.files, systemd };
+  const booted: Boot = {
+    ...one,
+    ports,
+    signs,
+    trigger: 'boot',
+    // systemd runs the jobs that a command has requested last only after its end.
+    run: (...argv) => one.run(...argv).finally(() => clock.advance(0)),
+    pass: time => clock.advance(time),
+    at: (time, action) => void clock.schedule(time - clock.now(), action),
+    parked: async () =>
+      (await readParked(ports)).map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}`),
+    queued: async (...all) => (await systemd.list(all)).filter(({ job }) => job).map(({ name }) => name),
+    startsOf: name => starts.filter(({ unit }) => unit === name).map(({ at }) => at),
+    started: () => starts.map(({ unit }) => unit),
+  };
+  return booted;
+}
+
+/** A file that waits for /srv/data. */
+export const waitsForData = (more = ''): string => `version: 1\nprerequisites: { data: { path: /srv/data } }\n${more}`;
+
+export function dataComes(one: Boot, time: Milliseconds): void {
+  one.at(time, () => one.world.host.files.put('/srv/data'));
+}

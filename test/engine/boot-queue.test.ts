@@ -1,0 +1,299 @@
+/** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
+import { describe, expect, test } from 'vitest';
+import { writeParked } from '../../src/boot/parked-list.ts';
+import { bootUnit, gateUnit, runFolder } from '../../src/boot/units.ts';
+import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
+import {
+  boot,
+  dataComes,
+  follows,
+  multiUser,
+  needs,
+  sbdUnit,
+  waitsForData,
+  wants,
+  withSbd,
+  type Boot,
+  type BootOptions,
+} from '../boot/support/boot.ts';
+import type { VirtualUnit } from '../simulation/unit.ts';
+
+const site = [follows, wants, needs];
+const siteNames = site.map(({ name }) => name);
+const failsOnce = { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }, { takes: 300 }] } };
+
+const stops = (one: Boot) => one.requests().filter(request => request.startsWith('stop'));
+const startsOfAll = (one: Boot, units: readonly string[]) => units.map(unit => one.startsOf(unit));
+const reportOf = async (one: Boot) => (await one.run('report', '--format', 'json')).out;
+const isolate = (one: Boot) => one.world.systemd.administrator.start(multiUser);
+
+/** A boot whose storage comes at `time`. */
+async function lateBy(time: number, options: BootOptions = {}): Promise<Boot> {
+  const one = await boot({ file: waitsForData(), ...options });
+  dataComes(one, time);
+  return one;
+}
+
+describe('with the prerequisites there in time', () => {
+  test.each([0, 2900])('after %ims, the jobs of the boot run, and none is parked', async time => {
+    const one = await lateBy(time, { ...withSbd, enabled: site });
+    expect((await one.run('up')).code).toBe(0);
+    expect(one.requests()).toEqual(expect.arrayContaining(['stop muster-gate', 'start pacemaker']));
+    expect(stops(one)).toEqual(['stop muster-gate']);
+    expect(startsOfAll(one, [corosync, pacemaker, ...siteNames])).toEqual(Array(5).fill([time + 300]));
+    expect(one.startsOf(multiUser)).toEqual([Math.max(time + 300, 1700)]);
+  });
+
+  test('a dry run leaves the gate shut', async () => {
+    const one = await lateBy(10_000);
+    one.trigger = 'manual';
+    await one.run('up', '--dry-run');
+    expect([one.requests(), await one.queued(gateUnit)]).toEqual([[], [gateUnit]]);
+  });
+
+  test('a unit between corosync and pacemaker is no job ahead of the cluster', async () => {
+    const one = await lateBy(0, { enabled: [{ name: 'dlm.service', after: [corosync], before: [pacemaker] }] });
+    expect((await one.run('up')).code).toBe(0);
+    expect(startsOfAll(one, ['dlm.service', pacemaker])).toEqual([[300], [300]]);
+  });
+
+  test('a unit that was started by hand at the gate runs once, although systemd forgets that it ran', async () => {
+    const one = await lateBy(1000, {
+      units: [{ name: 'backup.service', type: 'oneshot', after: [pacemaker] }],
+      daemons: { pcsd: { starts: [{ takes: 3000 }] } },
+    });
+    one.world.systemd.administrator.start('backup.service');
+    expect((await one.run('up')).code).toBe(0);
+    expect(one.requests()).not.toContain('start backup');
+  });
+});
+
+describe('in a longer wait', () => {
+  test('the boot ends after 3s, and the parked units start after the cluster', async () => {
+    const one = await lateBy(60_000, { ...withSbd, enabled: site });
+    const run = await one.begin('up');
+    await one.pass(2999);
+    expect(one.requests()).toEqual([]);
+    await one.pass(1);
+    expect(one.started()).toEqual([pcsd, multiUser]);
+    expect(await one.queued(bootUnit, gateUnit, sbdUnit, corosync, pacemaker, ...siteNames)).toEqual([]);
+    expect(await one.parked()).toHaveLength(5);
+
+    expect([(await run.end()).code, await one.parked()]).toEqual([0, []]);
+    expect(startsOfAll(one, [sbdUnit, pacemaker, ...siteNames])).toEqual([
+      [60_000],
+      ...Array<number[]>(4).fill([60_300]),
+    ]);
+    expect(await reportOf(one)).toContain('must start after the cluster, so the boot went on without them');
+  });
+
+  test('nothing is parked while another job is ahead of the daemons', async () => {
+    const slow: VirtualUnit = { name: 'slow.service', before: [corosync], starts: [{ takes: 20_250 }] };
+    const one = await lateBy(60_000, { enabled: [slow] });
+    await one.run('up');
+    expect(one.startsOf(multiUser)).toEqual([23_000]);
+  });
+
+  test('a job ahead that hangs keeps the boot waiting for one deadline only', async () => {
+    const hangs: VirtualUnit = {
+      name: 'hangs.service',
+      type: 'oneshot',
+      before: [corosync],
+      starts: [{ ends: 'never' }],
+    };
+    const one = await boot({ file: waitsForData('deadline: 30s\n'), enabled: [hangs] });
+    const run = await one.begin('up');
+    await one.pass(29_000);
+    expect(await one.parked()).toEqual([]);
+    expect((await run.end()).code).toBe(124);
+    expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`]);
+
+    isolate(one);
+    const next = await one.begin('up');
+    await one.pass(3000);
+    expect(await one.queued(gateUnit, corosync)).toEqual([]);
+    await next.end();
+  });
+
+  test('a gate that shuts again is opened again, and the cluster still waits', async () => {
+    const one = await lateBy(60_000, { enabled: [needs] });
+    one.at(20_000, () => isolate(one));
+    const run = await one.begin('up');
+    await one.pass(22_000);
+    expect(await one.queued(gateUnit, pacemaker)).toEqual([gateUnit, pacemaker]);
+    await one.pass(1000);
+    expect([await one.queued(gateUnit, pacemaker), (await one.parked()).length]).toEqual([[], 3]);
+    expect((await run.end()).code).toBe(0);
+    expect(startsOfAll(one, [corosync, needs.name])).toEqual([[60_300], [60_300]]);
+  });
+
+  test('a bus that is away when the jobs are due only delays the parking', async () => {
+    const one = await lateBy(60_000);
+    one.at(1200, () => one.world.systemd.loseBus());
+    one.at(40_000, () => one.world.systemd.restoreBus());
+    expect((await one.run('up')).code).toBe(0);
+    expect(startsOfAll(one, [multiUser, corosync])).toEqual([[40_000], [60_300]]);
+  });
+
+  test('a full /run loses no unit', async () => {
+    const one = await lateBy(10_000, { enabled: site });
+    one.stores.fail(runFolder, 'ENOSPC');
+    expect((await one.run('up')).code).toBe(0);
+    expect(startsOfAll(one, siteNames)).toEqual(Array(3).fill([10_300]));
+  });
+
+  test.each([follows, wants])('$name starts without the cluster if it is a prerequisite', async unit => {
+    const one = await boot({ file: `version: 1\nprerequisites: { it: { unit: ${unit.name} } }\n`, enabled: [unit] });
+    const { code } = await one.run('up');
+    expect([code, one.startsOf(unit.name), one.startsOf(corosync)]).toEqual([0, [3000], [3300]]);
+    expect(await reportOf(one)).not.toContain('the boot went on without');
+  });
+
+  test('`pcs cluster stop` at the shut gate holds the node, and the boot ends', async () => {
+    const one = await lateBy(60_000);
+    one.at(1000, () => one.world.systemd.administrator.stop(corosync));
+    expect((await one.run('up')).code).toBe(3);
+    expect(one.started()).toEqual([pcsd, multiUser]);
+  });
+});
+
+describe('a run that starts no cluster', () => {
+  test.each<[string, number, BootOptions]>([
+    ['is held', 3, { cmdline: 'nocluster' }],
+    [
+      'has a prerequisite that is named like systemd',
+      124,
+      { file: 'version: 1\nprerequisites: { systemd: { path: /srv/data, timeout: 1s } }\n' },
+    ],
+  ])('parks at once if it %s', async (_, code, options) => {
+    const one = await boot({ ...options, enabled: [needs] });
+    expect((await one.run('up')).code).toBe(code);
+    await one.pass(1000);
+    expect(one.started()).toEqual([pcsd, multiUser]);
+    expect(await one.parked()).toContain(`${needs.name} needs`);
+  });
+
+  test('leaves the queue to the fallback if it is told to stop', async () => {
+    const one = await lateBy(60_000);
+    one.at(1000, () => one.world.signal('SIGTERM'));
+    expect([(await one.run('up')).code, stops(one)]).toEqual([143, []]);
+  });
+});
+
+describe('services of the file', () => {
+  const app: VirtualUnit = { name: 'app.service', type: 'simple' };
+  const afterApp: VirtualUnit = { name: 'after-app.service', type: 'simple', after: [app.name] };
+  const later = { enabled: [app, afterApp, follows], gated: [app.name] };
+
+  test('a later one waits for what it requires, and so do the units after it', async () => {
+    const file = waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }]\n');
+    const one = await lateBy(20_000, { ...later, file });
+    const run = await one.begin('up');
+    await one.pass(10_000);
+    expect(await one.parked()).toEqual([`${app.name} own`, `${afterApp.name} follows late`]);
+    isolate(one);
+    expect((await run.end()).code).toBe(0);
+    await one.pass(0);
+    expect(startsOfAll(one, [follows.name, app.name, afterApp.name])).toEqual([[300], [20_000], [20_000]]);
+    expect(await one.queued(gateUnit, multiUser)).toEqual([]);
+  });
+
+  test('a unit that a later one requires does not wait for that one', async () => {
+    const file = `version: 1\nprerequisites: { it: { unit: ${afterApp.name} } }\nservices: [corosync, pacemaker, { unit: app, requires: [it] }]\n`;
+    const one = await boot({ ...later, file });
+    expect([(await one.run('up')).code, one.startsOf(app.name)]).toEqual([0, [300]]);
+  });
+
+  test.each([
+    ['corosync', '[app, corosync, pacemaker]', [app.name, corosync, pacemaker]],
+    ['pacemaker', '[corosync, app, pacemaker]', [corosync, app.name, pacemaker]],
+  ])('one before %s keeps its place', async (_, services, order) => {
+    const enabled = [{ ...app, starts: [{ takes: 1000 }] }, needs];
+    const one = await boot({ file: `version: 1\nservices: ${services}\n`, enabled, gated: [app.name] });
+    expect((await one.run('up')).code).toBe(0);
+    expect(one.started().filter(unit => ![pcsd, multiUser].includes(unit))).toEqual([...order, needs.name]);
+  });
+
+  test('a corosync without pacemaker keeps its job', async () => {
+    const daemons = { pacemaker: { loadState: 'not-found' } } as const;
+    const enabled = [{ ...follows, after: [corosync] }];
+    const one = await boot({ file: 'version: 1\nservices: [corosync]\n', daemons, enabled });
+    one.world.host.files.put('/etc/systemd/system/multi-user.target.wants/corosync.service');
+    expect([(await one.run('up')).code, stops(one), one.startsOf(follows.name)]).toEqual([
+      0,
+      ['stop muster-gate'],
+      [300],
+    ]);
+  });
+
+  test.each(['masked', 'not-found'] as const)('a pcsd that is %s keeps no other service down', async loadState => {
+    const file = 'version: 1\nservices: [corosync, pacemaker, pcsd, app]\n';
+    const one = await boot({ ...later, file, daemons: { pcsd: { loadState } } });
+    const { code, out } = await one.run('up');
+    expect([code, out]).toEqual([4, expect.stringContaining('pcsd')]);
+    expect(startsOfAll(one, [pacemaker, app.name, afterApp.name])).toEqual(Array(3).fill([300]));
+  });
+});
+
+describe('a corosync that fails once', () => {
+  test('fails the job of a unit that needs it, which muster requests again', async () => {
+    const one = await lateBy(0, { daemons: failsOnce, enabled: [needs, follows] });
+    expect((await one.run('up')).code).toBe(0);
+    expect([one.startsOf(pacemaker).length, one.startsOf(needs.name)]).toEqual([1, one.startsOf(pacemaker)]);
+    expect(one.requests()).not.toContain('start follows');
+  });
+
+  test('loses no unit that an earlier attempt of muster.service has parked', async () => {
+    const one = await lateBy(20_000, { file: waitsForData('deadline: 10s\n'), daemons: failsOnce, enabled: [needs] });
+    expect((await one.run('up')).code).toBe(124);
+    // This is what muster-unpark.service does while corosync starts.
+    one.at(20_050, () => {
+      one.world.systemd.administrator.start(needs.name);
+      return writeParked([], one.ports);
+    });
+    expect((await one.run('up')).code).toBe(0);
+    expect(one.startsOf(needs.name)).toHaveLength(1);
+  });
+
+  test('is not parked in its next attempt by a gate that has shut again', async () => {
+    const one = await lateBy(0, { daemons: failsOnce });
+    one.at(200, () => isolate(one));
+    expect((await one.run('up')).code).toBe(0);
+    expect(stops(one).filter(request => request !== 'stop muster-gate')).toEqual([]);
+    expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(2);
+  });
+});
+
+describe('a node without corosync.conf', () => {
+  const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 10s } }\n';
+
+  async function waitAMinute(file: string): Promise<Boot> {
+    const one = await boot({ file, enabled: site });
+    const stderr = "parser error: Can't read file /etc/corosync/corosync.conf: No such file or directory\n";
+    one.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
+    one.at(60_000, () => one.world.signal('SIGTERM'));
+    await one.run('up');
+    return one;
+  }
+
+  test.each([
+    ['at once', 'version: 1\n', 3000],
+    ['when an optional prerequisite is given up', optional, 10_000],
+  ])('starts the units that can do without the cluster %s', async (_, file, time) => {
+    const one = await waitAMinute(file);
+    expect(startsOfAll(one, [...siteNames, corosync])).toEqual([[time], [time], [], []]);
+  });
+
+  test('keeps them parked while a prerequisite of the site is missing too', async () => {
+    expect(startsOfAll(await waitAMinute(waitsForData()), siteNames)).toEqual([[], [], []]);
+  });
+});
+
+test('a ring address that is missing keeps the units parked for one deadline', async () => {
+  const one = await boot({ file: 'version: 1\ndeadline: 30s\n', enabled: site });
+  const text = 'totem {\n  version: 2\n}\nnodelist {\n  node {\n    ring0_addr: 10.99.0.11\n    nodeid: 1\n  }\n}\n';
+  one.world.host.files.put('/etc/corosync/corosync.conf', { text });
+  expect([(await one.run('up')).code, startsOfAll(one, siteNames)]).toEqual([124, [[], [], []]]);
+  await one.run('up');
+  expect(startsOfAll(one, siteNames)).toEqual([[30_000], [30_000], []]);
+});

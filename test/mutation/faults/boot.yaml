@@ -1,0 +1,74 @@
+src/boot/behind-the-gate.ts:
+  test: test/boot/behind-the-gate.test.ts
+  login-parked:
+    means: one line of fstab locks the administrator out for as long as the storage is away
+    code: '|| ofTheLogin.test(job.unit)'
+    becomes: ''
+  boot-target-parked:
+    means: multi-user.target is parked with the cluster, so the boot never reaches it
+    code: '|| ofTheBoot.test(job.unit)'
+    becomes: ''
+  requisite-only-follows:
+    means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
+    code: '[name, ...requisite].some'
+    becomes: '[name].some'
+
+src/boot/parking.ts:
+  test: test/boot/parking.test.ts
+  first-job-parked-first:
+    means: a unit that is ordered after pacemaker runs as soon as the job of pacemaker is gone
+    code: of units.toReversed()
+    becomes: of units
+  sbd-keeps-its-job:
+    means: sbd starts without its disk when the gate opens
+    code: for (const jobId of cancelLast) await systemd.cancel(jobId);
+    becomes: ''
+  stops-not-awaited:
+    means: systemd refuses the start of a unit that was parked a moment ago, and that unit is lost
+    code: await stopsEnded(units, ports);
+    becomes: ''
+  wanting-unit-starts-cluster:
+    means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
+    code: await systemd.startAlone(unit);
+    becomes: await systemd.start(unit);
+
+src/boot/signs-of-life.ts:
+  test: test/boot/signs-of-life.test.ts
+  first-sign-at-once:
+    means: a muster that crashes soon after each start keeps the fallback from starting the cluster
+    code: await clock.sleep(firstAfter, signal);
+    becomes: ''
+
+src/cli/boot-run.ts:
+  test: test/cli/boot-run.test.ts
+  lost-bus-counts-as-ended:
+    means: the cluster stays down on a node without D-Bus, which starts it without muster
+    code: if (atBoot && !lostSystemd)
+    becomes: if (atBoot)
+
+src/engine/boot-queue.ts:
+  test: test/engine/boot-queue.test.ts
+  parked-behind-other-job:
+    means: the boot is called finished while the cluster only waits for what it also waits for without muster
+    code: '|| (await this.#hasJobsAhead())'
+    becomes: ''
+  later-service-let-through:
+    means: a service after pacemaker starts without what it requires
+    code: return role === 'own' || isLate;
+    becomes: return isLate;
+  late-unit-let-through:
+    means: a unit starts before the later service that it is ordered after
+    code: return role === 'own' || isLate;
+    becomes: return role === 'own';
+  failed-jobs-forgotten:
+    means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
+    code: if (isUntried) await ports.systemd.start(unit);
+    becomes: ''
+  earlier-list-forgotten:
+    means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
+    code: this.#remember(await readParked(this.#context.ports))
+    becomes: undefined
+  retry-parked:
+    means: muster parks the jobs that it has just requested itself
+    code: this.#isStarting = true; this.#changes.poke();
+    becomes: ''
