@@ -69,7 +69,7 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
   const roleOf = ({ name, requisite }: UnitFacts): Role => {
     if (own.has(name)) return 'own';
     if ([name, ...requisite].some(unit => needing.has(unit))) return 'needs';
-    return wanting.has(name) ? 'wants' : 'follows';
+    return wanting.has(name) || pullingLater.has(name) ? 'wants' : 'follows';
   };
   // Nothing could bring back a unit that refuses a manual start and that no other parked unit pulls in.
   const canReturn = (facts: UnitFacts) =>

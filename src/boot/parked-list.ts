@@ -2,14 +2,15 @@
  * The units whose start jobs muster has taken off the queue, in their start order. units/muster-fallback reads the same
  * file. A line is `UNIT ROLE` or `UNIT ROLE late`.
  */
+import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
 
 const roles = ['own', 'needs', 'wants', 'follows'] as const;
 
 /**
- * `own` is a service of the file, which muster starts in its turn. A unit that `needs` or `wants` a daemon would pull
- * it in. One that `follows` is only ordered after it.
+ * `own` is a service of the file, which muster starts in its turn. A unit that `needs` a daemon cannot run
+ * without it. One that `wants` would pull in a daemon or a later service. One that `follows` is only ordered after them.
  */
 export type Role = (typeof roles)[number];
 
@@ -44,7 +45,7 @@ export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts
   const { files } = ports;
   const path = await listPath(ports);
   const lines = units.map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}\n`);
-  const hasOthers = units.some(({ role }) => role !== 'own');
+  const hasOthers = units.some(({ unit, role }) => role !== 'own' || !clusterDaemons.includes(unit));
   await Promise.allSettled([
     lines.length > 0 ? files.write(path, lines.join('')) : files.remove(path),
     hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark),

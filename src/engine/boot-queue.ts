@@ -3,7 +3,7 @@
  * prerequisites are met, and parks them if that takes longer.
  */
 import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../boot/behind-the-gate.ts';
-import { readParked, type ParkedUnit } from '../boot/parked-list.ts';
+import { readParked, type ParkedUnit, type Role } from '../boot/parked-list.ts';
 import { leaveQueue, openGate, park, unpark } from '../boot/parking.ts';
 import { gateUnit } from '../boot/units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
@@ -23,11 +23,12 @@ export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
   /** The site's units that have stood behind the gate or on the list in this run. */
-  readonly #seen = new Set<string>();
+  readonly #seen = new Map<string, Role>();
   /** One change of the queue runs at a time. */
   #latest: Promise<unknown> = Promise.resolve();
   #isStarting = false;
   #cannotStartAnyway = false;
+  #hasStoppedStack = false;
   /** True if units on the list may have become due. */
   #mustReview = true;
 
@@ -60,6 +61,11 @@ export class BootQueue {
   startAgain(): void {
     this.#isStarting = true;
     this.#changes.poke();
+  }
+
+  /** muster has stopped the stack for another attempt, and systemd has stopped the units that need it. */
+  noteStoppedStack(): void {
+    this.#hasStoppedStack = true;
   }
 
   /**
@@ -116,11 +122,12 @@ export class BootQueue {
     await this.#inTurn(async () => {
       await unpark(() => true, ports);
       // A failed attempt of a daemon has failed the jobs of the units that need it. They have never been tried.
-      for (const unit of this.#seen) {
+      for (const [unit, role] of this.#seen) {
         const facts = await ports.systemd.unit(unit);
         // systemd forgets the run of a unit that nothing pulls in, so that one might run twice.
-        const isUntried = facts.conditionAt === 0 && facts.job === undefined && startersOf(facts).length > 0;
-        if (isUntried) await ports.systemd.start(unit);
+        const isUntried = facts.conditionAt === 0 && startersOf(facts).length > 0;
+        const wasTakenDown = this.#hasStoppedStack && role === 'needs' && !isUp(facts);
+        if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
       }
     });
   }
@@ -214,7 +221,7 @@ export class BootQueue {
   }
 
   #remember(units: readonly ParkedUnit[]): void {
-    for (const { unit, role } of units) if (role !== 'own') this.#seen.add(unit);
+    for (const { unit, role } of units) if (role !== 'own') this.#seen.set(unit, role);
   }
 
   async #requestDue(): Promise<void> {

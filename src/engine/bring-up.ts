@@ -46,6 +46,7 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     if (isLast) return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
+    if (stopped) queue.noteStoppedStack();
     context.emit({ type: 'stack-retry', attempt: number + 1, of: attempts, reason: ending.reason });
     // A service that is still up, such as pcsd, stays known as started by this run.
     for (const unit of units) if (!isUp(board.get(unit)) || !done.started.has(unit)) done.forget(unit);

@@ -69,6 +69,7 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
  */
 export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
+  if (prerequisites.length === 0) return [];
   const behind = behindTheGate(node.config);
   const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);

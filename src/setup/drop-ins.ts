@@ -2,8 +2,24 @@
  * The drop-ins that follow from the prerequisites file: what the gate holds back, when the fallback holds the node, and
  * the stop order. `muster install`, `muster plan --fix` and each run write them again, so they are in no record.
  */
-import { bootUnit, fallbackUnit, gateUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
-import { behindTheCluster, clusterDaemons, lastOfTheCluster, managerOf, pacemaker, qdevice } from '../cluster/units.ts';
+import {
+  bootUnit,
+  fallbackUnit,
+  gateUnit,
+  generatedDropIn,
+  stopOrderTarget,
+  stopOrderUnit,
+  unparkUnit,
+} from '../boot/units.ts';
+import {
+  behindTheCluster,
+  clusterDaemons,
+  corosync,
+  lastOfTheCluster,
+  managerOf,
+  pacemaker,
+  qdevice,
+} from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { collect, look, waysFrom, type NodeFacts } from '../findings/node-facts.ts';
 import { unitsToStopLater } from '../findings/stop-order.ts';
@@ -32,19 +48,22 @@ export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
 }
 
 /** Those that need no question to systemd, so that a package can write them in a chroot. */
-export function dropInsWithoutSystemd({ fallback, rejoin }: Config, stopLater: readonly string[]): DropIn[] {
+export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, stopLater: readonly string[]): DropIn[] {
   const holds = [
     ...(fallback === 'hold' ? ['always'] : []),
     ...(rejoin.afterUncleanShutdown === 'hold' ? ['crash'] : []),
     ...(rejoin.maxUncleanBoots === undefined ? [] : ['loop']),
   ];
-  const variables = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
+  const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
+  const isCorosyncAlone = lastOfTheCluster(services.map(({ unit }) => unit)) === corosync;
+  const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
   return [
     {
       unit: fallbackUnit,
-      what: 'a held node stays out even if muster cannot run',
-      lines: inSection('Service', 'Environment', variables),
+      what: 'what the fallback has to know of the file',
+      lines: inSection('Service', 'Environment', [...holding, ...cluster]),
     },
+    { unit: unparkUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
     { unit: stopOrderTarget, what: 'the stop order', lines: inSection('Unit', 'After', stopLater) },
   ];
 }

@@ -7,7 +7,7 @@ import { guardUnit } from '../engine/guard.ts';
 import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';
 import { schemas, units, unitScripts } from './embedded.ts';
-import { byHand, filled, manFolder } from './layout.ts';
+import { byHand, filled, manFolder, scriptPath } from './layout.ts';
 import {
   InstallError,
   textFile,
@@ -28,7 +28,7 @@ const distributionRuntime = '/usr/bin/node';
 export async function programFiles(context: InstallContext): Promise<DesiredFile[]> {
   const manPages = await context.manPages();
   const scripts = Object.entries(unitScripts).map(([name, text]) =>
-    textFile(`${byHand.folder}/${name}`, 'a script of the units', text, 0o755),
+    textFile(scriptPath(name), 'a script of the units', text, 0o755),
   );
   // The boot unit comes last, because it may be enabled already, and it needs the others.
   const names = [...Object.keys(units).filter(name => name !== bootUnit), bootUnit];

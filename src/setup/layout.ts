@@ -5,6 +5,8 @@ export interface Layout {
   readonly command: string;
   /** Contains the files that only the command and the units use. */
   readonly folder: string;
+  /** The script of the fallback. It must be there when the program is not, as with a /usr/local that is mounted late. */
+  readonly fallback: string;
   /** The schema of the prerequisites file. The first line of the starter file names it for editors. */
   readonly schema: string;
   readonly unitFolder: string;
@@ -14,6 +16,7 @@ export interface Layout {
 export const byHand: Layout = {
   command: '/usr/local/sbin/muster',
   folder: '/usr/local/lib/muster',
+  fallback: '/etc/systemd/muster-fallback',
   schema: '/usr/local/lib/muster/schema.json',
   unitFolder: '/etc/systemd/system',
 };
@@ -22,6 +25,7 @@ export const byHand: Layout = {
 export const packaged: Layout = {
   command: '/usr/sbin/muster',
   folder: '/usr/lib/muster',
+  fallback: '/usr/lib/muster/muster-fallback',
   schema: '/usr/share/muster/schema.json',
   unitFolder: '/usr/lib/systemd/system',
 };
@@ -32,9 +36,14 @@ export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program)
   return isPackaged ? packaged : byHand;
 }
 
+/** Where an installation by hand has a script of `units/`. */
+export function scriptPath(name: string): string {
+  return name === 'muster-fallback' ? byHand.fallback : `${byHand.folder}/${name}`;
+}
+
 /** Fills in a unit of `units/`: each `@field@` becomes that field of the layout. */
 export function filled(unit: string, layout: Layout): string {
-  return unit.replace(/@(command|folder)@/g, (_, field: 'command' | 'folder') => layout[field]);
+  return unit.replace(/@(command|folder|fallback)@/g, (_, field: 'command' | 'folder' | 'fallback') => layout[field]);
 }
 
 /**

@@ -18,7 +18,6 @@ it('installed by itself on a node without Node.js, the executable brings the clu
   expect(stdout).toContain('write /usr/local/sbin/muster (the program)');
   expect((await node.exec(['cmp', executable, '/usr/local/sbin/muster'])).exitCode).toBe(0);
   expect((await node.exec(['ls', '/usr/local/lib/muster'])).stdout.split('\n')).toEqual([
-    'muster-fallback',
     'muster-guard',
     'schema.json',
   ]);

@@ -11,7 +11,7 @@ import { hostFiles } from '../../../src/host/files.ts';
 import type { Commands, Files } from '../../../src/ports.ts';
 import { dropInsOf } from '../../../src/setup/drop-ins.ts';
 import { units, unitScripts } from '../../../src/setup/embedded.ts';
-import { byHand, configPath, filled } from '../../../src/setup/layout.ts';
+import { byHand, configPath, filled, scriptPath } from '../../../src/setup/layout.ts';
 import { emptyRecord, recordSteps, runSteps } from '../../../src/setup/steps.ts';
 import { planTakeover } from '../../../src/setup/takeover.ts';
 import { unitFilesOffline } from '../../../src/setup/unit-files.ts';
@@ -24,7 +24,7 @@ const launcher = '#!/bin/sh\nexec /opt/muster-src/bin/node /opt/muster-src/dist/
 /** As a package leaves a node: the program and its units are there, and nothing is enabled. */
 export async function unpack(node: LabNode): Promise<void> {
   await node.write(byHand.command, launcher, 0o755);
-  for (const [name, text] of Object.entries(unitScripts)) await node.write(`${byHand.folder}/${name}`, text, 0o755);
+  for (const [name, text] of Object.entries(unitScripts)) await node.write(scriptPath(name), text, 0o755);
   for (const [name, text] of Object.entries(units))
     await node.write(`${byHand.unitFolder}/${name}`, filled(text, byHand));
 }
