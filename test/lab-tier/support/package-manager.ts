@@ -3,8 +3,9 @@ import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { buildPackages } from '../../../scripts/build-packages.ts';
+import { root } from '../../../scripts/packages/description.ts';
 import { currentRelease, releaseOf, type Release } from '../../../scripts/packages/release.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
+import { nodeFolder, type LabNode } from '../../lab/lab-node.ts';
 
 export interface PackageManager {
   readonly format: 'deb' | 'rpm';
@@ -42,6 +43,11 @@ export function currentPackage(manager: PackageManager): string {
   return `/opt/muster-src/dist/${manager.file(currentRelease())}`;
 }
 
+/** The same file, by its path on the host. */
+export function currentPackageOnHost(manager: PackageManager): string {
+  return join(root, 'dist', manager.file(currentRelease()));
+}
+
 /** Puts the same program as a higher version onto a node; resolves with its path there. */
 export async function bringNewerPackage(manager: PackageManager, node: LabNode): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-newer-'));
@@ -53,4 +59,16 @@ export async function bringNewerPackage(manager: PackageManager, node: LabNode):
   } finally {
     await rm(folder, { recursive: true });
   }
+}
+
+/**
+ * The argv that runs a command on the disk of a node that is off, as an installer or a rescue system does: no systemd is
+ * there. Whoever kills the first program kills all of it.
+ */
+export function inChroot({ box, name }: LabNode, argv: readonly string[]): string[] {
+  return box.argv([
+    ...['setpriv', '--pdeathsig', 'KILL', '--'],
+    ...['unshare', '--pid', '--fork', '--kill-child', `--root=${nodeFolder(name)}/root`, '--mount-proc', '--'],
+    ...['env', '-i', 'HOME=/root', 'PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin', ...argv],
+  ]);
 }
