@@ -61,6 +61,11 @@ rpm:
 # What goes where. `from` is below the root of the project, or, as `made:`, what the build of the packages makes. A folder
 # is taken with all that is in it. `only`: one of the two packages.
 files:
+  # rpm removes only the folders that a package names.
+  - { to: /etc/muster, kind: folder }
+  - { to: /usr/lib/muster, kind: folder }
+  - { to: /usr/share/muster, kind: folder }
+  - { to: /usr/share/doc/muster, kind: folder }
   - { to: /usr/sbin/muster, from: dist/muster, mode: '755' }
   - { to: /usr/lib/muster/muster-guard, from: units/muster-guard, mode: '755' }
   - { to: /usr/lib/muster/muster-fallback, from: units/muster-fallback, mode: '755' }

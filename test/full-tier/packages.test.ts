@@ -55,8 +55,9 @@ describe('the packages', () => {
     expect(both).toEqual(
       expect.arrayContaining([
         '/etc/muster/muster.yaml',
-        '/usr/lib/systemd/system/muster-guard.service',
-        '/usr/lib/systemd/system/muster.service',
+        ...readdirSync(join(root, 'units')).map(name =>
+          name.includes('.') ? `/usr/lib/systemd/system/${name}` : `/usr/lib/muster/${name}`,
+        ),
         '/usr/lib/tmpfiles.d/muster.conf',
         '/usr/sbin/muster',
         '/usr/share/bash-completion/completions/muster',
