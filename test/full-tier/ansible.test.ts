@@ -88,6 +88,23 @@ describe('the Ansible role', () => {
     expect(await files()).toEqual(before);
   });
 
+  it('writes a file that only root can read if asked to, and shows nothing of its text', slow, async () => {
+    const secret = { login: { command: ['/bin/true', 'hunter2'] } };
+    const { n1 = {} } = site(secret, { muster_config_mode: '0600' });
+    const { exitCode, stdout } = await rollOut(lab, { n1 }, '--diff', '--verbose');
+    expect(exitCode, stdout).toBe(0);
+    expect(stdout).not.toContain('hunter2');
+    expect(await lab.node('n1').read(file)).toContain('hunter2');
+    expect(await lab.node('n1').execChecked(['stat', '--format=%a %U', file])).toBe('600 root');
+  });
+
+  it('refuses a mode without quotes, which YAML reads as another number', slow, async () => {
+    const { exitCode, stdout, changed } = await rollOut(lab, site({}, { muster_config_mode: 0o644 }));
+    expect(exitCode).not.toBe(0);
+    expect(stdout).toContain('muster_config_mode');
+    expect(changed).toEqual({ n1: 0 });
+  });
+
   it.each([
     ['is not valid', { more: { pth: '/etc' } }, 'file-invalid'],
     ['does not fit the node', { more: { unit: 'nowhere.service' } }, 'nowhere.service'],
@@ -142,6 +159,31 @@ describe('the Ansible role', () => {
       const again = await rollOut(lab, site({}, { muster_reboot: true }));
       expect(again).toMatchObject({ exitCode: 0, changed: { n1: 0, n2: 0 } });
       expect(await processes()).toEqual(running);
+    },
+  );
+
+  it(
+    'stops at a node on which muster cannot run after the reboot, and reboots it once it is repaired',
+    slow,
+    async () => {
+      const node = lab.node('n1');
+      const broken = '/etc/systemd/system/muster.service.d/broken.conf';
+      const rollOutWithReboot = async () => {
+        const { n1 = {} } = site({ more: { path: '/etc' } }, { muster_reboot: true });
+        const powerOnAgain = node.waitForOff(limit).then(() => node.boot());
+        return (await Promise.all([rollOut(lab, { n1 }), powerOnAgain]))[0];
+      };
+      await node.write(broken, '[Service]\nExecStart=\nExecStart=/nowhere\n');
+      const failed = await rollOutWithReboot();
+      expect(failed.exitCode).not.toBe(0);
+      expect(failed.stdout).toContain('muster could not run at this boot');
+      await node.waitForUnit('pacemaker.service');
+
+      await node.execChecked(['sh', '-ec', `rm ${broken}; systemctl daemon-reload`]);
+      const { exitCode, stdout } = await rollOutWithReboot();
+      expect(exitCode, stdout).toBe(0);
+      expect((await node.unit('muster.service')).activeState).toBe('active');
+      running = await processes();
     },
   );
 

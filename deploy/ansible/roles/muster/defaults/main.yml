@@ -4,6 +4,7 @@ muster_package: muster
 muster_command: /usr/sbin/muster
 muster_config: {}
 muster_config_file: ''
+muster_config_mode: '0644'
 muster_strict: true
 muster_check: true
 muster_reboot: false

@@ -26,6 +26,13 @@ argument_specs:
         type: str
         default: ''
         description: A template of the prerequisites file, where Ansible finds templates. Either this or O(muster_config).
+      muster_config_mode:
+        type: str
+        default: '0644'
+        choices: ['0644', '0640', '0600']
+        description:
+          - The mode of the prerequisites file, in quotes.
+          - If other users cannot read the file, muster keeps its text out of logs and reports, and the role shows no diff of it.
       muster_strict:
         type: bool
         default: true

@@ -9,7 +9,7 @@
         dest: '{{ muster_candidate }}'
         owner: root
         group: root
-        mode: '0644'
+        mode: '{{ muster_config_mode }}'
       diff: false
       changed_when: false
 

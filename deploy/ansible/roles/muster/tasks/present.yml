@@ -32,9 +32,10 @@
         dest: /etc/muster/muster.yaml
         owner: root
         group: root
-        mode: '0644'
+        mode: '{{ muster_config_mode }}'
         # --explore ends with 0 for every file that is valid; a single rehearsal fails also where a valid one does not come up.
         validate: '{{ muster_command }} rehearse --explore 1 --quiet --config %s'
+      diff: "{{ ansible_diff_mode and muster_config_mode == '0644' }}"
       register: muster_file
 
     - name: Have systemd start the cluster by muster at the next boot

@@ -4,8 +4,14 @@
   register: muster_began
   changed_when: false
 
+- name: Ask whether systemd had to start the cluster without muster
+  ansible.builtin.command: # noqa: command-instead-of-module
+    argv: [systemctl, show, --property=ActiveState, --value, muster-fallback.service]
+  register: muster_fallback
+  changed_when: false
+
 - name: Reboot the node, and wait until it is ready
-  when: muster_began.stdout == '0' or muster_changes | select('changed') | length > 0
+  when: muster_began.stdout == '0' or muster_fallback.stdout == 'failed' or muster_changes | select('changed') | length > 0
   vars:
     muster_changes: '{{ [muster_deb, muster_rpm, muster_named, muster_file, muster_installed] }}'
   block:
@@ -19,15 +25,21 @@
       ansible.builtin.reboot:
         reboot_timeout: '{{ muster_ready_timeout | int }}'
 
-    # After a deadline that passed (124) systemd has muster wait again: that is not the end yet.
+    # The boot ends while muster still waits, and after a deadline (124) muster waits again. A muster that cannot run writes no report.
     - name: Wait until muster has brought the node up
-      ansible.builtin.command:
-        argv: ['{{ muster_command }}', report, --boot, '0', --format, json]
+      ansible.builtin.shell: # noqa: command-instead-of-module
+        cmd: systemctl --quiet is-failed muster-fallback.service || {{ muster_command | quote }} report --boot 0 --format json
       register: muster_report
       changed_when: false
       delay: 5
       retries: '{{ (muster_ready_timeout | int) // 5 }}'
-      until: muster_report.rc == 0 and (muster_report.stdout | from_json).exitCode != 124
+      until: muster_report.rc == 0 and (muster_report.stdout == '' or (muster_report.stdout | from_json).exitCode != 124)
+
+    - name: Require that muster could run
+      ansible.builtin.assert:
+        quiet: true
+        that: muster_report.stdout != ''
+        fail_msg: 'muster could not run at this boot; see: journalctl -b -u muster -u muster-fallback'
 
     - name: Require that the node is ready
       ansible.builtin.assert:

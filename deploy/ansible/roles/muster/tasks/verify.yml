@@ -3,9 +3,10 @@
     argv: "{{ [muster_command, 'plan'] + (['--strict'] if muster_strict | bool else []) }}"
   changed_when: false
 
-- name: Require that the boot unit is enabled
+- name: Require that the boot unit and its gate are enabled
   ansible.builtin.command: # noqa: command-instead-of-module
-    argv: [systemctl, is-enabled, muster.service]
+    argv: [systemctl, is-enabled, '{{ item }}']
+  loop: [muster.service, muster-gate.service]
   changed_when: false
 
 - name: Have the node come up by muster now

@@ -8,4 +8,5 @@ muster_candidate: /run/muster-candidate.yaml
 muster_mended:
   - autostart
   - guard-missing
+  - not-at-boot
   - stop-order
