@@ -28,7 +28,7 @@ interface OldWay {
   readonly script: string;
   /** Units that started the cluster. */
   readonly starters: readonly string[];
-  /** What the installation makes of them: daemons stay enabled, by way of muster. */
+  /** What the installation makes of them: daemons stay enabled, behind the gate. */
   readonly becomes?: 'disabled';
   readonly findings: readonly { readonly code: string; readonly message: RegExp }[];
   readonly config: string;

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isFull } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
-import { killPcsdSoon } from './support/site.ts';
+import { awaitBootRun, killPcsdSoon } from './support/site.ts';
 
 const daemons = ['corosync.service', 'pacemaker.service', 'pcsd.service'];
 const config = 'version: 1\nprerequisites:\n  store: { unit: store }\n';
@@ -16,8 +16,16 @@ ExecStop=/bin/sh -c 'systemctl is-active pacemaker.service >/var/store-saw'
 WantedBy=multi-user.target
 `;
 /** Pulls corosync in without being one of the daemons. */
-const late = '[Unit]\nWants=pacemaker.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n';
-const timer = '[Timer]\nOnBootSec=1h\n[Install]\nWantedBy=timers.target\n';
+const site = `[Unit]
+Requires=pacemaker.service
+After=pacemaker.service
+[Service]
+ExecStart=/bin/sleep infinity
+[Install]
+WantedBy=multi-user.target
+`;
+/** Does nothing but start a daemon. */
+const timer = '[Timer]\nOnBootSec=1h\nUnit=pacemaker.service\n[Install]\nWantedBy=timers.target\n';
 /** So that pacemaker takes a while to stop. */
 const slowStop = '[Service]\nExecStopPost=/bin/sleep 2\n';
 
@@ -27,7 +35,7 @@ describe('installing on a node whose daemons start by themselves', () => {
   let before: Record<string, string>;
 
   const states = async () => {
-    const units = await node.units(...daemons, 'late.timer', 'muster.service', 'store.service');
+    const units = await node.units(...daemons, 'late.timer', 'muster.service', 'site.service', 'store.service');
     return Object.fromEntries(units.map(({ id, unitFileState }) => [id, unitFileState]));
   };
   const invocations = async () => (await node.units(...daemons)).map(({ invocationId }) => invocationId);
@@ -40,12 +48,12 @@ describe('installing on a node whose daemons start by themselves', () => {
     await killPcsdSoon(node);
     await node.write('/etc/muster/muster.yaml', config);
     await node.write('/etc/systemd/system/store.service', store);
-    await node.write('/etc/systemd/system/late.service', late);
+    await node.write('/etc/systemd/system/site.service', site);
     await node.write('/etc/systemd/system/late.timer', timer);
     await node.write('/etc/systemd/system/pacemaker.service.d/slow.conf', slowStop);
     await node.boot();
     await node.waitForBoot();
-    await node.systemctl('enable', '--now', 'store.service', 'late.timer', ...daemons);
+    await node.systemctl('enable', '--now', 'store.service', 'site.service', 'late.timer', ...daemons);
     before = await states();
   });
 
@@ -59,7 +67,7 @@ describe('installing on a node whose daemons start by themselves', () => {
     expect((await node.exec(['ls', '/usr/local/sbin/muster', '/var/lib/muster/install.json'])).exitCode).not.toBe(0);
   });
 
-  it('takes the place of what starts the cluster, and restarts nothing', async () => {
+  it('stands in front of the daemons, disables only their timer, and restarts nothing', async () => {
     const running = await invocations();
     const { exitCode, stdout, stderr } = await node.installMuster();
     expect(exitCode, stderr).toBe(0);
@@ -68,6 +76,7 @@ describe('installing on a node whose daemons start by themselves', () => {
       ...Object.fromEntries(daemons.map(unit => [unit, 'enabled'])),
       'late.timer': 'disabled',
       'muster.service': 'enabled',
+      'site.service': 'enabled',
       'store.service': 'enabled',
     });
     expect(await invocations()).toEqual(running);
@@ -95,23 +104,28 @@ describe('installing on a node whose daemons start by themselves', () => {
       'active',
       'active',
     ]);
+    expect((await node.unit('site.service')).activeState).toBe('active');
   });
 
   it.runIf(isFull)('leaves a cluster down that pcs has disabled', async () => {
+    // It would start a disabled cluster, as it does without muster.
+    await node.systemctl('disable', 'site.service');
     await node.execChecked(['pcs', 'cluster', 'disable'], { timeout: 60_000 });
     await node.poweroff();
     await node.boot();
-    await node.waitForBoot();
+    expect(await awaitBootRun(node)).not.toBe('failed');
+    expect(await node.waitForBoot()).toBe('running');
     expect((await node.units('corosync.service', 'pacemaker.service')).map(({ activeState }) => activeState)).toEqual([
       'inactive',
       'inactive',
     ]);
-    expect((await node.unit('muster.service')).activeState).toBe('inactive');
-    expect(await node.systemctl('show', '-P', 'ConditionResult', 'muster.service')).toBe('no');
+    await node.waitForUnit('muster.service', 'inactive');
+    expect(await node.journal('muster.service')).toContain('cluster-disabled');
   });
 
   it.runIf(isFull)('starts it again once pcs has enabled it', async () => {
     await node.execChecked(['pcs', 'cluster', 'enable'], { timeout: 60_000 });
+    await node.systemctl('enable', 'site.service');
     expect((await ended(['plan', '--format', 'json'])).stdout).toContain('"findings": []');
     await node.poweroff();
     await node.boot();

@@ -1,7 +1,11 @@
 /** States of a real node in which something starts its cluster past muster, or nothing does. */
 import { enabled, runs, shipped, type Site } from './finding-site.ts';
 
-export const autostartSites: readonly Site[] = [
+const musterLink = '/etc/systemd/system/multi-user.target.wants/muster.service';
+const gateLink = '/etc/systemd/system/multi-user.target.wants/muster-gate.service';
+
+/** The gate holds all of these back. `found` is what `muster plan` finds without it. */
+const startersOfTheBoot: readonly Site[] = [
   {
     when: 'the daemons are enabled',
     links: shipped('corosync.service', 'pacemaker.service', 'pcsd.service'),
@@ -40,6 +44,37 @@ export const autostartSites: readonly Site[] = [
     ],
   },
   {
+    when: 'the boot pulls them in although they are not enabled',
+    units: {
+      'multi-user.target.d/cluster.conf': '[Unit]\nWants=pacemaker.service\n',
+      'shipped.service': `[Unit]\nRequires=corosync.service\n${runs}`,
+    },
+    links: { '/usr/lib/systemd/system/multi-user.target.wants/shipped.service': '/etc/systemd/system/shipped.service' },
+    found: ['autostart error: pacemaker.service … systemd starts it at boot without waiting'],
+  },
+];
+
+export const autostartSites: readonly Site[] = [
+  ...startersOfTheBoot.flatMap(site => [
+    { ...site, when: `${site.when}, behind the gate`, found: [] },
+    { ...site, when: `${site.when}, and the gate is not enabled`, without: [gateLink] },
+  ]),
+  {
+    when: 'the daemons are enabled, and muster is not',
+    links: shipped('corosync.service', 'pacemaker.service'),
+    without: [musterLink, gateLink],
+    found: ['autostart warning: corosync.service is enabled', 'autostart warning: pacemaker.service is enabled'],
+  },
+  {
+    when: 'two units that want them restart, and only one waits behind the gate',
+    units: {
+      'early.service': `[Unit]\nWants=pacemaker.service\n${runs}Restart=always\n`,
+      'ordered.service': `[Unit]\nWants=pacemaker.service\nAfter=pacemaker.service\n${runs}Restart=always\n`,
+    },
+    links: enabled('early.service', 'ordered.service'),
+    found: ['autostart warning: early.service is enabled and pulls in pacemaker.service, so each restart of it'],
+  },
+  {
     when: 'a timer, a path and a socket trigger them',
     units: {
       'later.timer': '[Timer]\nOnBootSec=1h\nUnit=later.service\n',
@@ -54,21 +89,9 @@ export const autostartSites: readonly Site[] = [
       'sockets.target.wants/call.socket': '/etc/systemd/system/call.socket',
     },
     found: [
-      'autostart error: call.socket is enabled and pulls in corosync.service (call.socket > call.service > corosync.service)',
+      'autostart warning: call.socket is enabled and pulls in corosync.service (call.socket > call.service > corosync.service)',
       'autostart error: file.path is enabled and pulls in corosync.service',
-      'autostart error: later.timer is enabled and pulls in pacemaker.service (later.timer > later.service > pacemaker.service)',
-    ],
-  },
-  {
-    when: 'the boot pulls them in although they are not enabled',
-    units: {
-      'multi-user.target.d/cluster.conf': '[Unit]\nWants=pacemaker.service\n',
-      'shipped.service': `[Unit]\nRequires=corosync.service\n${runs}`,
-    },
-    links: { '/usr/lib/systemd/system/multi-user.target.wants/shipped.service': '/etc/systemd/system/shipped.service' },
-    found: [
-      'autostart error: pacemaker.service is not enabled, but multi-user.target pulls it in',
-      'autostart error: shipped.service is not enabled, but multi-user.target pulls it in, and it pulls in corosync.service',
+      'autostart warning: later.timer is enabled and pulls in pacemaker.service (later.timer > later.service > pacemaker.service)',
     ],
   },
   {
@@ -82,12 +105,12 @@ export const autostartSites: readonly Site[] = [
   },
   {
     when: 'muster is not enabled',
-    without: ['/etc/systemd/system/multi-user.target.wants/muster.service'],
+    without: [musterLink],
     found: ['not-at-boot note: muster.service is not enabled'],
   },
   {
     when: 'muster is not installed',
-    without: ['/etc/systemd/system/multi-user.target.wants/muster.service', '/etc/systemd/system/muster.service'],
+    without: [musterLink, '/etc/systemd/system/muster.service'],
     found: ['not-at-boot note: muster.service is not installed'],
   },
 ];

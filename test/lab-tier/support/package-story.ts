@@ -8,7 +8,9 @@ import { cluster, killPcsdSoon } from './site.ts';
 import { contentOf } from './node-content.ts';
 
 const config = 'version: 1\nprerequisites:\n  go: { path: /run/go }\n';
-const ours = ['muster.service', 'muster-guard.service'];
+const ours = ['muster', 'muster-gate', 'muster-guard', 'muster-stop-order', 'muster-unpark'].map(
+  name => `${name}.service`,
+);
 // /lib is a link to /usr/lib.
 const ofPackage = /^(\/usr)?\/lib\/systemd\/system\/muster.service$/;
 const timeout = 120_000;
@@ -47,10 +49,9 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await run(...manager.install(currentPackage(manager)));
       expect(await files(...cluster, ...ours)).toEqual({ ...enabled(cluster), ...disabled(ours) });
       expect(await lives(...cluster)).toEqual(running);
-      expect((await lives(...ours)).map(({ loadState, activeState }) => [loadState, activeState])).toEqual([
-        ['loaded', 'inactive'],
-        ['loaded', 'inactive'],
-      ]);
+      expect((await lives(...ours)).map(({ loadState, activeState }) => [loadState, activeState])).toEqual(
+        ours.map(() => ['loaded', 'inactive']),
+      );
     });
 
     it('has the command with completion, man pages and a file that is valid and holds nothing up', async () => {
@@ -61,12 +62,13 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await run('grep', '-q', 'Node.js contributors', '/usr/share/doc/muster/copyright');
     });
 
-    it('has muster install copy no program, enable its units and leave the daemons enabled, by way of muster', async () => {
+    it('has muster install copy no program, enable its units and leave the daemons enabled as they are', async () => {
       const running = await lives(...cluster);
       await node.write('/etc/muster/muster.yaml', config);
       const said = await run('muster', 'install');
       expect(said).not.toContain('write /usr');
-      expect(said).toContain('enable pacemaker.service, started by muster');
+      expect(said).toContain('enable muster-gate.service');
+      expect(said).not.toMatch(/^(en|dis)able (corosync|pacemaker)/m);
       expect(await files(...cluster, ...ours)).toEqual(enabled([...cluster, ...ours]));
       expect(await run('systemctl', 'show', '-P', 'FragmentPath', 'muster.service')).toMatch(ofPackage);
       expect(await lives(...cluster)).toEqual(running);
@@ -76,6 +78,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await node.poweroff();
       await node.boot();
       await node.waitForUnit('muster.service', 'activating');
+      await node.waitForBoot();
       const waiting = await lives('muster.service');
       await run(...manager.install(newer));
       expect(await lives('muster.service')).toEqual(waiting);
