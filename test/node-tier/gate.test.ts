@@ -84,6 +84,15 @@ describe.concurrent('the gate', () => {
     expect(await node.waitForBoot()).toBe('running');
   });
 
+  // systemd would drop a job of such a cycle, and it loads the units in another order at each boot.
+  it('is in no cycle with corosync, even if systemd has loaded corosync first', async ({ node }) => {
+    await deploy(node, { config: waitsForData, atBoot: false });
+    await node.boot();
+    await node.systemctl('start', 'corosync.service');
+    for (const unit of [waitingTarget, fallbackUnit, gateUnit, 'muster.service'])
+      expect(await node.systemctl('show', '--value', '--property=After', unit), unit).not.toContain('corosync');
+  });
+
   it('stands before sbd and the guard, and parks sbd although it refuses a stop', async ({ node }) => {
     await deploySite(node);
     await addSbd(node, 'sbd.service', 'corosync.service', daemons);

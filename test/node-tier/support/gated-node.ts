@@ -10,7 +10,6 @@ import { addUnit, deploy } from '../../lab-tier/support/site.ts';
 /** Each test has a node of its own, which is off when the test begins. */
 export const it = test.extend<{ node: LabNode }>({
   // vitest reads the fixtures that this one needs from the pattern.
-  // eslint-disable-next-line no-empty-pattern
   node: async ({}, use) => {
     await using lab = await Lab.create({ daemons: 'dummy' });
     await use(lab.node('n1'));
