@@ -6,7 +6,19 @@ import { polled } from './benches/polled.ts';
 import { reaction } from './benches/reaction.ts';
 import { running } from './benches/running.ts';
 import { startup } from './benches/startup.ts';
+import { target } from './benches/target.ts';
 import { units } from './benches/units.ts';
 import { waiting } from './benches/waiting.ts';
 
-export const benches: readonly Bench[] = [startup, reaction, boot, coldStart, running, online, waiting, units, polled];
+export const benches: readonly Bench[] = [
+  startup,
+  reaction,
+  boot,
+  target,
+  coldStart,
+  running,
+  online,
+  waiting,
+  units,
+  polled,
+];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inTurn, scaleOf } from './bench.ts';
-import { isKept, medianOf, ratio, summarise, type Series } from './figures.ts';
+import { isKept, medianOf, pairedDifference, ratio, summarise, type Series } from './figures.ts';
 
 const series = (values: readonly number[], unit: Series['unit'] = 'ms'): Series => ({
   of: 'one',
@@ -39,6 +39,16 @@ describe('a ratio', () => {
 
   it('is not made of different things', () => {
     expect(() => ratio(series([1]), series([1], 'MB'))).toThrow('ms and MB');
+  });
+});
+
+describe('a paired difference', () => {
+  it('compares within each round', () => {
+    expect(pairedDifference(series([11, 25, 31]), series([10, 20, 30]))).toBe(1);
+  });
+
+  it('needs a partner for each value', () => {
+    expect(() => pairedDifference(series([1]), series([1, 2]))).toThrow('not measured in pairs');
   });
 });
 

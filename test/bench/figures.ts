@@ -55,6 +55,13 @@ export function ratio(one: Series, other: Series): number {
   return medianOf(one) / medianOf(other);
 }
 
+/** How much more the one takes than the other: the median of the differences within each round. */
+export function pairedDifference(one: Series, other: Series): number {
+  if (one.unit !== other.unit || one.values.length !== other.values.length)
+    throw new Error(`${one.of} and ${other.of} were not measured in pairs`);
+  return medianOf({ ...one, values: one.values.map((value, round) => value - (other.values[round] ?? NaN)) });
+}
+
 /** Undefined where there is no limit. What is no number keeps no budget. */
 export function isKept({ value, atMost, atLeast }: Check): boolean | undefined {
   if (atMost === undefined && atLeast === undefined) return undefined;

@@ -14,8 +14,10 @@ const script = (pause: string) => `[Service]
 Type=oneshot
 ExecStart=/bin/bash -c 'until systemctl is-active --quiet storage.service; do sleep ${pause}; done; systemctl start corosync && systemctl start pacemaker && systemctl start pcsd'
 `;
-/** By then everything else of the boot is over, and muster waits. */
-const storageTakes = 2_000;
+/** By then everything else of the boot is over, and the jobs of the daemons still wait behind the gate. */
+const shortWait = 2_000;
+/** By then muster has parked the jobs. */
+const longWait = 6_000;
 const reaction = 'storage active -> corosync requested';
 const gap = 'corosync active -> pacemaker requested';
 
@@ -34,25 +36,31 @@ export const boot: Bench = {
     await addUnit(fast, 'script.service', script('0.1'));
     const turns = await inTurn(scale.runs(8), {
       muster: () => measureBoot(own),
+      'muster, after parking': () => measureBoot(own, longWait),
       'systemd, After=': () => measureBoot(ordered),
       'script with sleep 0.1': () => measureBoot(fast),
       'script with sleep 1': () => measureBoot(slow),
     });
-    const beside = (what: string, figure: string, atMost?: number) => ({
-      what: `${what}, beside systemd's own ordering`,
-      value: ratio(turns.of('muster', figure), turns.of('systemd, After=', figure)),
+    const beside = (what: string, contestant: string, figure: string, atMost?: number) => ({
+      what: `${what}, beside systemd`,
+      value: ratio(turns.of(contestant, figure), turns.of('systemd, After=', figure)),
       unit: 'times' as const,
       ...(atMost === undefined ? {} : { atMost }),
     });
     return {
       series: turns.all(),
-      checks: [beside('storage -> corosync', reaction), beside('corosync -> pacemaker', gap, 1.2)],
+      checks: [
+        beside('storage -> corosync', 'muster', reaction),
+        beside('corosync -> pacemaker', 'muster', gap, 1.2),
+        beside('parked: storage -> corosync', 'muster, after parking', reaction),
+        beside('parked: corosync -> pacemaker', 'muster, after parking', gap, 1.2),
+      ],
     };
   },
 };
 
 /** Boots, waits until pacemaker has been requested, and pulls the plug. */
-async function measureBoot(node: LabNode): Promise<Readonly<Record<string, number>>> {
+async function measureBoot(node: LabNode, storageTakes = shortWait): Promise<Readonly<Record<string, number>>> {
   // Not in step with the pauses of the scripts.
   const takes = storageTakes + Math.random() * 1_000;
   await addStorage(node, takes);
