@@ -127,7 +127,7 @@ export const findings = {
     'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
   ),
   parked: note(
-    'The cluster could not start at once, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, whoever starts that.',
+    'The cluster could not start at once, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
     'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',
   ),
   'program-missing': finding(
