@@ -1,12 +1,13 @@
 /** Lets the same events happen to two nodes, one set up with `systemctl enable` and one with `muster install`: muster's may not end worse. */
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { defaultSuite, isFull, suites } from '../../../lab/debian-tree.ts';
+import { contractSuites, defaultSuite, isFull } from '../../../lab/debian-tree.ts';
 import { Lab } from '../../../lab/lab.ts';
 import type { LabNode } from '../../../lab/lab-node.ts';
 import { poll } from '../../../lab/poll.ts';
 import { cluster, killPcsdSoon } from '../site.ts';
 import { story } from '../story.ts';
-import { defaultConfig, sanReturns, type Event, type Life, type Way } from './life.ts';
+import { defaultConfig, sanReturns, take, type Event, type Life, type Way } from './life.ts';
+import { expectLoudFallback, expectNoFallback } from './loudness.ts';
 import { clusterOf, faultsOf, stateOf, type NodeState } from './node-state.ts';
 
 /** For what hangs. A node that has come to rest is judged at once. */
@@ -17,7 +18,9 @@ export function compareBesideEnable(lives: readonly Life[]): void {
     .map(life => ({ ...life, events: life.events.filter(({ quick }) => isFull || quick) }))
     .filter(({ events }) => events.length > 0)
     .flatMap(life =>
-      (life.suites ?? [defaultSuite]).filter(suite => suites.includes(suite)).map(suite => ({ ...life, suite })),
+      (life.suites ?? [defaultSuite])
+        .filter(suite => contractSuites.includes(suite))
+        .map(suite => ({ ...life, suite })),
     );
   describe.each(rows)('muster beside systemctl enable, $title, $suite', life => {
     const labs: Lab[] = [];
@@ -25,7 +28,8 @@ export function compareBesideEnable(lives: readonly Life[]): void {
     let muster: LabNode;
 
     beforeAll(async () => {
-      labs.push(await Lab.create({ suite: life.suite }), await Lab.create({ suite: life.suite }));
+      const options = { ...life.lab, suite: life.suite };
+      labs.push(await Lab.create(options), await Lab.create(options));
       [plain, muster] = labs.map(lab => lab.node('n1')) as [LabNode, LabNode];
       await Promise.all([setUp(plain, life, 'enable'), setUp(muster, life, 'muster')]);
     }, 2 * patience);
@@ -34,19 +38,38 @@ export function compareBesideEnable(lives: readonly Life[]): void {
     it.each(life.events)(
       '$title',
       async event => {
-        const [beside, end] = await Promise.all([happen(plain, event, 'enable'), happen(muster, event, 'muster')]);
+        const [beside, end] = await both(happen(plain, life, event, 'enable'), happen(muster, life, event, 'muster'));
         if (clusterOf(beside) !== (event.plain ?? event.wanted))
           throw new Error(`with systemctl enable: ${await tell(plain, beside)}`);
         const faults = faultsOf(end, beside, event.wanted);
         if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
+        await withStory(muster, async () => {
+          for (const check of event.checks ?? []) await check(muster, plain);
+          await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
+        });
       },
       2 * patience,
     );
   });
 }
 
+/** Waits for both even if one fails, because the next event must not begin on a node that is still in this one. */
+async function both<Result>(one: Promise<Result>, other: Promise<Result>): Promise<[Result, Result]> {
+  await Promise.allSettled([one, other]);
+  return [await one, await other];
+}
+
+async function withStory(node: LabNode, action: () => Promise<void>): Promise<void> {
+  try {
+    await action();
+  } catch (error) {
+    if (error instanceof Error) error.message += `\n${await story(node)}`;
+    throw error;
+  }
+}
+
 async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
-  const { units = cluster, files = {}, arrange = 'true', config = defaultConfig, install } = life;
+  const { units = cluster, site = {}, files = {}, arrange = 'true', config = defaultConfig, install } = life;
   await killPcsdSoon(node);
   // One that hangs as it starts, as now and then on a busy machine, is not what is compared here. After `pcs cluster disable` only systemd starts it.
   await node.write(
@@ -55,8 +78,10 @@ async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
   );
   await node.write('/etc/muster/muster.yaml', config);
   for (const [path, text] of Object.entries(files)) await node.write(path, text);
+  for (const [unit, text] of Object.entries(site)) await node.write(`/etc/systemd/system/${unit}`, text);
   await node.boot();
-  await node.execChecked(['sh', '-ec', `${sanReturns}\n${arrange}\nsystemctl enable ${units.join(' ')}`], {
+  const enabled = [...units, ...Object.keys(site)];
+  await node.execChecked(['sh', '-ec', `${sanReturns}\n${arrange}\nsystemctl enable ${enabled.join(' ')}`], {
     timeout: patience,
   });
   if (way === 'muster') {
@@ -69,18 +94,17 @@ async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
 }
 
 /** Resolves with what has become of the node once nothing is on its way any more. */
-async function happen(node: LabNode, { steps }: Event, way: Way): Promise<NodeState> {
-  for (const step of steps) {
-    if (typeof step !== 'string') await step(node, way);
-    else await node.execChecked(['sh', '-ec', step], { timeout: patience });
-  }
-  return await rest(node);
+async function happen(node: LabNode, life: Life, event: Event, way: Way): Promise<NodeState> {
+  await withStory(node, async () => {
+    for (const step of event.steps) await take(step, node, way);
+  });
+  return await rest(node, life, event);
 }
 
-async function rest(node: LabNode): Promise<NodeState> {
+async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState> {
   let state: NodeState | undefined;
   const isAtRest = async () => {
-    state = await stateOf(node);
+    state = await stateOf(node, life, event);
     return state.pending.length === 0 && state;
   };
   return await poll('it is at rest', patience, isAtRest, 200).catch(async (error: unknown) => {

@@ -1,14 +1,19 @@
 /** What can happen to a node, told in the same way for each way in which its cluster is started at boot. */
+import { expect } from 'vitest';
 import type { Suite } from '../../../lab/debian-tree.ts';
+import type { LabOptions } from '../../../lab/lab.ts';
 import type { LabNode } from '../../../lab/lab-node.ts';
-import { poll } from '../../../lab/poll.ts';
-import { cluster } from '../site.ts';
+import { patience, poll } from '../../../lab/poll.ts';
+import { cluster, clusterWasNeverStarted } from '../site.ts';
 
 /** How an administrator has the cluster started at boot: by `systemctl enable` alone, or by `muster install` after it. */
 export type Way = 'enable' | 'muster';
 
 /** A shell script that runs in the node, or what a test does to it from outside. */
 export type Step = string | ((node: LabNode, way: Way) => Promise<unknown>);
+
+/** Looks at both nodes once they are at rest, and throws if muster's is worse off. */
+export type Check = (muster: LabNode, plain: LabNode) => Promise<void>;
 
 export interface Event {
   readonly title: string;
@@ -17,6 +22,12 @@ export interface Event {
   readonly wanted: 'up' | 'down';
   /** How the node with `systemctl enable` ends where that is not what is wanted. */
   readonly plain?: 'up' | 'down' | 'alone';
+  /** systemd has to step in for muster, and loudly. In every other event it must not. */
+  readonly fallsBack?: true;
+  /** muster still waits at the end, so its node is at rest without it. */
+  readonly keepsWaiting?: true;
+  /** What the end state does not show, such as a time. */
+  readonly checks?: readonly Check[];
   /** In the quick set too. */
   readonly quick?: true;
 }
@@ -26,6 +37,9 @@ export interface Life {
   readonly title: string;
   /** Debian 12 alone unless said otherwise. */
   readonly suites?: readonly Suite[];
+  readonly lab?: Pick<LabOptions, 'daemons' | 'ring'>;
+  /** Units of the site, which have to end in the same state on both nodes. They are enabled like the daemons. */
+  readonly site?: Readonly<Record<string, string>>;
   /** What is enabled; default: the daemons of a cluster's member. */
   readonly units?: readonly string[];
   /** The node before anything is enabled: files, and a script that runs in it. */
@@ -38,6 +52,9 @@ export interface Life {
   readonly events: readonly Event[];
 }
 
+export const debian12And13: readonly Suite[] = ['bookworm', 'trixie'];
+export const debian11To13: readonly Suite[] = ['bullseye', ...debian12And13];
+
 const san = '/srv/san';
 
 export const defaultConfig = `version: 1\nprerequisites:\n  san: { path: ${san} }\n`;
@@ -48,6 +65,23 @@ export async function boot(node: LabNode): Promise<void> {
   await node.boot();
 }
 
+/** A step that the node with `systemctl enable` leaves out, because it has no muster. */
+export function withMuster(step: Step): Step {
+  return async (node, way) => {
+    if (way === 'muster') await take(step, node, way);
+  };
+}
+
+export async function take(step: Step, node: LabNode, way: Way): Promise<void> {
+  if (typeof step === 'string') await node.execChecked(['sh', '-ec', step], { timeout: patience });
+  else await step(node, way);
+}
+
+export const waitFor =
+  (unit: string, timeout = patience): Step =>
+  async node =>
+    await node.waitForUnit(unit, 'active', timeout);
+
 /** As a boot does it, without one. */
 export const start: Step = async (node, way) =>
   await node.systemctl('start', '--no-block', ...(way === 'muster' ? ['muster.service'] : cluster));
@@ -57,10 +91,17 @@ export const bootWithoutSan: readonly Step[] = [
   `rm -f ${san}`,
   boot,
   async (node, way) => {
-    if (way === 'enable') await node.waitForUnit('pacemaker.service', 'active', 60_000);
+    if (way === 'enable') await node.waitForBoot();
     else
       await poll('muster waits for the SAN', 60_000, async () =>
         (await node.execChecked(['systemctl', 'show', '-P', 'StatusText', 'muster'])).includes('san'),
       );
   },
 ];
+
+export const nothingHasStarted: Step = withMuster(async node => {
+  expect(await clusterWasNeverStarted(node), 'the cluster waits for the SAN').toBe(true);
+});
+
+/** The boot ends without the SAN, so muster has parked the jobs of the daemons. */
+export const bootAndPark: readonly Step[] = [...bootWithoutSan, waitFor('multi-user.target'), nothingHasStarted];
