@@ -75,8 +75,17 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
 async function lookAtFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
   const [state] = await systemd.list([fallbackUnit]);
   if (state?.activeState !== 'failed') return [];
-  const note = await files.read(fallbackNote).catch(() => undefined);
-  const message = note?.trim() || `${fallbackUnit} has failed`;
+  const noted = await readFallbackNote(files);
+  return noted.length > 0 ? noted : fellBack(`${fallbackUnit} has failed`);
+}
+
+/** Needs no D-Bus, which may be why muster could not run. The fallback removes its note when it starts again. */
+export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
+  const note = (await files.read(fallbackNote).catch(() => undefined))?.trim();
+  return note ? fellBack(note) : [];
+}
+
+function fellBack(message: string): Obstacle[] {
   const remedy = 'see why: journalctl -b -u muster -u muster-fallback; repair that; then: systemctl restart muster';
   return [{ code: 'fell-back', severity: 'warning', effect: 'muster could not run', blocks: false, message, remedy }];
 }

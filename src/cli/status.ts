@@ -17,7 +17,7 @@ import { whyNotLoaded } from '../systemd/why.ts';
 import { Call, misplaced, withConsole } from './context.ts';
 import { readLiveRun, statePath } from './live-run.ts';
 import { load } from './load.ts';
-import { lookAgain, lookAtFall, lookAtUnits } from './look-at-node.ts';
+import { lookAgain, lookAtFall, lookAtUnits, readFallbackNote } from './look-at-node.ts';
 
 /** How long a daemon may take to answer. A person waits at a console, but a busy node must not wake anybody. */
 const patienceOfPeople: Milliseconds = 2000;
@@ -63,10 +63,11 @@ async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds): 
     const disabled = config && call.usesBootFile && (await isClusterDisabled(config, ports));
     return { ...units, again, fall, isDisabled: disabled === true, sawSystemd: true };
   });
-  const live = await asking.catch((error: unknown) => {
+  const live = await asking.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     call.notice('daemons-unseen', { reason: error.message });
-    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles: [], again: [] };
+    const obstacles = await readFallbackNote(call.host.files);
+    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles, again: [] };
   });
   const optional = config?.services.flatMap(({ unit, required }) => (required ? [] : unit)) ?? [];
   return { host, bootId, file: await fileViewOf(call, loaded), optional, sawSystemd: false, ...run, ...live };
