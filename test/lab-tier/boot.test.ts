@@ -13,5 +13,5 @@ it('a boot with late storage brings the cluster up in order, and pcs sees it as 
   expect(report.outcome, await node.journal('muster.service')).toBe('ready');
   expect(orderBy(report, 'activeMs')).toEqual(cluster);
   const status = await node.execChecked(['pcs', 'status']);
-  for (const unit of cluster) expect(status).toContain(`${unit.replace('.service', '')}: active/disabled`);
+  expect(status).toMatch(/corosync: active\/enabled\s+pacemaker: active\/enabled\s+pcsd: active\/disabled/);
 });

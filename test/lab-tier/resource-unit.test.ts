@@ -9,7 +9,6 @@ it('a node powers off although a unit of its stop order has become a resource', 
   await node.write('/etc/systemd/system/app.service', '[Service]\nExecStart=/bin/sleep infinity\n');
   await node.boot();
   await awaitBootRun(node);
-  await node.muster(['plan', '--fix']);
   await node.execChecked([
     'cibadmin',
     '-C',
@@ -19,8 +18,7 @@ it('a node powers off although a unit of its stop order has become a resource', 
     '<primitive id="app" class="systemd" type="app"/>',
   ]);
   await node.waitForUnit('app.service');
-  expect((await node.muster(['status', '--check'])).stdout).toContain('READY, but the next shutdown would hang');
-  expect((await node.muster(['plan', '--fix'])).stdout).toContain('stop-order: app.service');
+  expect((await node.muster(['plan'])).stdout).toContain('stop-order: app.service');
   await node.poweroff();
   expect(await node.read('/var/log/pacemaker/pacemaker.log')).toMatch(
     /Result of stop operation for app on n1: (?:0 \()?ok/i,

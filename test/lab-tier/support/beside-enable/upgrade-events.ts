@@ -127,6 +127,7 @@ const missingProgram: Event = {
   title: 'a boot at which the program is missing',
   steps: ['rm -f /usr/sbin/muster', boot, onMuster(node => node.waitForUnit('muster-fallback.service', 'failed'))],
   wanted: 'up',
+  fallsBack: true,
 };
 
 const upgradeLeavesDaemonsAlone = onMuster(async node => {
