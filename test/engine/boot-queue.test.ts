@@ -255,6 +255,17 @@ describe('a corosync that fails once', () => {
     expect(one.startsOf(needs.name)).toHaveLength(1);
   });
 
+  test('loses no unit that needs it if muster stops the stack for another attempt', async () => {
+    const daemons = { corosync: { starts: [{ takes: 300, dies: { after: 1000, signal: 9 } }, { takes: 300 }] } };
+    const one = await lateBy(0, {
+      file: waitsForData('stack: { attempts: 2, settle: 5s }\n'),
+      daemons,
+      enabled: [needs],
+    });
+    expect((await one.run('up')).code).toBe(0);
+    expect([one.startsOf(pacemaker).length, one.startsOf(needs.name).length]).toEqual([2, 2]);
+  });
+
   test('is not parked in its next attempt by a gate that has shut again', async () => {
     const one = await lateBy(0, { daemons: failsOnce });
     one.at(200, () => isolate(one));

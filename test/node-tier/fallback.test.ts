@@ -32,7 +32,7 @@ import {
 
 const unableLimit = 15_000;
 const silenceLimit = 120_000;
-/** The fallback counts whole seconds. */
+/** The fallback looks once a second. */
 const rounding = 2_000;
 const holdsAfterCrash = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
 const crashMark = '/var/lib/muster/guard/running';
