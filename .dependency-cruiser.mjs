@@ -3,7 +3,18 @@
  * Run by `npm run check`.
  */
 /** What a start needs, from the bottom up. */
-const core = ['lib', 'messages', '(ports|systemd)', 'cluster', 'kinds', 'config', 'services', 'boot', 'engine', 'report'];
+const core = [
+  'lib',
+  'messages',
+  '(ports|systemd)',
+  'cluster',
+  'kinds',
+  'config',
+  'services',
+  'boot',
+  'engine',
+  'report',
+];
 /** The core imports none of these. Where a run uses one, `cli` hands it in. */
 const beside = ['findings', 'diagnose', 'pictures', 'setup', 'rehearsal'];
 const entries = ['run-process', 'main', 'executable'];

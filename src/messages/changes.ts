@@ -15,7 +15,7 @@ export const changeMessages = {
   ),
   'cluster-disabled': notice(
     'the cluster is disabled on this node, so muster does not start it; to enable it: systemctl enable pacemaker corosync',
-    'Somebody has run `pcs cluster disable`, `crm cluster disable` or `systemctl disable pacemaker`. muster.service then stops without a run.',
+    'Somebody has disabled pacemaker.service, by itself or with the whole cluster. muster.service then stops without a run.',
     'To start the cluster at each boot, enable it again. To start it only now, run `muster up`.',
   ),
   'drop-ins-unwritten': notice(

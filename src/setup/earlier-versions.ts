@@ -36,11 +36,12 @@ export async function isOfEarlierVersion(record: InstallRecord, files: Files): P
 }
 
 /** True if the boot unit is an administrator's copy of an earlier one, which `muster install` does not replace. */
-export async function keepsEarlierSandbox(record: InstallRecord, files: Files): Promise<boolean> {
+export async function keepsEarlierSandbox(record: InstallRecord, writesUnits: boolean, files: Files): Promise<boolean> {
   const path = `${unitFolder}/${bootUnit}`;
   if (!(await files.read(path))?.includes('BindReadOnlyPaths=/:/run/muster/view')) return false;
   const known = record.files.find(file => file.path === path);
-  return known === undefined || (await planRemoval(files, known)).kept === true;
+  if (known === undefined) return !writesUnits;
+  return (await planRemoval(files, known)).kept === true;
 }
 
 /** The units of the earlier stop order. */

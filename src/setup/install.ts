@@ -66,7 +66,8 @@ export async function install(config: Config, context: InstallContext): Promise<
   const disabled = new Set([...known.units.filter(unit => unit !== earlierStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
   const unitFiles = unitFilesOnline(context);
-  const takeover = await planTakeover(config, { record, dropIns: await dropInsOf(node), unitFiles }, context);
+  const options = { record, dropIns: await dropInsOf(node), unitFiles, writesUnits: layout !== packaged };
+  const takeover = await planTakeover(config, options, context);
   const desired = layout === packaged ? [] : await programFiles(context);
   const isPlanned = (path: string) => [...desired, ...takeover.changes].some(file => file.path === path);
   const obsolete = record.files.filter(({ path }) => !isPlanned(path)).reverse();

@@ -26,6 +26,8 @@ export interface TakeoverOptions {
   readonly record: InstallRecord;
   readonly dropIns: readonly DropIn[];
   readonly unitFiles: UnitFiles;
+  /** True for an installation by hand, which replaces units that it does not know. */
+  readonly writesUnits?: boolean;
 }
 
 /** Changes nothing. */
@@ -34,7 +36,7 @@ export async function planTakeover(
   options: TakeoverOptions,
   context: OfflineContext,
 ): Promise<Takeover> {
-  const { record, dropIns, unitFiles } = options;
+  const { record, dropIns, unitFiles, writesUnits = false } = options;
   const { files } = context;
   const isFirst = (await files.type(enabledMark)) === undefined;
   const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
@@ -44,7 +46,7 @@ export async function planTakeover(
   const ownUnits = await collect(unitsToEnable, async unit =>
     (await unitFiles.stateOf(unit)) === 'enabled' ? [] : [unit],
   );
-  const forEarlierUnit = (await keepsEarlierSandbox(record, files)) ? [withoutNamespace] : [];
+  const forEarlierUnit = (await keepsEarlierSandbox(record, writesUnits, files)) ? [withoutNamespace] : [];
   const written = await Promise.all(
     [...nodeFiles(config), ...forEarlierUnit].map(file => planFile(files, file, record)),
   );

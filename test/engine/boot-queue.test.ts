@@ -256,12 +256,10 @@ describe('a corosync that fails once', () => {
   });
 
   test('loses no unit that needs it if muster stops the stack for another attempt', async () => {
-    const daemons = { corosync: { starts: [{ takes: 300, dies: { after: 1000, signal: 9 } }, { takes: 300 }] } };
-    const one = await lateBy(0, {
-      file: waitsForData('stack: { attempts: 2, settle: 5s }\n'),
-      daemons,
-      enabled: [needs],
-    });
+    const file = waitsForData('stack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, readyTimeout: 10s }]\n');
+    const one = await lateBy(0, { file, enabled: [needs] });
+    one.world.cluster.joins = Infinity;
+    one.at(10_300, () => void (one.world.cluster.joins = 2000));
     expect((await one.run('up')).code).toBe(0);
     expect([one.startsOf(pacemaker).length, one.startsOf(needs.name).length]).toEqual([2, 2]);
   });

@@ -35,6 +35,9 @@ test('the boot unit is ordered against nothing that it starts', () => {
     'muster-waiting.target',
     'shutdown.target',
     'sysinit.target',
+    'var-lib-muster.mount',
+    'var-lib.mount',
+    'var.mount',
   ]);
   // Otherwise multi-user.target would wait for the whole run.
   expect(settings('DefaultDependencies')).toEqual(['no']);

@@ -162,9 +162,9 @@ test('only the command of the package itself counts as packaged, also where /usr
 
 test.each([byHand, packaged])('the units name what $command has beside it, and no placeholder is left', layout => {
   const text = filled(Object.values(units).join(''), layout);
-  const programs = text.match(/^Exec.*/gm)?.flatMap(line => line.match(/\/usr\/\S+/g) ?? []);
-  expect(new Set(programs)).toEqual(
-    new Set([layout.command, `${layout.folder}/muster-guard`, `${layout.folder}/muster-fallback`]),
-  );
+  const programs = text
+    .match(/^Exec.*/gm)
+    ?.flatMap(line => line.match(/\/(?:usr\/\S+|etc\/systemd\/muster\S+)/g) ?? []);
+  expect(new Set(programs)).toEqual(new Set([layout.command, `${layout.folder}/muster-guard`, layout.fallback]));
   expect(text).not.toMatch(/@\w+@/);
 });

@@ -70,4 +70,17 @@ describe('muster up finds', () => {
     expect(told).toMatch(/corosync -t.* within 5s/);
     expect(run.progress).toContain(told);
   });
+
+  it('that the site has ordered the cluster after an optional unit that hangs, and goes on at the deadline', async () => {
+    await node.systemctl('stop', 'pacemaker.service', 'corosync.service');
+    await node.write('/etc/systemd/system/hangs.service', '[Service]\nType=oneshot\nExecStart=/bin/sleep infinity\n');
+    const order = '[Unit]\nWants=hangs.service\nAfter=hangs.service\n';
+    await node.write('/etc/systemd/system/resource-agents-deps.target.d/refuse.conf', order);
+    await node.systemctl('daemon-reload');
+    await node.systemctl('stop', 'resource-agents-deps.target');
+    const optional = 'prerequisites: { hangs: { unit: hangs, required: false, timeout: 1s } }\n';
+    const run = await upByHand(node, `version: 1\ndeadline: 3s\nimplicit: false\n${optional}${daemons}`);
+    expect(run.exitCode, run.progress).toBe(0);
+    expect(found(run, 'job-given-up')?.message).toContain('hangs.service');
+  });
 });

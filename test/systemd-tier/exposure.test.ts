@@ -1,6 +1,4 @@
 import { expect, it } from 'vitest';
-import { bootUnit } from '../../src/boot/units.ts';
-import { guardUnit } from '../../src/engine/guard.ts';
 import { units } from '../../src/setup/embedded.ts';
 import { filled, packaged } from '../../src/setup/layout.ts';
 import { suites } from '../lab/debian-tree.ts';

@@ -21,7 +21,7 @@ export const unitFiles = [
   'muster-waiting.target',
 ].map(name => `${folder}/${name}`);
 
-export const scripts = ['/usr/local/lib/muster/muster-fallback', '/usr/local/lib/muster/muster-guard'];
+export const scripts = ['/etc/systemd/muster-fallback', '/usr/local/lib/muster/muster-guard'];
 
 export const takeover = [
   ...own.map(unit => `enable ${unit}`),

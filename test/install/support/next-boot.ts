@@ -41,5 +41,5 @@ function doesMusterRun(node: Machine): boolean {
 
 function hasGate({ tree, enabledUnits }: Machine): boolean {
   const layout = tree.content.has(`${unitFolder}/muster-fallback.service`) ? byHand : packaged;
-  return enabledUnits().includes('muster-gate.service') && tree.content.has(`${layout.folder}/muster-fallback`);
+  return enabledUnits().includes('muster-gate.service') && tree.content.has(layout.fallback);
 }

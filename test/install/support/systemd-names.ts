@@ -23,6 +23,8 @@ export const directives = words(`
 export const newerDirectives: Readonly<Record<string, { readonly since: number; readonly without: string }>> = {
   ProtectHostname: { since: 242, without: 'nothing is missing, because muster.service only says why it is not used' },
   OOMPolicy: { since: 243, without: 'the unit always continues when the kernel kills a child because memory is short' },
+  ProtectKernelLogs: { since: 244, without: 'nothing is missing, because muster only switches it off' },
+  ProtectProc: { since: 247, without: 'nothing is missing, because muster only switches it off' },
   ProtectClock: { since: 245, without: 'muster still has no capability to set the clock' },
   TimeoutStartFailureMode: {
     since: 246,
@@ -43,7 +45,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
     -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --vacuum-size
   `),
   systemctl: words(`
-    cat daemon-reload disable edit emergency enable is-active is-enabled is-system-running isolate kill list-dependencies list-jobs mask
+    cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs mask
     reenable rescue reset-failed restart show start status stop try-restart unmask
     -p -s --after --before --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version

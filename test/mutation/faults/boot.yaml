@@ -62,7 +62,7 @@ src/engine/boot-queue.ts:
     becomes: return role === 'own';
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: if (isUntried) await ports.systemd.start(unit);
+    code: if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
     becomes: ''
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once

@@ -34,13 +34,13 @@ src/setup/takeover.ts:
     becomes: ''
   cluster-disable-ignored:
     means: muster starts the cluster at boot after pcs cluster disable, because the mark was never written
-    code: '...stepsOf(mark).flatMap(step => [linksOnDisk, step]),'
+    code: '...(isClusterDisabled ? [] : marking),'
     becomes: ''
   upgrade-enables-disabled:
     means: an upgrade of the package enables the cluster that somebody had disabled
     code: const isFirst = (await files.type(enabledMark)) === undefined;
     becomes: const isFirst = true;
-    test: test/install/migrating.test.ts
+    test: test/setup/takeover.test.ts
 
 src/setup/drop-ins.ts:
   test: test/install/install.test.ts
