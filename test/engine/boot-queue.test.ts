@@ -259,7 +259,7 @@ describe('a corosync that fails once', () => {
     const file = waitsForData('stack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, readyTimeout: 10s }]\n');
     const one = await lateBy(0, { file, enabled: [needs] });
     one.world.cluster.joins = Infinity;
-    one.at(10_300, () => void (one.world.cluster.joins = 2000));
+    one.at(10_450, () => void (one.world.cluster.joins = 2000));
     expect((await one.run('up')).code).toBe(0);
     expect([one.startsOf(pacemaker).length, one.startsOf(needs.name).length]).toEqual([2, 2]);
   });
