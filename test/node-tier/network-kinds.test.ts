@@ -130,7 +130,7 @@ describe('two nodes that each wait for the other to be on the network', () => {
     expect(seen.of('good')?.text).toBe('http https://10.77.0.12:8443/***');
     expect(seen.of('unknown')).toMatchObject({
       status: 'unmet',
-      reason: 'https://10.77.0.12:8443/health?…: its certificate is not signed by a trusted authority',
+      reason: 'https://10.77.0.12:8443/***: its certificate is not signed by a trusted authority',
     });
     expect(seen.output).not.toContain('s3cret');
   });
