@@ -14,6 +14,7 @@ import {
   oneshot,
   pcsCluster,
   provideData,
+  queuedUnits,
   untilFallbackHasEnded,
   untilParked,
   waitsForData,
@@ -70,7 +71,9 @@ describe.concurrent('the fallback', () => {
     await node.boot();
     await untilParked(node);
     await node.systemctl('disable', '--now', 'muster.service');
-    expect(await untilFallbackHasEnded(node)).toMatchObject({ activeState: 'inactive' });
+    // Nothing wants the fallback any more, so systemd forgets when it ran. A fallback that had stepped in would stay failed.
+    await node.waitForUnit(fallbackUnit, 'inactive');
+    expect(await queuedUnits(node)).toEqual([]);
     expect(await everStarted(node, ...daemons)).toEqual([]);
   });
 
