@@ -3,22 +3,13 @@ import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
 import { addUnit, awaitBootRun } from '../lab-tier/support/site.ts';
 import { monotonic } from '../lab-tier/support/story.ts';
+import { addConsole, consoleText } from './support/console.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1
 prerequisites:
   data: { path: /srv/data }
   told: { command: [sh, -c, "env >/run/environment"] }
-`;
-/** The nodes have no console: a pseudo-terminal takes its place, and what is written to it is in a file. */
-const attach =
-  'tty >/run/console-tty; stty cols 80 rows 24; touch /dev/console; mount --bind "$(tty)" /dev/console; exec sleep infinity';
-const console = `[Unit]
-DefaultDependencies=no
-Before=muster.service sysinit.target
-[Service]
-Type=exec
-ExecStart=script --quiet --flush --command '${attach}' /run/console-text
 `;
 
 describe('a boot that waits is told of', () => {
@@ -29,8 +20,7 @@ describe('a boot that waits is told of', () => {
     atBoot: true,
     cmdline: ['systemd.show_status=1'],
     prepare: async off => {
-      await off.write('/etc/systemd/system/console.service', console);
-      await off.write('/etc/systemd/system/sysinit.target.d/console.conf', '[Unit]\nWants=console.service\n');
+      await addConsole(off);
       // The console shows only jobs, and muster keeps its own as long as a unit waits for it.
       await addUnit(off, 'later.service', '[Unit]\nAfter=muster.service\n[Service]\nExecStart=/bin/true\n');
       // Far shorter than the wait below: without a sign of life systemd would kill it.
@@ -39,8 +29,6 @@ describe('a boot that waits is told of', () => {
   });
 
   const statusText = async () => (await node.systemctl('show', '--value', '-p', 'StatusText', 'muster.service')).trim();
-  const consoleText = async () =>
-    (await node.read('/run/console-text').catch(() => '')).replaceAll(/\u001b\[[\d;]*[a-zA-Z]/g, '');
 
   it('by systemctl status: what is waited for', async () => {
     const text = await poll('muster tells what it waits for', 20_000, async () => {
@@ -55,7 +43,7 @@ describe('a boot that waits is told of', () => {
   it('on the console, by systemd itself', async () => {
     // systemd begins after 5 s, with what muster had told by then, and in 80 columns leaves out the middle.
     const shown = await poll('the console tells of the wait', 40_000, async () => {
-      const text = await consoleText();
+      const text = await consoleText(node);
       return /Job muster\.service\/start running .*: \/srv\/data does not exist/.test(text) && text;
     });
     expect(shown).toMatch(/Starting muster\.service/);
@@ -79,7 +67,7 @@ describe('a boot that waits is told of', () => {
     expect(await statusText()).toMatch(
       /^ready after \d.*: corosync.service, pacemaker.service, pcsd.service are up and work$/,
     );
-    expect(await consoleText()).toMatch(/Finished muster\.service/);
+    expect(await consoleText(node)).toMatch(/Finished muster\.service/);
   });
 
   it('but the programs that muster runs hear nothing of where systemd listens', async () => {
