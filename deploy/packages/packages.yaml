@@ -77,6 +77,7 @@ files:
   - { to: /usr/lib/systemd/system/muster-stop-order.target, from: 'made:units/muster-stop-order.target' }
   - { to: /usr/lib/systemd/system/muster-unpark.service, from: 'made:units/muster-unpark.service' }
   - { to: /usr/lib/systemd/system/muster-waiting.target, from: 'made:units/muster-waiting.target' }
+  - { to: /usr/lib/systemd/system/muster-wanted.target, from: 'made:units/muster-wanted.target' }
   - { to: /usr/lib/tmpfiles.d/muster.conf, from: deploy/packages/tmpfiles.conf }
   - { to: /usr/share/muster/schema.json, from: 'made:schema.json' }
   - { to: /etc/muster/muster.yaml, from: 'made:muster.yaml', kind: config }

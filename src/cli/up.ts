@@ -35,6 +35,8 @@ import { holdHalfWay, recover, type UpCall } from './recover.ts';
 import { refreshAfterRun } from './setup.ts';
 import { endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
+type EarlierRun = Awaited<ReturnType<typeof readState>>;
+
 /** After these outcomes an administrator has to act. */
 const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
 
@@ -92,7 +94,8 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const { dryRun = false } = options;
   const { config } = file;
   using living = signsOfLife(given, ports);
-  const attempt = given.atBoot && !dryRun ? await attemptOf(given) : undefined;
+  const earlier = given.atBoot && !dryRun ? await readState(given, () => undefined) : undefined;
+  const attempt = attemptAfter(earlier, given);
   const identity = { ...system.identity(), ...(attempt && { attempt }) };
   if (attempt) letBootEnd(ports);
   const progress = startProgress(given);
@@ -116,6 +119,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     examiner: { diagnose, findObstacles },
     identity,
     dryRun,
+    lastOwnStop: lastStopBy(earlier, call),
     guard: guardOf(call, config),
     sinks: sinks.filter(sink => sink !== undefined),
     recover: options.recover === true,
@@ -163,8 +167,7 @@ async function keep(call: Call, report: Report, { toKeep }: FileToRun): Promise<
  * Returns the number of this attempt of muster.service; undefined for the first one. Each attempt passes count and
  * time on in the state file. That is in /run, so a hanging disk cannot delay the start.
  */
-async function attemptOf(call: Call): Promise<Attempt | undefined> {
-  const state = await readState(call, () => undefined);
+function attemptAfter(state: EarlierRun, call: Call): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== call.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
   // systemd starts muster again only after this exit status or a crash.
@@ -173,6 +176,16 @@ async function attemptOf(call: Call): Promise<Attempt | undefined> {
   const lost = prerequisites.filter(one => one.state === outcome && one.required).map(({ name }) => name);
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
+}
+
+/** The latest time at which that run may have stopped corosync. A boot stops only what it has requested. */
+function lastStopBy(state: EarlierRun, { host }: Call): Milliseconds {
+  if (state === undefined) return 0;
+  const { report, writtenAtMs } = state;
+  const hasOnlyWaited = report.services.every(one => !clusterDaemons.includes(one.unit) || one.attempts.length === 0);
+  if (report.trigger === 'boot' && hasOnlyWaited) return writtenAtMs - report.durationMs;
+  // A run that was killed may have stopped corosync after its last entry.
+  return report.outcome === null ? host.clock.now() : writtenAtMs;
 }
 
 /**

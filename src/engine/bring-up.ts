@@ -12,6 +12,7 @@ import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { takeBack } from './stop-in-order.ts';
+import { heedStops } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
 /** The stack is the file's services up to the last of these. pcsd and later services are no part of it. */
@@ -93,9 +94,11 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
     if (stack === 'running' && !context.recover) void inquiry.findings(done.facts);
     if (stack !== 'down') return await goOnAtOnce(context, waits, stack);
 
-    const gate = await within(watchJobsAhead(context, queue), context.config.deadline, ports.clock, stop.signal);
-    if (gate === timedOut) throw new SystemdError('systemd-late');
-    const waiting = waits.atTheGate(gate);
+    const asking = Promise.all([watchJobsAhead(context, queue), heedStops(context)]);
+    const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
+    if (answers === timedOut) throw new SystemdError('systemd-late');
+    const [gate, heldByStop] = answers;
+    const waiting = waits.atTheGate(gate, heldByStop);
     void inquiry.findings(done.facts);
     const waited = await waiting;
     if (typeof waited === 'object') return waited;

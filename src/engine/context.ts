@@ -20,6 +20,8 @@ export interface RunSettings {
   readonly examiner: Examiner;
   readonly identity: Identity;
   readonly dryRun: boolean;
+  /** The latest time at which an earlier run may have stopped corosync. Any later stop is somebody else's. */
+  readonly lastOwnStop?: Milliseconds;
   /** Start a corosync that is down below an active pacemaker. */
   readonly recover?: boolean;
   /** Decides whether this node may rejoin by itself after it went down. A user's own systemd manager has none. */

@@ -1,6 +1,5 @@
-/** What may hold up the cluster when all prerequisites are met: jobs of systemd, and orders from other tools. */
+/** What may hold up the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
-import { waitingTarget } from '../boot/units.ts';
 import { agentDepsTarget, corosync, managerOf } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
 import { timedOut, within } from '../lib/async.ts';
@@ -12,7 +11,6 @@ import type { BootQueue } from './boot-queue.ts';
 import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
-import { isDown } from './stop-in-order.ts';
 
 /** corosync and pacemaker pull these in. muster starts them early, so that their jobs are not queued at the gate. */
 const pulledIn = ['network-online.target', agentDepsTarget];
@@ -150,51 +148,4 @@ export async function heldAsDisabled(context: RunContext): Promise<Ending | unde
   const step = 'then: muster up';
   const advice = `to start it: systemctl enable pacemaker corosync; ${step}`;
   return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
-}
-
-/** Returns an ending once an administrator has stopped the cluster. */
-export type HeldByStop = () => Ending | undefined;
-
-/**
- * Detects `pcs cluster stop` while a boot waits. Nothing runs yet, so the only sign is that a target stops which is part
- * of corosync. An upgrade of corosync on Debian stops it too, but that has replaced the unit's file.
- */
-export function heedStops(context: RunContext): HeldByStop {
-  const { config, ports, board, wakeup, done } = context;
-  if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
-  const fileChangedAt = async () => {
-    const { fragmentPath } = await ports.systemd.unit(corosync);
-    return (await ports.files.entry(fragmentPath))?.changedAt;
-  };
-  const atFirst = fileChangedAt().catch(() => undefined);
-  let ending: Ending | undefined;
-  let wasUp = isUp(board.get(waitingTarget));
-
-  const judge = async () => {
-    // Ask systemd, because `systemctl restart corosync` stops the target too, and starts it again.
-    const states = await ports.systemd.list([waitingTarget, corosync]);
-    if (!states.every(isDown)) return;
-    // What cannot be told from an upgrade must not keep the node down. One upgrade may stop corosync several times.
-    const before = await atFirst;
-    if (before === undefined || before !== (await fileChangedAt())) {
-      await ports.systemd.start(waitingTarget);
-      return;
-    }
-    const reason = 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot';
-    ending = { outcome: 'held', reason, advice: 'to start it: muster up' };
-    wakeup.poke();
-  };
-  const requestsBefore = done.attempts.get(corosync);
-  board.onChange(waitingTarget, state => {
-    wasUp ||= isUp(state);
-    const stillWaits = done.attempts.get(corosync) === requestsBefore;
-    if (wasUp && isDown(state) && stillWaits) judge().catch(() => undefined);
-  });
-  // muster itself has stopped the target if it has stopped corosync, in an earlier attempt or in a run by hand.
-  const follow = async () => {
-    await board.follow([waitingTarget]);
-    if (board.get(waitingTarget)?.loadState === 'loaded' && !wasUp) await ports.systemd.start(waitingTarget);
-  };
-  follow().catch(() => undefined);
-  return () => ending;
 }

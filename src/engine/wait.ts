@@ -16,8 +16,9 @@ import type { BootQueue } from './boot-queue.ts';
 import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
 import { failedBy, type Ending } from './ending.ts';
 import type { Plan } from './event.ts';
-import { blockedEnding, heedStops, type Gate, type HeldByStop } from './gate.ts';
+import { blockedEnding, type Gate } from './gate.ts';
 import { isOpen, isUnmet, type Standpoints, type Unmet } from './judge.ts';
+import type { HeldByStop } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { sameContent, Watchlist } from './watchlist.ts';
 
@@ -45,9 +46,8 @@ export class Waits {
   }
 
   /** Waits until every required prerequisite is met at the same moment, and the gate is open. */
-  async atTheGate(gate: Gate): Promise<Waited> {
+  async atTheGate(gate: Gate, heldByStop?: HeldByStop): Promise<Waited> {
     const { ports, orders, done } = this.#context;
-    const heldByStop = this.#passed ? undefined : heedStops(this.#context);
     const began = Math.max(ports.clock.now(), done.pausedUntil);
     orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
     try {

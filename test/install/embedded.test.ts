@@ -33,6 +33,7 @@ test('the boot unit is ordered against nothing that it starts', () => {
     'dbus.service',
     'muster-fallback.service',
     'muster-waiting.target',
+    'muster-wanted.target',
     'shutdown.target',
     'sysinit.target',
     'var-lib-muster.mount',

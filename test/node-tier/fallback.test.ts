@@ -223,6 +223,27 @@ describe.concurrent('systemd does not start the cluster', () => {
       await expectDownUntilStartedByHand(node, 'inactive');
     });
 
+    it.runIf(isFull || isQuick)('between two attempts of muster.service', async ({ node }) => {
+      await deploySite(node, `${waitsForData}deadline: 4s\n`);
+      await dropIn(node, 'muster.service', '[Service]\nRestartSec=10s\n');
+      await node.boot();
+      await poll('the pause', 60_000, async () => (await node.unit('muster.service')).subState === 'auto-restart');
+      await give(node);
+      await provideData(node);
+      await expectDownUntilStartedByHand(node, 'inactive');
+    });
+
+    it.runIf(isFull)('before muster has begun', async ({ node }) => {
+      await deploySite(node);
+      await provideData(node);
+      await addSlowUnit(node, 'muster.service');
+      await node.boot();
+      await node.waitForUnit(fallbackUnit);
+      await give(node);
+      await finishSlowUnit(node);
+      await expectDown(node, 'inactive');
+    });
+
     it.runIf(isFull)('at the shut gate', async ({ node }) => {
       await deploySite(node);
       await addSlowUnit(node);

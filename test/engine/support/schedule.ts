@@ -40,6 +40,10 @@ export interface Schedule {
   readonly trigger?: Trigger;
   /** Of muster.service: which attempt it is. */
   readonly attempt?: number;
+  /** What happens before muster runs. */
+  readonly earlier?: (world: World) => Promise<void>;
+  /** The latest time at which an earlier run may have stopped corosync. */
+  readonly lastOwnStop?: string;
   /** Names that are not waited for. */
   readonly without?: readonly string[];
   readonly findings?: (world: World) => Promise<readonly Finding[]>;
@@ -107,6 +111,7 @@ export async function play(schedule: Schedule): Promise<Played> {
     () => configOf(schedule).services.some(({ unit }) => unit === 'corosync.service') && !world.isActive('corosync'),
   );
   setTheStage(schedule, world);
+  if (schedule.earlier) await clock.run(schedule.earlier(world));
   const result = await clock.run(
     run({
       config: configOf(schedule),
@@ -114,6 +119,7 @@ export async function play(schedule: Schedule): Promise<Played> {
       examiner: { diagnose, findObstacles },
       identity: identityOf(schedule),
       dryRun: schedule.dryRun ?? false,
+      lastOwnStop: ms(schedule.lastOwnStop ?? '0s'),
       sinks: [
         event => {
           state = apply(state, event);

@@ -19,6 +19,7 @@ export const unitFiles = [
   'muster-stop-order.target',
   'muster-unpark.service',
   'muster-waiting.target',
+  'muster-wanted.target',
 ].map(name => `${folder}/${name}`);
 
 export const scripts = ['/etc/systemd/muster-fallback', '/usr/local/lib/muster/muster-guard'];

@@ -72,3 +72,13 @@ src/engine/boot-queue.ts:
     means: muster parks the jobs that it has just requested itself
     code: this.#isStarting = true; this.#changes.poke();
     becomes: ''
+src/engine/stop-orders.ts:
+  test: test/engine/stop-orders.test.ts
+  missed-stop-forgotten:
+    means: the next attempt of muster.service starts a cluster that somebody has just stopped
+    code: if (target.activeExitAt <= lastOwnStop) return false;
+    becomes: return false;
+  own-stop-holds:
+    means: the node stays down because an earlier run has stopped corosync
+    code: if (target.activeExitAt <= lastOwnStop) return false;
+    becomes: ''

@@ -108,7 +108,7 @@ src/engine/wait.ts:
     code: if (stack !== 'down') return stack;
     becomes: ''
   masked-meanwhile-ignored:
-    test: test/engine/stopped.test.ts
+    test: test/engine/stop-orders.test.ts
     means: a unit that is masked while muster waits is waited for in vain up to the deadline
     code: if (hopeless) return hopeless;
     becomes: ''

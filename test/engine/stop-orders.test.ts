@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { waitingTarget } from '../../src/boot/units.ts';
+import { fallbackUnit, waitingTarget } from '../../src/boot/units.ts';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';
@@ -112,6 +112,75 @@ describe('a cluster that somebody stops while a boot waits', () => {
       onEvent: installed,
       happens: { '3s': stopCluster },
       comes: [`0s start ${waitingTarget}`, ...onlyPcsd('3s', 'held 3')],
+    },
+  ]);
+});
+
+describe('a cluster that somebody has stopped while no run listened', () => {
+  const start = (unit: string) => (world: World) => world.systemd.administrator.start(unit);
+  const unpack = ({ host }: World) => host.files.put(file, { changedAt: host.clock.wallTime().getTime() });
+  /** One step a second, and muster begins at 4 s. */
+  const after =
+    (...steps: readonly ((world: World) => unknown)[]) =>
+    async (world: World): Promise<void> => {
+      world.host.files.put(file, { changedAt: 1 });
+      for (const second of [0, 1, 2, 3]) {
+        await world.host.clock.sleep(1000, new AbortController().signal);
+        steps[second]?.(world);
+      }
+    };
+  const boot = {
+    trigger: 'boot',
+    units: [{ name: fallbackUnit, wants: [waitingTarget] }],
+    needs: { a: event('met 0s') },
+  } as const;
+  const stays = onlyPcsd('4s', 'held 3');
+  const watch = start(fallbackUnit);
+  const nextAttempt = start(waitingTarget);
+
+  withTarget([
+    { ...boot, title: 'is not started by the first attempt', earlier: after(watch, stopCluster), comes: stays },
+    {
+      ...boot,
+      title: 'is not started by the next attempt',
+      attempt: 2,
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: stays,
+    },
+    {
+      ...boot,
+      title: 'is started if an earlier run has stopped it',
+      attempt: 2,
+      lastOwnStop: '2500ms',
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started after `systemctl restart muster`',
+      earlier: after(watch, stopCluster, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started if somebody has started muster since, which then counts its attempts on',
+      attempt: 2,
+      earlier: after(stopCluster, watch, nextAttempt),
+      comes: bringsUp('4s'),
+    },
+    {
+      ...boot,
+      title: 'is started if apt has unpacked corosync during an earlier attempt',
+      attempt: 2,
+      earlier: after(watch, unpack, stopCluster, nextAttempt),
+      comes: [`4s start ${waitingTarget}`, ...bringsUp('4s')],
+    },
+    {
+      ...boot,
+      title: 'is not started if the upgrade came before the wait',
+      attempt: 2,
+      earlier: after(unpack, watch, stopCluster, nextAttempt),
+      comes: stays,
     },
   ]);
 });
