@@ -16,7 +16,7 @@ const states = { established: '01', listening: '0A' };
  * reported only, because that is up to the cluster. muster reads the kernel's socket table, because a test connection
  * would log a TLS error each time.
  */
-export function pacemakerRemoteReadiness({ files }: Ports): Readiness {
+export function pacemakerRemoteReadiness({ files, systemd }: Ports): Readiness {
   const look: Readiness['look'] = async () => {
     const { values: set } = await daemonSettings('pacemaker', files).catch(() => noSettings);
     // Pacemaker reads the digits and ignores what follows, such as a comment.
@@ -25,9 +25,12 @@ export function pacemakerRemoteReadiness({ files }: Ports): Readiness {
     if (tables.length === 0)
       return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
     const seen = socketsOn(port, tables.join('\n'));
-    const [own, key] = await Promise.all([seen.length === 0 ? undefined : ownSockets(files), missingKey(set, files)]);
     const listeners = seen.filter(({ state }) => state === states.listening);
     if (listeners.length === 0) return unmet(`pacemaker_remote does not listen on port ${port} yet`);
+    const [own, key] = await Promise.all([
+      ownSockets({ files, systemd }).catch(() => undefined),
+      missingKey(set, files),
+    ]);
     if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
       return unmet(`another program listens on port ${port}, so pacemaker_remote cannot`);
     if (key !== undefined) {
@@ -69,14 +72,23 @@ export async function processesOf(unit: string, files: Files): Promise<string[]>
   return [...new Set((await readable(paths, files)).flatMap(text => text.match(/^\d+$/gm) ?? []))];
 }
 
-/** The inodes of its sockets. Undefined if they cannot be read. Only root can read them. */
-async function ownSockets(files: Files): Promise<ReadonlySet<string> | undefined> {
-  const folders = (await processesOf(pacemakerRemote, files)).map(pid => `/proc/${pid}/fd`);
-  const names = await Promise.all(folders.map(folder => files.list(folder).catch(() => undefined)));
-  if (names.every(list => list === undefined)) return undefined;
-  const paths = names.flatMap((list, index) => (list ?? []).map(name => `${folders[index] ?? ''}/${name}`));
-  const entries = await Promise.all(paths.map(path => files.entry(path))).catch(() => undefined);
-  return entries && new Set(entries.flatMap(entry => /^socket:\[(\d+)\]$/.exec(entry?.target ?? '')?.[1] ?? []));
+/** The inodes of its sockets, which only root can read. A daemon that has just exited has none. */
+async function ownSockets({
+  files,
+  systemd,
+}: Pick<Ports, 'files' | 'systemd'>): Promise<ReadonlySet<string> | undefined> {
+  // With the mount option hidepid, the processes of root look as if they had exited.
+  if ((await files.type('/proc/1')) === undefined) return undefined;
+  const pids = await processesOf(pacemakerRemote, files);
+  // A drop-in may have moved the unit to another slice.
+  if (pids.length === 0) pids.push(String((await systemd.details(pacemakerRemote)).service?.mainPid ?? 0));
+  const pathsOf = async (pid: string): Promise<string[]> => {
+    const names = (await files.list(`/proc/${pid}/fd`)) ?? [];
+    return names.map(name => `/proc/${pid}/fd/${name}`);
+  };
+  const paths = (await Promise.all(pids.map(pathsOf))).flat();
+  const entries = await Promise.all(paths.map(path => files.entry(path)));
+  return new Set(entries.flatMap(entry => /^socket:\[(\d+)\]$/.exec(entry?.target ?? '')?.[1] ?? []));
 }
 
 /** True if a process of the unit is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */

@@ -13,6 +13,7 @@ const withInode = (inode: number) =>
 /** Its only process, 5, has this socket. */
 const process = (inode: number) => ({
   '/sys/fs/cgroup/system.slice/pacemaker_remote.service/cgroup.procs': '5\n',
+  '/proc/1/comm': 'systemd\n',
   '/proc/5/fd/7': `-> socket:[${inode}]`,
 });
 const key = { '/etc/pacemaker/authkey': 'secret' };
@@ -80,6 +81,18 @@ test.each<[string, Record<string, string>, string, string]>([
     'another program listens on port 3121, so pacemaker_remote cannot',
   ],
   [
+    'another program has its port, and it has just exited for that',
+    { '/proc/net/tcp6': withInode(71), '/proc/1/comm': 'systemd\n', ...key },
+    'unmet',
+    'another program listens on port 3121, so pacemaker_remote cannot',
+  ],
+  [
+    'it has the port itself, and runs in another slice',
+    { '/proc/net/tcp6': withInode(72), '/proc/1/comm': 'systemd\n', '/proc/6/fd/7': '-> socket:[72]', ...key },
+    'met',
+    'listens on port 3121; the cluster has not connected yet',
+  ],
+  [
     'it has the port itself, as far as root can see',
     { '/proc/net/tcp6': withInode(72), ...process(72), ...key },
     'met',
@@ -107,6 +120,7 @@ test.each<[string, Record<string, string>, string, string]>([
     '/proc/net/tcp6',
     '/etc/default/pacemaker',
     '/etc/sysconfig/pacemaker',
+    '/proc/0',
   ])
     files.remove(path);
   for (const [path, text] of Object.entries(texts)) {
@@ -117,6 +131,9 @@ test.each<[string, Record<string, string>, string, string]>([
     const target = text.startsWith('-> ') ? text.slice(3) : undefined;
     files.put(path, target === undefined ? { type: 'file', text } : { type: 'symlink', target });
   }
-  const look = await pacemakerRemoteReadiness({ files } as unknown as Ports).look(new AbortController().signal);
+  const systemd = { details: () => Promise.resolve({ service: { mainPid: '/proc/6/fd/7' in texts ? 6 : 0 } }) };
+  const look = await pacemakerRemoteReadiness({ files, systemd } as unknown as Ports).look(
+    new AbortController().signal,
+  );
   expect(look).toMatchObject({ status, reason });
 });
