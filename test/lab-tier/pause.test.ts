@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { gateUnit } from '../../src/boot/units.ts';
 import { Lab } from '../lab/lab.ts';
 import { poll } from '../lab/poll.ts';
 import { awaitBootRun, clusterWasNeverStarted, readReport } from './support/site.ts';
@@ -21,6 +22,8 @@ it('a node pauses after a crash, counted from its own boot, and not after an ord
   await node.boot();
   await poll('the pause', 60_000, async () => (await node.muster(['status'])).stdout.includes('pause after a crash'));
   const sinceBoot = performance.now() - before;
+  // muster parks the jobs of the boot, and would cancel a start that has merged with them.
+  await node.waitForUnit(gateUnit, 'inactive');
   expect(await clusterWasNeverStarted(node)).toBe(true);
   await node.systemctl('start', 'pacemaker');
   await awaitBootRun(node);
