@@ -6,6 +6,7 @@
 import { bootLink, enabledMark } from '../boot/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
+import { guardUnit } from '../engine/guard.ts';
 import { collect } from '../findings/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
@@ -43,9 +44,12 @@ export async function planTakeover(
   const lastState = last === undefined ? '' : await unitFiles.stateOf(last);
   const isLastUsable = !/^(|not-found|masked.*|bad)$/.test(lastState);
 
-  const ownUnits = await collect(unitsToEnable, async unit =>
-    (await unitFiles.stateOf(unit)) === 'enabled' ? [] : [unit],
-  );
+  const ownUnits = await collect(unitsToEnable, async unit => {
+    const state = await unitFiles.stateOf(unit);
+    // An administrator may have switched the guard off, and the boot works without it.
+    const isRefused = unit === guardUnit && state.startsWith('masked');
+    return state === 'enabled' || isRefused ? [] : [unit];
+  });
   const forEarlierUnit = (await keepsEarlierSandbox(record, writesUnits, files)) ? [withoutNamespace] : [];
   const written = await Promise.all(
     [...nodeFiles(config), ...forEarlierUnit].map(file => planFile(files, file, record)),

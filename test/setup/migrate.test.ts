@@ -72,3 +72,10 @@ test('pcs has enabled the daemons past 0.1.0: from the upgrade on they wait for 
   await node.migrate(siteFile);
   expect([node.enabledUnits(), nextBoot(node)]).toEqual([installed, 'through muster']);
 });
+
+test('a guard that the administrator has masked stays so, and the node moves over', async () => {
+  const node = nodeOf020('a package', { 'muster-guard.service': { loadState: 'masked', unitFileState: 'masked' } });
+  await node.migrate(siteFile);
+  const states = ['muster-guard.service', 'muster-gate.service'].map(unit => node.systemd.stateOf(unit));
+  expect([states, node.record()?.complete]).toEqual([['masked', 'enabled'], true]);
+});
