@@ -26,8 +26,14 @@ export const hostNetwork: Network = {
     // These take 40 ms to load, so only a run that makes a request loads them.
     const tls = target.protocol === 'http:' ? undefined : await import('node:tls');
     const { request } = await (tls ? import('node:https') : import('node:http'));
-    const options = { agent: false, method, headers: { 'user-agent': 'muster', accept: '*/*', ...headers } };
-    const begin = () => request(target, { ...options, ...(tls && { secureContext: trusting(tls, ca) }) });
+    const own = { 'user-agent': 'muster', accept: '*/*' };
+    // curl also takes lines that end in LF alone. A lax parser is a risk only for those who pass answers on.
+    const options = { agent: false, method, headers: { ...own, ...headers }, insecureHTTPParser: true };
+    const begin = () =>
+      request(target, {
+        ...options,
+        ...(tls && { secureContext: trusting(tls, ca), checkServerIdentity: checkAsCurl(tls) }),
+      });
     return exchange(overHttp(begin, wantsBody), timeout, signal);
   },
   async getLocal(target, path, timeout, signal) {
@@ -37,6 +43,14 @@ export const hostNetwork: Network = {
     return 'status' in answer ? { status: answer.status } : answer.reason;
   },
 };
+
+/** Node never compares an address with the common name, but curl does if the certificate has no other names. */
+function checkAsCurl(tls: typeof import('node:tls')): typeof tls.checkServerIdentity {
+  return (host, certificate) => {
+    const isNamed = certificate.subjectaltname === undefined && certificate.subject.CN === host;
+    return isNamed ? undefined : tls.checkServerIdentity(host, certificate);
+  };
+}
 
 /** `ask` answers for itself when its limit fires. If that was the caller's abort, this throws. */
 async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: AbortSignal) => Promise<T>): Promise<T> {
@@ -271,6 +285,8 @@ const known: Readonly<Record<string, HttpFailure>> = {
 
 export function failureOf(error: unknown): HttpFailure {
   const code = codeOf(error);
+  if (code.endsWith('_CERTIFICATE_REQUIRED'))
+    return { reason: 'asks for a client certificate, which muster does not have' };
   if (/^(EPROTO$|ERR_SSL_)/.test(code)) return { reason: 'does not speak TLS, or no version of it that is still safe' };
   if (code.startsWith('HPE_')) return { reason: 'does not speak HTTP' };
   return known[code] ?? { reason: messageOf(error) };

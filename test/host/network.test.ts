@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { createServer as createHttp } from 'node:http';
-import { createServer as createHttps } from 'node:https';
+import { createServer as createHttps, type ServerOptions } from 'node:https';
 import { createServer, type AddressInfo, type ListenOptions, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { failureOf, hostNetwork } from '../../src/host/network.ts';
 import { fullPort } from './support/full-backlog.ts';
-import { selfSigned } from './support/self-signed.ts';
+import { namedByAddress, selfSigned } from './support/self-signed.ts';
 import { duringTest } from './support/signals.ts';
 import { temporaryFolder } from './support/temporary-folder.ts';
 
@@ -157,5 +157,28 @@ describe('asking a daemon of this machine', () => {
     const asking = hostNetwork.getLocal({ socket }, '/', limit, abort.signal);
     abort.abort(new Error('stopped'));
     await expect(asking).rejects.toThrow('stopped');
+  });
+});
+
+describe('a page that curl gets', () => {
+  const get = (url: string, ca?: string) => hostNetwork.get({ url, ca, wantsBody: false }, limit, duringTest());
+  const serve = (options: ServerOptions) => listen(createHttps(options, (_, response) => response.end()));
+
+  it('may end its header lines in LF alone', async () => {
+    const port = await listen(createServer(socket => socket.resume().end('HTTP/1.0 200 OK\nServer: sh\n\n')));
+    expect(await get(`http://127.0.0.1:${port}/`)).toMatchObject({ status: 200 });
+  });
+
+  it('may have its address as the common name of its certificate, but no other name', async () => {
+    const [own, other] = await Promise.all([serve(namedByAddress), serve(selfSigned)]);
+    expect(await get(`https://127.0.0.1:${own}/`, namedByAddress.cert)).toMatchObject({ status: 200 });
+    expect(await get(`https://127.0.0.1:${other}/`, selfSigned.cert)).toMatchObject({ certificate: 'other-name' });
+  });
+
+  it('is said to want a client certificate if it does', async () => {
+    const port = await serve({ ...namedByAddress, requestCert: true, rejectUnauthorized: true });
+    expect(await get(`https://127.0.0.1:${port}/`, namedByAddress.cert)).toEqual({
+      reason: 'asks for a client certificate, which muster does not have',
+    });
   });
 });
