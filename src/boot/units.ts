@@ -18,6 +18,8 @@ export const stopOrderTarget = 'muster-stop-order.target';
 export const runFolder = '/run/muster';
 /** The fallback writes here why it has stepped in. */
 export const fallbackNote = `${runFolder}/fallback`;
+/** Tells units/muster-guard that this stop of corosync is muster's own, and no orderly end of a working cluster. */
+export const ownStopNote = `${runFolder}/own-stop`;
 
 /** The drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;

@@ -19,7 +19,7 @@ const cleanMark = 'clean';
 /** Only muster writes this file. */
 const recordName = 'record.json';
 
-export const guardFiles = [runningMark, `${runningMark}.new`, cleanMark, recordName] as const;
+export const guardFiles = [runningMark, `${runningMark}.new`, `${runningMark}.earlier`, cleanMark, recordName] as const;
 
 const pathOf = (name: string): string => `${guardFolder}/${name}`;
 

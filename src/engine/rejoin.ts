@@ -1,4 +1,5 @@
 /** The rejoin guard in a run: it is asked before the wait, checked once corosync is up, and left at the end. */
+import { ownStopNote } from '../boot/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -85,6 +86,8 @@ export async function leaveGuard({ guard, ports, dryRun, over }: RunContext): Pr
 export async function watchOver(context: RunContext): Promise<void> {
   const { guard, config, board, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(board.get(corosync))) return;
+  // The guard has not stopped if the next start came first. A later stop of this cluster is an orderly one.
+  if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
   const unit = await ports.systemd.unit(guardUnit);
   // Unless corosync wants the unit, systemd would stop it again at once. The finding `guard-missing` reports that.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;

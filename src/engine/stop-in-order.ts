@@ -1,4 +1,5 @@
 /** Stops services in reverse order, as `down` and a run that takes back its own start do. */
+import { ownStopNote } from '../boot/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -7,6 +8,7 @@ import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
 import { isUp, restartIsDue, type UnitState } from '../systemd/systemd.ts';
 import { isInactive, unitsOf, type RunContext } from './context.ts';
+import { usesGuard } from './guard.ts';
 
 export interface StoppedService {
   readonly unit: string;
@@ -142,6 +144,7 @@ export async function takeBack(context: RunContext, stack: string[]): Promise<{ 
     } else if (step.result === 'failed')
       emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });
   };
+  await noteOwnStop(context);
   // Ending half-way would leave corosync without pacemaker. So only a shutdown, which stops both, may interrupt this.
   const failed = (await stopInOrder(stack, ports, tell, stop.shutdown)).find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
@@ -168,8 +171,10 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
 }
 
 /** Resolves with the reason if it did not stop. */
-async function stopCorosync({ ports, emit, over }: RunContext, { job }: UnitState): Promise<string | undefined> {
+async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
+  const { ports, emit, over } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
+  await noteOwnStop(context);
   // An unfinished start of ours would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
   const request = await ports.systemd.stop(corosync);
@@ -177,6 +182,11 @@ async function stopCorosync({ ports, emit, over }: RunContext, { job }: UnitStat
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
   const ended = await within(request.job.ended, limit, ports.clock, over);
   return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
+}
+
+/** The guard then keeps the record of an earlier crash. A full /run must not leave corosync voting. */
+async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> {
+  if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(() => undefined);
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */

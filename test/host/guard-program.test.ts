@@ -17,6 +17,8 @@ interface Call {
 
 interface Machine {
   readonly folder: string;
+  /** The path of muster's note that a stop is its own. */
+  readonly ownStop: string;
   /** Exit status of the program; null: killed. */
   run(verb: string, options?: { readonly killAt?: number; readonly fails?: string }): number | null;
   /** What it called, in order. */
@@ -32,6 +34,7 @@ function machine(initial: FolderContent = {}): Machine {
   const [folder, programs, log] = [join(root, 'lib/muster/guard'), join(root, 'bin'), join(root, 'calls')];
   mkdirSync(folder, { recursive: true });
   mkdirSync(programs);
+  const ownStop = join(root, 'own-stop');
   for (const [name, text] of Object.entries(initial)) writeFileSync(join(folder, name), text);
   const state = (unit: string) => join(root, unit);
   for (const unit of ['corosync.service', 'pacemaker.service']) writeFileSync(state(unit), inOrder);
@@ -59,6 +62,7 @@ ${real}
   let said = '';
   return {
     folder,
+    ownStop,
     get said() {
       return said;
     },
@@ -67,6 +71,7 @@ ${real}
       const env = {
         PATH: path,
         MUSTER_GUARD_FOLDER: folder,
+        MUSTER_GUARD_OWN_STOP: ownStop,
         INVOCATION_ID: 'run-2',
         KILL_AT: `${killAt}`,
         FAILS: fails,
@@ -131,7 +136,10 @@ describe('before corosync', () => {
   ])('%s leaves the mark that the stack runs, on the disk', (_, before) => {
     const node = machine(before);
     expect(node.run('running')).toBe(0);
-    expect(node.content()).toEqual({ running: 'run-2\n' });
+    expect(node.content()).toEqual({
+      running: 'run-2\n',
+      ...('running' in before && { 'running.earlier': 'run-1\n' }),
+    });
     const model = createVolatileFolder(before);
     replay(node, model, () => {
       // A crash that was not yet dealt with is never forgotten on the way, nor an orderly stop.
@@ -166,7 +174,7 @@ describe('before corosync', () => {
     const node = machine();
     spawnSync('rm', ['-r', join(node.folder, '../..')]);
     expect(node.run('running')).toBe(0);
-    const synced = node.calls().flatMap(({ argv }) => (argv[0] === 'sync' ? argv.slice(1) : []));
+    const synced = node.calls().flatMap(({ argv }) => (argv[0] === 'sync' ? argv.slice(2) : []));
     expect(synced).toEqual(expect.arrayContaining([join(node.folder, '..'), join(node.folder, '../..')]));
   });
 });
@@ -197,6 +205,25 @@ describe('after the daemons', () => {
     expect(node.run('clean')).toBe(0);
     expect(node.content()).toEqual(unclean);
     expect(node.said).toContain(`<4>${unit}.service did not stop in order`);
+  });
+
+  it.each([
+    ['a crash', 'muster', unclean, unclean],
+    ['an orderly stop', 'muster', stopped, { clean: 'run-2\n' }],
+    ['a crash', 'an administrator', unclean, { clean: 'run-2\n' }],
+  ])('a start after %s that %s stops again', (_, who, before, after) => {
+    const node = machine(before);
+    node.run('running');
+    if (who === 'muster') writeFileSync(node.ownStop, '');
+    expect(node.run('clean')).toBe(0);
+    expect([node.content(), existsSync(node.ownStop)]).toEqual([after, false]);
+  });
+
+  it('syncs only what it names, also with the sync of Rust coreutils', () => {
+    const node = machine(stopped);
+    for (const verb of ['running', 'clean']) node.run(verb);
+    const syncs = node.calls().filter(({ argv }) => argv[0] === 'sync');
+    expect(new Set(syncs.map(({ argv }) => argv[1]))).toEqual(new Set(['-d']));
   });
 
   it('marks the stop as clean when systemd answers nothing, and says so', () => {
@@ -230,7 +257,8 @@ describe('killed at each of its commands', () => {
       expect(names.some(name => name === 'running' || name === 'clean')).toBe(true);
       if (verb === 'running' && 'running' in before) expect(names).toContain('running');
       expect(node.run('running')).toBe(0);
-      expect(node.content()).toEqual({ running: 'run-2\n' });
+      const { 'running.earlier': _, ...marks } = node.content();
+      expect(marks).toEqual({ running: 'run-2\n' });
     }
   });
 });
