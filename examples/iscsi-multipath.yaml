@@ -13,22 +13,16 @@ prerequisites:
   # One network is enough to start.
   storage-network: { any: [{ link: ens2f0 }, { link: ens2f1 }] }
 
-  # If the portal is missing, the fault is in the array or the network. If only the login below is missing, it is on this node.
-  portal:
-    any: [{ tcp: '10.9.0.1:3260' }, { tcp: '10.9.1.1:3260' }]
-    after: [storage-network]
+  # Only for the report, which then tells of a dead path. The node starts with one.
   both-portals:
     all: [{ tcp: '10.9.0.1:3260' }, { tcp: '10.9.1.1:3260' }]
     after: [storage-network]
-    timeout: 2min # then the node starts with one path, and the report says so
+    timeout: 15s
     required: false
 
-  # These units are listed for the power-off, too. `muster install` makes pacemaker stop first, so that Pacemaker can unmount
-  # its file systems before systemd logs out.
-  iscsid: { unit: iscsid.service }
-  # The login fails after two minutes. With `start: true`, muster logs in again once a portal answers.
-  # It is optional, because it also fails if only an unrelated target refuses. Red Hat calls the unit iscsi.service.
-  sessions: { unit: open-iscsi.service, start: true, after: [portal, iscsid], required: false, timeout: 3min }
+  # While it waits, muster logs in and scans for LUNs again and again. These two entries also matter at the power-off:
+  # pacemaker stops first, so that it can unmount its file systems before systemd logs out.
+  sessions: { iscsi: any, after: [storage-network] }
   multipathd: { unit: multipathd.service }
 
   # Only multipath creates this name. /dev/sdX and wwn-… would also match a single path. The device must stay for five

@@ -31,7 +31,10 @@ prerequisites:
   # lun:    { path: /dev/disk/by-id/wwn-0x5000c500a1b2c3d4, type: block }
 
   # A unit is active, or has done its work:
-  # iscsi:  { unit: iscsid.service }
+  # iscsid: { unit: iscsid.service }
+
+  # muster logs in to the iSCSI targets of this node, and scans for LUNs while it waits:
+  # login:  { iscsi: any }
 
   # A server takes connections; look only once the address is there; it must hold for five seconds:
   # nas:    { tcp: "nas.example.com:2049", after: [ring0], stable: 5s }

@@ -74,12 +74,9 @@ async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: 
   const objections = isAllDown || user ? [] : await objectionsToStop(ports, signal);
   // --force overrides all objections. A list of dangers to accept one by one would be copied from the last time.
   if (objections.length > 0 && !force) {
-    tellObjections(
-      call,
-      labelled('would-harm', { done: 'stopped' }),
-      objections,
-      'to stop anyway: muster down --force',
-    );
+    // With locks in use, a forced stop ends in fencing for certain.
+    const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
+    tellObjections(call, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
     // Not 2, because the command line was right.
     return { exitCode: 1, objections };
   }

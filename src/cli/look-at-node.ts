@@ -1,6 +1,7 @@
 /** What `muster status` asks the node. */
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
+import { abandonedLockspace } from '../cluster/dlm.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { surroundings } from '../config/load-config.ts';
@@ -47,9 +48,10 @@ type Live = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit' | '
 export async function lookAtUnits(config: Config | undefined, looking: Looking): Promise<Live> {
   const { call, ports, signal } = looking;
   const units = config?.services.map(({ unit }) => unit) ?? (await usualServices(ports));
-  const [bootUnit, fallback, ...looks] = await Promise.all([
+  const [bootUnit, fallback, lockspace, ...looks] = await Promise.all([
     call.options.user ? undefined : lookAtBootUnit(ports),
     call.options.user ? [] : lookAtFallback(ports),
+    call.options.user ? undefined : abandonedLockspace(ports.files),
     ...units.map(unit => lookAtDaemon(unit, config, looking)),
   ]);
   const unitsWhere = (holds: (look: DaemonLook) => unknown) => looks.filter(holds).map(({ daemon }) => daemon.unit);
@@ -67,7 +69,7 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
     daemons: looks.map(({ daemon }) => daemon),
     finished,
     cluster,
-    obstacles: [...obstacles, ...fallback],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...fallback],
   };
 }
 

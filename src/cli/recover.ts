@@ -1,4 +1,5 @@
 /** The steps of `muster up` that stop services: `--recover`, and what guards a node that is half up meanwhile. */
+import { abandonedLockspace } from '../cluster/dlm.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { EventSink, Finding } from '../engine/event.ts';
@@ -86,10 +87,17 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
     if (stalled.length > 0 && (await wouldHarm(left))) return { exitCode: 1 };
     const stuck = (await stopServices(call, units, ports, signal)).find(({ result }) => result === 'failed');
     if (stuck) throw new ToldError('stop-failed', stuck);
+    await refuseWithAbandonedLockspace(call);
     const why = left.troubles.map(recovery.describeTrouble).join('; ');
     done.push(`stopped ${units.toReversed().join(', ')}, because ${why}`);
   }
   return { finding: recovery.recovered(done) };
+}
+
+/** A boot goes on all the same, as one without muster does. Its reset brings the node back, and a refusal would not. */
+export async function refuseWithAbandonedLockspace(call: Call): Promise<void> {
+  const found = call.atBoot || call.options.user ? undefined : await abandonedLockspace(call.host.files);
+  if (found) throw new ToldError('needs-reboot', { message: found.message, remedy: found.remedy });
 }
 
 /** One line for each problem and each action; empty if there is nothing to do. */

@@ -9,6 +9,7 @@ import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { misplaced, type Call } from './context.ts';
 import { guardOf, loadOrExplain } from './load.ts';
+import { refuseWithAbandonedLockspace } from './recover.ts';
 import { takeLock } from './take-lock.ts';
 
 /** How long systemd may take to stop muster.service, which has no process then. */
@@ -25,6 +26,7 @@ export async function release(call: Call<{ once?: boolean }>): Promise<number> {
     call.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
     return 0;
   };
+  await refuseWithAbandonedLockspace(call);
   const guard = guardOf(call, await loadOrExplain(call));
   // Lock, so that a run that is deciding right now does not miss the release.
   const lock = await takeLock(call, 'release');

@@ -31,7 +31,7 @@ import { expectNames } from './did-you-mean.ts';
 import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
 import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
 import { startProgress } from './progress.ts';
-import { holdHalfWay, recover, type UpCall } from './recover.ts';
+import { holdHalfWay, recover, refuseWithAbandonedLockspace, type UpCall } from './recover.ts';
 import { refreshAfterRun } from './setup.ts';
 import { endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
 
@@ -74,6 +74,7 @@ function lockAndRun(call: UpCall): Promise<number> {
   return call.withPorts(async ports => {
     if (!options.dryRun && (await endIfDisabled(call, (await reading).config, ports)))
       return exitCodeOf('interrupted', 'SIGTERM');
+    await refuseWithAbandonedLockspace(call);
     const lock = options.dryRun ? undefined : await takeLockToStart(call, ports);
     try {
       // Remove requests for earlier runs. A failure does no harm, because each request names its run.

@@ -130,6 +130,7 @@ export interface QuorumOptions {
   readonly provider: string | undefined;
   /** No quorum after a start before all nodes have been seen once; `two_node` brings it along. */
   readonly waitForAll: boolean;
+  readonly hasTwoNode: boolean;
   /** There is a quorum device: corosync-qdevice has a vote to cast. */
   readonly hasDevice: boolean;
   /** How long it may delay the quorum after a change of the membership. Undefined without a device. */
@@ -147,6 +148,7 @@ export function quorumOptions(conf: string): QuorumOptions {
     nodes: clusterNodes(conf).length || votes,
     provider: quorum.get('provider'),
     waitForAll: (quorum.get('wait_for_all') ?? quorum.get('two_node')) === '1',
+    hasTwoNode: quorum.get('two_node') === '1',
     hasDevice,
     deviceTimeout: hasDevice ? Number(device?.get('sync_timeout') ?? 30_000) : undefined,
   };

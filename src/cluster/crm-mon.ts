@@ -168,6 +168,7 @@ export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, string>>;
 function withoutCluster(error: string): string {
   // Pacemaker 2.0 tells nothing until its fencer is up.
   if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
+  if (/schema|valid/i.test(error)) return `pacemaker is running, but crm_mon cannot read its configuration: ${error}`;
   return `pacemaker is running, but has no connection to the cluster: ${error}`;
 }
 

@@ -32,6 +32,7 @@ export const installHints = {
   corosync: 'install the package corosync',
   crmTools: 'install the package pacemaker-cli-utils (Debian, Ubuntu) or pacemaker-cli',
   ip: 'install the package iproute2 (Debian, Ubuntu) or iproute',
+  iscsi: 'install the package open-iscsi (Debian, Ubuntu, SLES) or iscsi-initiator-utils',
   ping: 'install the package iputils-ping (Debian, Ubuntu) or iputils',
   timedatectl: 'install the package of systemd that contains it, or set `daemon: chrony`',
   qdevice: 'install the package corosync-qdevice',

@@ -1,6 +1,7 @@
 /** What a run will do, in which order, and how long each part can take. Pure. */
+import { loginUnits } from '../cluster/iscsi.ts';
 import { behindTheCluster, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import { describeSpec, leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { layersOf, namesOf, type Chain } from '../lib/graph.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
@@ -238,5 +239,8 @@ export function unitsUnderTheCluster(config: Config): string[] {
   const units = prerequisiteUnits(config).filter(
     ({ prerequisite, state }) => state === 'active' && !behind.has(prerequisite.name),
   );
-  return [...new Set([...units.map(({ unit }) => unit), ...config.stopAfterPacemaker])].filter(unit => !own.has(unit));
+  const usesIscsi = config.prerequisites.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'iscsi'));
+  const ofIscsi = usesIscsi ? [...loginUnits, 'iscsid.service'] : [];
+  const all = new Set([...units.map(({ unit }) => unit), ...ofIscsi, ...config.stopAfterPacemaker]);
+  return [...all].filter(unit => !own.has(unit));
 }

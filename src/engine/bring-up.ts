@@ -1,5 +1,6 @@
 /** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
 import { gateUnit } from '../boot/units.ts';
+import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { clauses, listing } from '../lib/words.ts';
@@ -44,7 +45,9 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     if (isLast && onFailure === 'leave') return giveUp();
     const { stuck, stopped } = await takeBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    if (isLast) return giveUp(stopped ? 'the stack was stopped' : '');
+    // Another start would reset a node with such a lockspace.
+    if (isLast || (await abandonedLockspace(context.ports.files)))
+      return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
     if (stopped) queue.noteStoppedStack();

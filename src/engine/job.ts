@@ -2,14 +2,13 @@
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
-import type { UnitToStart } from '../kinds/condition.ts';
 import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
 import { listing } from '../lib/words.ts';
-import { isUp, SystemdError, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
+import { isUp, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/why.ts';
-import { isInactive, Stopped, unitsOf, Wakeup, type RunContext } from './context.ts';
+import { isInactive, Wakeup, type RunContext } from './context.ts';
 
 /**
  * The only place that requests a start. Nothing may come between the check for an order to stop and the request.
@@ -186,79 +185,6 @@ export async function hasStopped(
     await changes.next(clock, by, signal);
   }
   return true;
-}
-
-type Note = (text: string) => void;
-
-/**
- * Starts a unit with `start: true` once, unless it is met already or would pull in the cluster. Resolves when the start
- * is requested or given up. `note` gets the reason of a failure, then or later. Waits for a bus that is away.
- */
-export async function startPrerequisite(
-  context: RunContext,
-  { unit, look }: UnitToStart,
-  note: Note,
-  signal: AbortSignal,
-): Promise<'would-start' | undefined> {
-  for (;;) {
-    let isSent = false;
-    try {
-      const { status } = await look(signal);
-      // A dry run stops here if a start cannot help, for example with a masked unit.
-      if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
-      const cluster = await clusterServiceIn(context, unit);
-      if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
-      else if (context.dryRun) return 'would-start';
-      else {
-        isSent = true;
-        await startUnit(context, unit, note, signal);
-      }
-    } catch (error) {
-      if (signal.aborted || error instanceof Stopped) return undefined;
-      if (!(error instanceof SystemdError)) throw error;
-      // Repeat questions, and a request that never reached systemd. Any other request may have been carried out.
-      if (isSent ? error.code === 'bus-silent' : error.mayPass) continue;
-      note(`muster could not start ${unit}: ${error.message}`);
-    }
-    return undefined;
-  }
-}
-
-async function startUnit(context: RunContext, unit: string, note: Note, signal: AbortSignal): Promise<void> {
-  let request = await requestStart(context, unit);
-  while ('refused' in request) {
-    const other = await stopInTheWay(context, request.refused);
-    if (other === undefined) {
-      note(`muster could not start ${unit}, because ${judgeRefusal(unit, request.refused).detail}`);
-      return;
-    }
-    note(`muster starts ${unit} as soon as ${other} has stopped`);
-    await hasStopped(context, other, Infinity, signal);
-    request = await requestStart(context, unit);
-  }
-  const tellEnd = (end: JobEnd) => {
-    // A failed unit needs no note, because its own state says so.
-    const verdict = end.unit.activeState === 'inactive' && judgeJobEnd(end);
-    if (verdict && verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
-  };
-  request.job.ended.then(tellEnd, () => undefined);
-}
-
-/** More than any unit pulls in. This only prevents an endless loop. */
-const mostLookedAt = 500;
-
-/** The first service of the cluster that a start of `unit` would start too. */
-async function clusterServiceIn({ config, ports }: RunContext, unit: string): Promise<string | undefined> {
-  const seen = new Set([unit]);
-  let next = [unit];
-  while (next.length > 0 && seen.size < mostLookedAt) {
-    const details = await Promise.all(next.map(name => ports.systemd.unit(name)));
-    const found = details.find(({ id }) => unitsOf(config).includes(id));
-    if (found) return found.id;
-    const pulledIn = details.flatMap(one => [...one.requires, ...one.requisite, ...one.bindsTo, ...one.wants]);
-    next = pulledIn.filter(name => !seen.has(name) && seen.add(name));
-  }
-  return undefined;
 }
 
 /** Stops the run as soon as the system begins to go down. A run by hand gets its SIGTERM only at the very end. */

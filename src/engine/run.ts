@@ -2,6 +2,7 @@
  * A run of muster: its set-up, and all that follows its verdict. bring-up.ts leads to that verdict through wait.ts,
  * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
  */
+import { abandonedLockspace } from '../cluster/dlm.ts';
 import { clauses, listing } from '../lib/words.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import {
@@ -112,7 +113,10 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   // Without systemd, muster has decided nothing, and the jobs of the boot must stay for the fallback.
   if (!ending.lostSystemd) await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
-  return { ...ending, ...(await advising) };
+  const advised = { ...ending, ...(await advising) };
+  const lockspace = context.done.isUntouched ? undefined : await abandonedLockspace(context.ports.files);
+  if (lockspace === undefined) return advised;
+  return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, again: undefined };
 }
 
 /** All steps from here to a running cluster. */

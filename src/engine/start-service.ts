@@ -28,6 +28,7 @@ import {
   throwAtShutdown,
   type StartFailure,
 } from './job.ts';
+import { whySbdCannotStart } from './sbd-failure.ts';
 import { hasFallen, withOwnWords } from './verify.ts';
 import type { Waits } from './wait.ts';
 
@@ -149,13 +150,18 @@ export class Start {
     if (hasFallen(end.unit)) done.requested.delete(unit);
     // A queued job stays in the queue, and so does pacemaker's behind it.
     const besides = end.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(job, end);
-    // A start that systemd skipped has no invocation, and so no log of its own.
-    const invocation = { ...invocationOf(end.unit, context.identity.bootId), since };
-    const log = end.unit.conditionResult ? await lastLog(ports, invocation, context.over) : [];
     const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
+    const failed = down.find(({ activeState }) => activeState === 'failed');
+    // The log of a unit that lacks another one shows nothing wrong.
+    const source = failed ? await ports.systemd.details(failed.id) : end.unit;
+    const invocation = { ...invocationOf(source, context.identity.bootId), since };
+    // A start that systemd skipped has no invocation, and so no log of its own.
+    const log = source.conditionResult ? await lastLog(ports, invocation, context.over) : [];
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
-    const detail = withOwnWords(clauses(verdict.detail + listing(':', culprits), besides), unit, log);
-    return this.#fail(end.result, { ...verdict, detail }, log);
+    const lack = verdict.detail + listing(':', culprits);
+    const final = await whySbdCannotStart(context, down, since);
+    const detail = withOwnWords(clauses(final ? `${lack}, because ${final}` : lack, besides), source.id, log);
+    return this.#fail(end.result, final ? hopeless(detail) : { ...verdict, detail }, log);
   }
 
   /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */

@@ -3,9 +3,9 @@ import type { Prerequisite } from '../config/config.ts';
 import { withHint, type Condition, type Observation } from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isRestarted, type RunContext } from './context.ts';
-import { startPrerequisite } from './job.ts';
+import { isBoot, isRestarted, type RunContext } from './context.ts';
 import { isOpen, isSettled, judge, type Judgement, type Standing, type Standpoint } from './judge.ts';
+import { repeatAction, startPrerequisite } from './prompting.ts';
 
 const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
 /** A met prerequisite may show a new offset or count at each check, and a wait may last for hours. */
@@ -28,7 +28,7 @@ class Watch {
   readonly #condition: Condition;
   readonly #end = new AbortController();
   /** Why the start of its units failed. */
-  readonly #notes: string[] = [];
+  readonly #notes = new Set<string>();
   #seen = { observation: notYet, at: -Infinity };
   #reported = { observation: notYet, at: -Infinity };
   #caughtUpAt = -Infinity;
@@ -36,12 +36,17 @@ class Watch {
   #firstMetAt: Milliseconds | undefined;
   /** The last reason why it was not met. */
   #lostBy = '';
+  /** An optional unit that has failed. muster starts it again, but nothing waits for that. */
+  #failure: Observation | undefined;
 
   constructor(context: RunContext, prerequisite: Prerequisite) {
     this.name = prerequisite.name;
     this.prerequisite = prerequisite;
     this.#context = context;
-    this.#condition = context.probes.condition(prerequisite.spec, prerequisite.polling);
+    this.#condition = context.probes.condition(prerequisite.spec, {
+      ...prerequisite.polling,
+      startsAgain: isBoot(context),
+    });
   }
 
   get isLeftOut(): boolean {
@@ -61,25 +66,33 @@ class Watch {
   }
 
   /** Starts its units, if it has any, and watches it. `unproved` is an earlier prerequisite with `needsStart`. */
-  begin(unproved: string | undefined): void {
+  begin(unproved: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
     const watch = () => signal.aborted || this.#condition.watch((seen, at) => this.#observe(seen, at), signal);
     this.watchedAt = this.#context.ports.clock.now();
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
-    if (!this.#condition.starts?.length && unproved === undefined) watch();
+    const { starts = [], actions = [] } = this.#condition;
+    if (starts.length + actions.length === 0 && unproved === undefined) watch();
     // Watch only once systemd has the job, because an earlier failure of the unit is no reason to give up.
-    else this.#start(unproved, signal).then(watch).catch(ignoreAbort(signal));
+    else this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
   }
 
-  async #start(unproved: string | undefined, signal: AbortSignal): Promise<void> {
+  async #start(unproved: string | undefined, isAwaited: () => boolean, signal: AbortSignal): Promise<void> {
     const note = (text: string) => {
-      this.#notes.push(text);
+      this.#notes.add(text);
       if (this.observation.status !== 'met' && !signal.aborted) this.#observe(this.#seen.observation, this.#seen.at);
     };
-    const { starts = [] } = this.#condition;
-    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, note, signal)));
+    const prompted = { note, isAwaited, signal };
+    const { dryRun } = this.#context;
+    const { starts = [], actions = [] } = this.#condition;
+    if (actions.length > 0 && !dryRun) {
+      const isMet = (await this.#condition.look(signal)).status === 'met';
+      for (const action of actions) repeatAction(this.#context, action, prompted, isMet).catch(ignoreAbort(signal));
+    }
+    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, prompted)));
+    const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
     const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
-    const why = started.includes('would-start') ? 'would be started by muster, so it is not waited for' : follows;
+    const why = wouldStart ? 'would be started by muster, so it is not waited for' : follows;
     if (why === undefined) return;
     // A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway.
     const { status, reason } = await this.#condition.look(signal);
@@ -89,8 +102,16 @@ class Watch {
     this.#context.wakeup.poke();
   }
 
-  #observe(seen: Observation, at = this.#context.ports.clock.now()): void {
+  /** Further starts of an optional unit that has failed must not open the wait for it again. */
+  #unlessGivenUp(seen: Observation): Observation {
+    if (seen.status === 'met') this.#failure = undefined;
+    else if (seen.why === 'started-again' && !this.prerequisite.required) this.#failure = { ...seen, status: 'broken' };
+    return this.#failure ?? seen;
+  }
+
+  #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
     const { ports, done, wakeup } = this.#context;
+    const seen = this.#unlessGivenUp(observed);
     // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
     const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && done.isUntouched;
     const status = seen.status === 'broken' && mayBeMended ? 'unmet' : seen.status;
@@ -185,6 +206,7 @@ class Watch {
 export class Watchlist {
   readonly #context: RunContext;
   #watches: ReadonlyMap<string, Watch>;
+  #isWaiting = false;
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -203,8 +225,12 @@ export class Watchlist {
     let judgement = judgeNow();
     const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, judgement.standpoints.get(name));
     const due = this.#where(one => one.watchedAt === undefined && !one.isOver && one.prerequisite.after.every(isPast));
-    for (const watch of due) watch.begin(watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart));
+    for (const watch of due) {
+      const unproved = watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart);
+      watch.begin(unproved, () => this.#isWaiting);
+    }
     if (due.length > 0) judgement = judgeNow();
+    this.#isWaiting = judgement.verdict.is === 'waiting';
     for (const [name, watch] of this.#watches) {
       if (!watch.hushed && !watch.isOver) watch.tellStandpoint(judgement.standpoints.get(name));
     }

@@ -10,6 +10,7 @@ import {
   usualConf,
 } from '../cluster/corosync-conf.ts';
 import { addQuorumDevice, addQuorumProvider, correctHosts, hasOnlyCrmsh } from '../cluster/remedies.ts';
+import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../cluster/sbd.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { behindTheGate } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
@@ -25,9 +26,12 @@ import type { NodeFacts } from './node-facts.ts';
 export async function checkQuorumProvider({ services, files }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(corosync) || !services.includes(pacemaker)) return [];
   const conf = await readCorosyncConf(files);
-  if (conf === undefined || quorumOptions(conf).provider === 'corosync_votequorum') return [];
-  const message =
-    'corosync.conf has no quorum provider. corosync starts without one, but pacemaker does not join such a cluster';
+  if (conf === undefined) return [];
+  const { provider } = quorumOptions(conf);
+  if (provider === 'corosync_votequorum') return [];
+  const message = provider
+    ? `corosync.conf names the quorum provider ${provider}, which corosync does not have, so corosync does not start`
+    : 'corosync.conf has no quorum provider. corosync starts without one, but pacemaker does not join such a cluster';
   const remedy = `${addQuorumProvider}; with two nodes, also add \`two_node: 1\``;
   return [{ code: 'quorum-provider', severity: 'error', message, remedy }];
 }
@@ -51,7 +55,12 @@ export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
 /** corosync.conf and `services:` must agree on whether there is a quorum device. */
 export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
   if (!node.services.includes(corosync)) return [];
-  const { hasDevice } = await node.quorum();
+  const { hasDevice, hasTwoNode } = await node.quorum();
+  if (hasDevice && hasTwoNode) {
+    const message = 'corosync.conf has both two_node and a quorum device. corosync refuses that, and does not start';
+    const remedy = `remove two_node from the quorum section of ${usualConf} on all nodes`;
+    return [{ code: 'quorum-device', severity: 'error', message, remedy }];
+  }
   if (hasDevice === node.services.includes(qdevice)) return [];
   const message = hasDevice
     ? 'corosync.conf has a quorum device, but services: lacks corosync-qdevice. Without the vote of the device, this node loses quorum sooner'
@@ -162,7 +171,6 @@ async function ask(peer: string, commands: Commands, signal: AbortSignal): Promi
 
 /** The default of pacemaker. */
 const defaultDeadTime: Milliseconds = 20_000;
-const defaultWatchdogTimeout: Milliseconds = 5000;
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
 /**
@@ -207,18 +215,23 @@ export function isFencingOn({ options }: Cib): boolean {
   return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
 }
 
-/** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. */
-export async function checkSbd(node: NodeFacts): Promise<Finding[]> {
+/** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. A run reads no disk for this. */
+export async function checkSbd(
+  node: NodeFacts,
+  msgwaitOf?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
+): Promise<Finding[]> {
   const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const { unitFileState, loadState, before } = await node.unit(unit);
   if (loadState !== 'loaded' || unitFileState !== 'enabled') return [];
   const { file: place = '', values } = await daemonSettings('sbd', node.files);
-  const delay = delayOf(values);
-  if (delay === undefined || delay === 0) return [];
+  const setting = startDelayOf(values);
+  if (setting === 0) return [];
+  const delay = setting === 'msgwait' ? await msgwaitOf?.(values) : setting;
   const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
-  const waits = `sbd waits ${formatDuration(delay)} before it starts (SBD_DELAY_START in ${place})`;
-  if (delay >= limit) {
+  const time = delay === undefined ? 'for the msgwait of its disk' : formatDuration(delay);
+  const waits = `sbd waits ${time} before it starts (SBD_DELAY_START in ${place})`;
+  if (delay !== undefined && delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
     return [{ code: 'timeouts', severity: 'error', message, remedy }];
@@ -231,17 +244,6 @@ export async function checkSbd(node: NodeFacts): Promise<Finding[]> {
   // A virtual machine may be back before its peers know that it was fenced. There, crmsh sets the delay and checks it.
   const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
   return [{ code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy }];
-}
-
-/** Undefined if the delay is stored on the sbd disk. */
-function delayOf(settings: ReadonlyMap<string, string>): Milliseconds | undefined {
-  const text = settings.get('SBD_DELAY_START') ?? 'no';
-  const isWanted = pacemakerFlag(text);
-  if (isWanted === undefined) return pacemakerTime(text) ?? 0;
-  if (!isWanted) return 0;
-  if ((settings.get('SBD_DEVICE') ?? '') !== '') return undefined;
-  const watchdog = settings.get('SBD_WATCHDOG_TIMEOUT') ?? '';
-  return 2 * (/^\d+$/.test(watchdog) ? Number(watchdog) * 1000 : defaultWatchdogTimeout);
 }
 
 /** Without a disk, sbd depends on the quorum, which a quorum device can delay by its `sync_timeout`. */

@@ -1,7 +1,15 @@
 /** Waits in the wrong place, and time limits that do not fit. */
 import { generatedDropIn } from '../boot/units.ts';
+import { loginUnits } from '../cluster/iscsi.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import { behindTheGate, planRun, servicesBehindTheCluster, waitsInFront, type UnitTimeouts } from '../config/plan.ts';
+import {
+  behindTheGate,
+  planRun,
+  prerequisiteUnits,
+  servicesBehindTheCluster,
+  waitsInFront,
+  type UnitTimeouts,
+} from '../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, mostNamed, shortList } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
@@ -138,4 +146,17 @@ export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
   };
   const start = await limits([...services, ...enabled], 'timeoutStartMs');
   return { start, stop: await limits(services, 'timeoutStopMs') };
+}
+
+/** The `muster init` of version 0.2.0 wrote such an entry. */
+export function checkIscsiLogin({ config }: NodeFacts): Finding[] {
+  const logins = prerequisiteUnits(config).filter(
+    ({ unit, state }) => loginUnits.includes(unit) && state !== 'inactive',
+  );
+  return logins.map(({ prerequisite: { name }, unit }) => ({
+    code: 'iscsi-login',
+    severity: 'note',
+    message: `prerequisite ${name} waits for ${unit}. That unit may take two minutes if one path is dead, and it misses a LUN that the array maps late`,
+    remedy: `let muster log in, and wait for the LUN with a device prerequisite: ${name}: { iscsi: any }`,
+  }));
 }

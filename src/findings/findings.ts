@@ -1,5 +1,6 @@
 /** Problems of this node and its file that can be found before the next boot. */
 import { inOwnTool } from '../cluster/remedies.ts';
+import { askMsgwait } from '../cluster/sbd.ts';
 import type { Config } from '../config/config.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
@@ -7,7 +8,7 @@ import type { Ports } from '../ports.ts';
 import { checkAutostart } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
-import { checkGap, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
+import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { fullDisk } from './space.ts';
@@ -34,7 +35,7 @@ const checks: readonly (readonly [Check, string])[] = [
   [cluster.checkRingLoopback, 'the ring address'],
   [cluster.checkRequireQuorum, 'requireQuorum:'],
   [cluster.checkQuorumDevice, 'the quorum device'],
-  [cluster.checkSbd, 'the delay of sbd'],
+  [checkIscsiLogin, 'the iSCSI login'],
   [cluster.checkSbdQuorum, 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
   [checkSavedText, 'how the files of other programs were saved'],
@@ -44,11 +45,13 @@ const checks: readonly (readonly [Check, string])[] = [
 
 const starsAsErrors = [checkStars('error'), 'patterns'] as const;
 
+const sbdDelay = 'the delay of sbd';
+
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** The worst first. A check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
 export function findings(node: NodeFacts): Promise<Finding[]> {
-  return run([...checks, [checkStars('warning'), 'patterns']], node);
+  return run([...checks, [cluster.checkSbd, sbdDelay], [checkStars('warning'), 'patterns']], node);
 }
 
 /** Also runs programs and asks the peers. A boot must not wait for that, because a peer that is down costs seconds. */
@@ -59,6 +62,7 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
     [checkStopOrder, 'the stop order'],
     [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
+    [() => cluster.checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
     [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
     [() => cluster.checkPeers(node, commands, signal), 'whether the peers have the same corosync.conf'],

@@ -23,6 +23,7 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
     [services.includes(corosync), 'corosync-quorumtool', 'tell whether corosync has found its peers', 'corosync'],
     [uses('corosync-config'), 'corosync', 'check corosync.conf', 'corosync'],
     [uses('link', 'address', 'route', 'peers'), 'ip', 'check link, address, route and peers prerequisites', 'ip'],
+    [uses('iscsi'), 'iscsiadm', 'log in to iSCSI targets', 'iscsi'],
     [uses('ping'), 'ping', 'check ping prerequisites', 'ping'],
     [clocks.includes('chrony'), 'chronyc', 'ask chrony whether the clock is synchronised', 'chrony'],
     [clocks.includes(undefined), 'timedatectl', 'tell whether the clock is synchronised', 'timedatectl'],

@@ -31,7 +31,9 @@ export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
   if (exposed.length === 0) return [];
   const ordered = await unitsToStopLater(node);
   const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
-  return [...states.values()].filter(canRun).map(({ name: unit }) => ({
+  // On Debian, iscsi.service is another name of open-iscsi.service.
+  const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
+  return distinct.filter(canRun).map(({ name: unit }) => ({
     code: 'stop-order',
     severity: 'warning',
     message: `at shutdown, systemd may stop ${unit} while ${manager.replace('.service', '')} still needs it. A resource that then fails to stop gets this node fenced`,

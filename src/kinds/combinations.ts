@@ -126,6 +126,7 @@ function combined(parts: readonly Condition[], combine: Combine, clock: Clock): 
     catchUp: catchUps.length === 0 ? undefined : () => Promise.all(catchUps.map(catchUp => catchUp())),
     freshFor: freshFors.length === 0 ? undefined : Math.min(...freshFors),
     starts: parts.flatMap(({ starts }) => starts ?? []),
+    actions: parts.flatMap(({ actions }) => actions ?? []),
   };
 }
 

@@ -62,7 +62,12 @@ export interface Condition {
   readonly catchUp?: (() => Promise<unknown>) | undefined;
   /** Units that muster is to start when the watch begins. A condition itself changes nothing. */
   readonly starts?: readonly UnitToStart[];
+  /** What a run repeats for as long as it waits, so that the thing comes. */
+  readonly actions?: readonly Action[];
 }
+
+/** Ends within seconds, and rejects only on abort. */
+export type Action = (signal: AbortSignal) => Promise<void>;
 
 /** `lookedAt`: the time of the oldest check behind the observation, on the clock of the ports. Default: now. */
 export type Tell = (observation: Observation, lookedAt?: Milliseconds) => void;
@@ -110,6 +115,8 @@ export interface Polling {
   readonly factor: number;
   readonly every: Milliseconds;
   readonly jitter: boolean;
+  /** True at boot, where muster starts a failed unit of `start: true` again. */
+  readonly startsAgain?: boolean;
 }
 
 // Kinds without events repeat their check: at once, then with backoff, one at a time, on the clock of the ports.

@@ -1,11 +1,13 @@
 /** `device: PATH`: a block device is there, and udev is done with it. Lives on D-Bus signals and inotify. */
 import * as z from 'zod/mini';
+import { iscsiSessions } from '../cluster/iscsi.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField, withRules } from './fields.ts';
+import { multipathMapOf } from './multipath.ts';
 import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
@@ -30,18 +32,27 @@ const devicePath = textField({
 
 export const device = eventKind({
   key: 'device',
-  metWhen: 'the block device exists and udev has finished with it',
+  metWhen: 'the block device exists, udev has finished with it, and a multipath map has a working path',
   schema: withRules(z.strictObject({ device: devicePath, count: countField }), ({ device, count }, refuse) => {
     if (count !== undefined && !device.includes('*')) refuse('count', needsPattern);
   }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
   rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, noDisk)],
   condition({ device, count }, ports) {
-    const { look, watchEach } = pathsOf(device, count, ports.files, path => observe(path, ports));
+    // No event tells when the last path of a map dies or the first one returns, so a map is checked again and again.
+    let hasMap = false;
+    const { look, watchEach } = pathsOf(device, count, ports.files, async path => {
+      const seen = await observe(path, ports);
+      const map = seen.status === 'met' ? await multipathMapOf(path, ports) : undefined;
+      hasMap ||= map !== undefined;
+      if (map?.hasPath !== false) return seen;
+      return unmet(`${path} exists, but the multipath map ${map.name} has no working path`, 'see: multipath -ll');
+    });
+    const needsRetry = (seen: Observation) => hasMap || seen.status === 'unknown';
     return {
       look: signal => untilAborted(look(), signal),
       watch(tell, signal) {
-        const check = checker({ look, tell, needsRetry: seen => seen.status === 'unknown' }, ports.clock, signal);
+        const check = checker({ look, tell, needsRetry }, ports.clock, signal);
         ports.files.watch(udevSocket, check, signal);
         watchEach((path, until) => {
           const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
@@ -60,11 +71,17 @@ export function nameByUdev(label: string): string {
   return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
+async function hintOfMissing(files: Ports['files']): Promise<string> {
+  const sessions = await iscsiSessions(files).catch(() => []);
+  if (!sessions.some(({ isLoggedIn }) => isLoggedIn)) return noDisk;
+  return `${noDisk}; to find a LUN that was mapped after the login: iscsiadm -m session --rescan`;
+}
+
 async function observe(path: string, { files, systemd }: Ports): Promise<Observation> {
   const type = await files.type(path);
   if (type === undefined && /[*?[]/.test(path))
     return unmet(`${path} does not exist`, 'a pattern has only `*`, and needs `count:` with the number of devices');
-  if (type === undefined) return unmet(`${path} does not exist`, noDisk);
+  if (type === undefined) return unmet(`${path} does not exist`, await hintOfMissing(files));
   if (type !== 'block') return unmet(`${path} is a ${type}, not a block device`);
   if ((await files.type(udevSocket)) === undefined)
     return met(`${path} exists (there is no udev to say whether it is ready)`);

@@ -11,6 +11,7 @@ export { corosyncConfig as 'corosync-config' } from './corosync-config.ts';
 export { dbus } from './dbus.ts';
 export { device } from './device.ts';
 export { http } from './http.ts';
+export { iscsi } from './iscsi.ts';
 export { address, link, route } from './links.ts';
 export { mount } from './mount.ts';
 export { ping, resolve, tcp, unix } from './network.ts';

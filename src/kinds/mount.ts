@@ -5,6 +5,7 @@
  * `judgeMount` reports it as unmet, so the engine waits for it again. muster itself mounts nothing.
  */
 import * as z from 'zod/mini';
+import { readCib, type Resource } from '../cluster/cib.ts';
 import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
@@ -65,10 +66,44 @@ export const mount = eventKind({
     const { mount, fstype, options = [], writable } = settings;
     const unit = mountUnitName(mount);
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
-    const mounted = unitCondition(unit, judgeMount(mount), ports);
+    const mounted = withResourceHint(mount, unitCondition(unit, judgeMount(mount), ports), ports);
     return fstype === undefined && options.length === 0 && !writable ? mounted : asWanted(settings, mounted, ports);
   },
 });
+
+/** A file system of the cluster has no line in /etc/fstab, and must not get one. */
+function withResourceHint(path: string, mounted: Condition, { files }: Ports): Condition {
+  const mountsIt = ({ agent, parameters }: Resource) =>
+    agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
+  let reading: Promise<unknown> | undefined;
+  let resource: Resource | undefined;
+  const readOnce = () =>
+    (reading ??= readCib(files).then(
+      cib => (resource = cib?.resources.find(mountsIt)),
+      () => undefined,
+    ));
+  const corrected = (seen: Observation): Observation => {
+    if (seen.why !== 'no-mount-unit' || resource === undefined) return seen;
+    return unmet(seen.reason, `the cluster resource ${resource.id} mounts it; see: crm_mon -1 --inactive`);
+  };
+  return {
+    async look(signal) {
+      const seen = await mounted.look(signal);
+      if (seen.why === 'no-mount-unit') await untilAborted(readOnce(), signal);
+      return corrected(seen);
+    },
+    watch(tell, signal) {
+      let latest: Observation | undefined;
+      mounted.watch(seen => {
+        // A mount that is lost has to count at once, so only the very first observation waits for the CIB.
+        const mayWait = latest === undefined && seen.why === 'no-mount-unit';
+        latest = seen;
+        if (!mayWait) tell(corrected(seen));
+        else void readOnce().then(() => latest === seen && !signal.aborted && tell(corrected(seen)));
+      }, signal);
+    },
+  };
+}
 
 /** What the state of the .mount unit means. Pure. Few states count as broken, since one can mount by hand. */
 export function judgeMount(path: string): UnitJudge {
@@ -81,6 +116,7 @@ export function judgeMount(path: string): UnitJudge {
         return unmet(
           `${path} is not mounted`,
           `it has no line in /etc/fstab and no unit ${name}; after adding one: systemctl daemon-reload; if the path has a symbolic link in it, give the real path; if autofs mounts it, use command: [ls, ${path}]`,
+          'no-mount-unit',
         );
       }
       if (activeState === 'activating') return unmet(`${path} is being mounted`);

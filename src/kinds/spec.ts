@@ -10,7 +10,7 @@ export type KindKey = keyof typeof list;
 
 /** The order in the schema, the pages and messages. Kinds that are not named here follow at the end. */
 const order: readonly (readonly KindKey[])[] = [
-  ['unit', 'mount', 'device', 'path', 'space', 'link', 'address', 'route', 'clock'],
+  ['unit', 'mount', 'device', 'iscsi', 'path', 'space', 'link', 'address', 'route', 'clock'],
   ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
   ['peers', 'resource', 'corosync-config'],
   ['all', 'any', 'atLeast', 'not'],

@@ -46,9 +46,13 @@ const fields = z.strictObject({
       inactive: 'the unit is not running',
     },
   }),
-  start: optional(z.boolean(), '`true`: muster starts the unit once, as soon as its `after` is met', {
-    default: false,
-  }),
+  start: optional(
+    z.boolean(),
+    '`true`: muster starts the unit as soon as its `after` is met, and at boot again after each failure',
+    {
+      default: false,
+    },
+  ),
 });
 
 export const unit = eventKind({
@@ -62,9 +66,9 @@ export const unit = eventKind({
   }),
   describe: ({ unit, state, start }) =>
     `unit ${unit}${state === 'active' ? '' : ` ${state}`}${start === true ? ', started by muster' : ''}`,
-  condition({ unit, state, start }, ports) {
-    const condition = unitCondition(unit, judgeUnit(state), ports);
-    if (start !== true) return condition;
+  condition({ unit, state, start }, ports, { startsAgain }) {
+    if (start !== true) return unitCondition(unit, judgeUnit(state), ports);
+    const condition = unitCondition(unit, startsAgain ? startedAgain(judgeUnit(state)) : judgeUnit(state), ports);
     const before = unitCondition(unit, judgeUnit(state, true), ports);
     const look = (signal: AbortSignal) => before.look(signal);
     return { ...condition, look, starts: [{ unit, look }] };
@@ -157,6 +161,19 @@ function judgeUnit(wanted: WantedState, yetToStart = false): UnitJudge {
       if (yetToStart && loadState === 'loaded' && isDown(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster up starts it');
       return whyDown(details, context.starters.join(' and '));
+    },
+  };
+}
+
+/** A failure is no end then, and nobody else has to start the unit. */
+function startedAgain(judge: UnitJudge): UnitJudge {
+  return {
+    ...judge,
+    byDetails(details, context) {
+      const seen = judge.byDetails(details, context);
+      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details)) return seen;
+      const { fact, remedy } = whyServiceDown(details);
+      return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
     },
   };
 }

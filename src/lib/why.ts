@@ -1,5 +1,11 @@
 /** The reason for a state, as a code. Decisions use it and never the text beside it, so that text is free to change. */
-export type Why = NetworkWhy | ClusterWhy;
+export type Why = NetworkWhy | ClusterWhy | UnitWhy;
+
+type UnitWhy =
+  /** A mount point has neither a line in /etc/fstab nor a unit. */
+  | 'no-mount-unit'
+  /** The unit has failed, and muster starts it again. */
+  | 'started-again';
 
 /** Why there is no connection, no echo, or no answer to a question for a name. */
 export type NetworkWhy =

@@ -118,6 +118,11 @@ export const changeMessages = {
     'A stopped corosync would have to wait for its prerequisites, and this node would stay out of the cluster until then.',
     'Run `muster check`, fix what is unmet, then repeat the command.',
   ),
+  'needs-reboot': failure(
+    'nothing was started, because {message}; {remedy}',
+    'The kernel has lockspaces that no dlm_controld serves. The agent of dlm resets a node on which it finds one.',
+    'Reboot this node. See `muster explain lockspace-abandoned`.',
+  ),
   'resume-failed': failure(
     '{unit} is suspended and could not be resumed: {reason}; see: systemctl status {unit}',
     'The daemon was suspended (SIGSTOP), and systemd could not resume it (SIGCONT).',

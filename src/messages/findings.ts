@@ -83,6 +83,11 @@ export const findings = {
     'The file has `rejoin:`, but muster-guard.service is not installed, not enabled or not started yet. Nothing would notice a crash of this node.',
     'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
   ),
+  'iscsi-login': finding(
+    'note',
+    'A prerequisite waits for the login unit of open-iscsi. On Debian and Ubuntu, that unit tries a dead path for two minutes, even if the LUN is there through another one. On RHEL and SLES it stays active after a failed login, so nothing logs in again. Neither scans for a LUN that the array maps later.',
+    'Replace the entry with `{ iscsi: any }`, and wait for the LUN with `device`.',
+  ),
   'job-given-up': warning(
     'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
     'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
@@ -237,6 +242,11 @@ export const findings = {
   'fencing-pending': warning(
     'A node is online while its fencing is still running. Most often it has crashed and booted faster than the fence device works. It may be reset at any moment.',
     'Let the fencing finish. If it hangs, see `stonith_admin --history "*"` and repair the fence device. With `rejoin: { pause: 60s }`, a crashed node waits before it joins again.',
+  ),
+  'lockspace-abandoned': finding(
+    'error',
+    'dlm_controld has ended while GFS2 or lvmlockd used it, as it does when corosync ends under it. The kernel keeps those lockspaces. The next start of dlm would find them and reset this node, so `muster up` and `muster release` refuse.',
+    'Reboot this node with `systemctl reboot --force`. An orderly reboot would hang at its cluster file systems.',
   ),
   'peer-fenced': warning(
     'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',

@@ -4,7 +4,15 @@ import { millisecondsOf } from '../lib/iso-time.ts';
 import { between, gateWaitOf, readyAfter } from './key-times.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from './report.ts';
 import { cut, prefixed, present, safeLine } from './text/layout.ts';
-import { headlineOf, isUnchecked, notWorking, type Headline, type LiveDaemon, type StatusView } from './words/node.ts';
+import {
+  headlineOf,
+  isUnchecked,
+  needsReboot,
+  notWorking,
+  type Headline,
+  type LiveDaemon,
+  type StatusView,
+} from './words/node.ts';
 import {
   attentionOf,
   bySeverity,
@@ -41,7 +49,8 @@ export function statusDocument(view: StatusView): StatusDocument {
   const inProgress = running !== undefined;
   const { word, message, why, remedy } = headlineOf(view);
   const headline = inProgress ? null : { word, message, why, remedy };
-  const attention = attentionOf(daemons, inProgress);
+  // Its remedy would start the cluster.
+  const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
   return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster };
 }

@@ -1,4 +1,5 @@
 /** Finds reasons not to stop the cluster on this node. Every stop without `--force` asks for them first. */
+import { readCib } from '../cluster/cib.ts';
 import {
   activeOn,
   askCrmMon,
@@ -7,9 +8,10 @@ import {
   type CrmView,
   type Tools,
 } from '../cluster/crm-mon.ts';
+import { lockUsersBeside } from '../cluster/dlm.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { count, shortList } from '../lib/words.ts';
+import { count, messageOf, shortList } from '../lib/words.ts';
 import type { Coded } from '../messages/entry.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
@@ -44,14 +46,13 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
     pacemakerRuns || remoteRuns ? lookAtResources(ports, signal) : undefined,
   ]);
   const { view, here = [] } = resources && 'here' in resources ? resources : {};
-  const lockServices = states.slice(daemons.length).flatMap(state => (isUp(state) ? state.id : []));
-  const lockResources = here.filter(({ agent }) => lockAgents.includes(agent)).map(one => `${one.id} (${one.agent})`);
+  const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
   const found = [
     resources && 'reason' in resources ? unseen(resources) : undefined,
     unmanaged(here),
     view && fencing(view),
     quorum && ('reason' in quorum ? unseen(quorum) : withoutQuorum(quorum.lack, view?.noQuorumPolicy)),
-    await locks([...lockServices, ...lockResources], ports, signal),
+    hasLocks ? await locks(here, ports.files) : undefined,
   ].filter(each => each !== undefined);
   return Promise.all(found.map(async each => ({ ...each, remedy: await inOwnTool(each.remedy, ports.files) })));
 }
@@ -124,15 +125,20 @@ export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection 
   return { code: 'fencing', message, remedy };
 }
 
-async function locks(holders: readonly string[], ports: Tools, signal: AbortSignal): Promise<Objection | undefined> {
-  if (holders.length === 0) return undefined;
-  const { exitCode, stdout } = await ports.commands.run(['dlm_tool', 'ls'], { timeout, signal });
-  const spaces = exitCode === 0 ? [...stdout.matchAll(/^name\s+(\S+)/gm)].map(match => match[1] ?? '') : [];
-  const inUse = spaces.length > 0 ? ` (lockspaces: ${names(spaces)})` : '';
-  const message = `${names(holders)}${inUse} may hold locks of the cluster here. A GFS2 mounted by hand or a volume activated by hand would keep them from stopping, and then this node would be fenced`;
-  const remedy =
-    'move everything away first: pcs node standby, and wait until crm_mon shows nothing here; if only resources use the locks: --force';
-  return { code: 'locks', message, remedy };
+/** Pacemaker releases the locks of its own resources before it stops dlm, so only other users matter. */
+async function locks(here: readonly ClusterResource[], files: Ports['files']): Promise<Objection | undefined> {
+  // An instance of a clone may have its number after its name.
+  const ids = new Set(here.map(({ id }) => id.replace(/:\d+$/, '')));
+  try {
+    const active = ((await readCib(files))?.resources ?? []).filter(({ id }) => ids.has(id));
+    const users = await lockUsersBeside(active, files);
+    if (users.length === 0) return undefined;
+    const message = `locks of the cluster are in use outside of its resources: ${names(users)}. dlm could not stop, and this node would be fenced`;
+    const remedy = 'unmount or deactivate that first (umount; lvchange -an), and repeat the command; see: dlm_tool ls';
+    return { code: 'locks', message, remedy };
+  } catch (error) {
+    return unseen({ reason: `it cannot read who holds locks of the cluster here (${messageOf(error)})` });
+  }
 }
 
 export const noNodes: Unseen = { reason: 'pacemaker knows no nodes, because its controller has not joined' };
@@ -164,10 +170,10 @@ export const objections = {
     remedy: 'Bring back another node first, or stop all nodes with `pcs cluster stop --all`.',
   },
   locks: {
-    words: 'dlm or lvmlockd hold locks here',
+    words: 'something other than a resource holds locks of dlm here',
     cause:
-      'A user of these locks that is not a resource, such as a GFS2 mounted by hand, keeps them from stopping. A node that fails to stop is fenced.',
-    remedy: 'Run `pcs node standby`, and wait until `crm_mon` shows no resources on this node.',
+      'A GFS2 that was mounted by hand, or a shared volume that was activated by hand, keeps dlm from stopping. A node that fails to stop is fenced.',
+    remedy: 'Unmount or deactivate what the message names. `dlm_tool ls` lists the lockspaces.',
   },
   fencing: {
     words: 'another node is waiting to be fenced',

@@ -188,7 +188,7 @@ export function whyDown(name: string, end: UnitEnd): WhyDown {
   if (result === 'exec-condition') return down('exec-condition', name);
   if (result !== 'exit-code') return down('unit-failed', name, result);
   if (exitStatus !== null && exitStatus !== 0) return down('unit-exited', name, `status ${exitStatus}`);
-  if (!failedCommand) return down('unit-failed', name, 'in another process than its main one');
+  if (!failedCommand) return down('unit-failed', name, 'one of its commands exited with an error');
   return down('start-command-failed', name, `${failedCommand.line}, exit status ${failedCommand.exitStatus}`);
 }
 

@@ -132,12 +132,6 @@ describe('muster down looks at the cluster first', () => {
       /quorum: .*has 1 vote and needs 2, so it loses quorum and stops/,
     ],
     [
-      'dlm runs here',
-      { resources: resource('dlm', { agent: 'ocf:pacemaker:controld' }) },
-      /locks: .*dlm \(ocf:pacemaker:controld\)/,
-    ],
-    ['lvmlockd runs here', { resources: resource('lock', { agent: 'ocf:heartbeat:lvmlockd' }) }, /locks: .*lock/],
-    [
       'fencing is pending',
       { toBeFenced: ['n3'] },
       /fencing: fencing of n3 is pending.*\n.*first make sure that the peer is powered off/,
@@ -169,14 +163,14 @@ describe('muster down looks at the cluster first', () => {
 
   test('names the commands of crmsh where pcs is not installed', async () => {
     const cluster = {
-      resources: unmanaged + resource('dlm', { agent: 'ocf:pacemaker:controld' }),
+      resources: unmanaged,
       members: 2,
       quorum: 2,
     };
     const one = node({ ...running, cluster });
     onlyCrmsh(one.world.host.files);
     const { err } = await one.run('down');
-    expect(err).toMatch(/crm resource manage …[^]*crm cluster run 'crm cluster stop'[^]*crm node standby/);
+    expect(err).toMatch(/crm resource manage …[^]*crm cluster run 'crm cluster stop'/);
     expect(err).not.toMatch(/\bpcs /);
   });
 
@@ -192,10 +186,23 @@ describe('muster down looks at the cluster first', () => {
     expect((await node({ ...running, cluster }).run('down')).code).toBe(0);
   });
 
-  test('a dlm.service that nobody made a resource is told of, with its lockspaces', async () => {
-    const one = node({ ...running, units: [{ name: 'dlm.service', ...up }] });
-    one.world.host.commands.answer(['dlm_tool', 'ls'], { stdout: 'dlm lockspaces\nname          gfs2data\nid 0x1\n' });
-    expect((await one.run('down')).err).toMatch(/locks: dlm\.service \(lockspaces: gfs2data\)/);
+  const gfs2 = (one: ReturnType<typeof node>): void => {
+    const { files } = one.world.host;
+    for (const path of ['/sys/kernel/dlm/spool/id', '/sys/fs/gfs2/lab:spool/id']) files.put(path);
+    files.put('/proc/self/mounts', { text: '/dev/sdb /srv/spool gfs2 rw 0 0\n' });
+  };
+
+  test.each<[string, NodeOptions]>([
+    ['a unit', { units: [{ name: 'dlm.service', ...up }] }],
+    ['a resource', { cluster: { resources: resource('dlm', { agent: 'ocf:pacemaker:controld' }) } }],
+  ])('with dlm as %s, it refuses only while a GFS2 is mounted by hand, and names no --force', async (_, options) => {
+    const one = node({ ...running, ...options });
+    gfs2(one);
+    const { code, err } = await one.run('down');
+    expect([code, one.requests()]).toEqual([1, []]);
+    expect(err).toMatch(/locks: .*the mount \/srv\/spool/);
+    expect(err).not.toContain('--force');
+    expect((await node({ ...running, ...options }).run('down')).code).toBe(0);
   });
 
   test('a corosync that died below pacemaker leaves all unknown', async () => {

@@ -87,3 +87,11 @@ test.each([
 ])('crm_mon %s: says so', (_, result, reason) => {
   expect(readCrmMon(result)).toMatchObject({ reason: expect.stringMatching(reason) as string });
 });
+
+test('an error about the configuration is not told as a lost connection', () => {
+  const { stdout, ...rest } = fixture('pacemaker-3.0.0', 'corosync-killed');
+  const error = '<error>Update does not conform to the configured schema</error>';
+  expect(readCrmMon({ ...rest, stdout: stdout.replace(/<error>.*?<\/error>/s, error) })).toMatchObject({
+    reason: expect.stringContaining('cannot read its configuration: Update does not conform') as string,
+  });
+});

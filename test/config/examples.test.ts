@@ -33,6 +33,7 @@ describe('the examples', () => {
       'mount',
       'path',
       'unit',
+      'iscsi',
       'tcp',
       'command',
       'corosync-config',

@@ -9,6 +9,8 @@ import type { Site } from './support/sites.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+const automatic = 'node.startup = automatic\n';
+
 interface Written extends Starter {
   readonly required: readonly Fields[];
   readonly optional: readonly Fields[];
@@ -60,20 +62,44 @@ describe('sbd', () => {
   });
 
   it('may start while one of its three iSCSI targets is down', async () => {
-    const targets = [1, 2, 3].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, ''] as const);
+    const targets = [1, 2, 3].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, automatic] as const);
     const files = { '/etc/default/sbd': `SBD_DEVICE=${a};${b};${c}`, ...Object.fromEntries(targets) };
     const { required, text } = await written(pool, { enabled: ['sbd.service', 'iscsi.service'], files });
     expect(required).toMatchObject([{ atLeast: { count: 2 } }]);
-    expect(text).toContain('unit: iscsi.service, start: true');
+    expect(text).toContain('{ iscsi: iqn.t3, timeout: 5min, required: false }');
   });
 });
 
 describe('shared disks', () => {
-  it('names a portal of two targets once', async () => {
-    const files = Object.fromEntries([1, 2].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.1,3260,1/default`, '']));
-    const { required, taken } = await written(pool, { enabled: ['iscsi.service'], files });
-    expect(required).toMatchObject([{ tcp: '10.9.0.1:3260' }, { after: ['portal'] }]);
-    expect(taken.join().match(/10\.9\.0\.1/g)).toHaveLength(1);
+  const targets = Object.fromEntries(
+    [1, 2].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, automatic]),
+  );
+  const onLun = primitive('fs', 'ocf:heartbeat:Filesystem', { device: '/dev/mapper/data', directory: '/srv/data' });
+
+  it.each(['open-iscsi.service', 'iscsi.service', 'iscsi-starter.service'])(
+    'lets the LUN decide, with %s',
+    async unit => {
+      const { required, optional } = await written(onLun, { enabled: [unit], files: targets });
+      expect([required, optional]).toMatchObject([[{ device: '/dev/mapper/data' }], [{ iscsi: 'any' }]]);
+    },
+  );
+
+  it('logs in to nothing where the boot does not', async () => {
+    expect((await written(onLun, { files: targets })).optional).toEqual([]);
+  });
+
+  it('waits for each target if it cannot name the disks, but not for one that the cluster serves', async () => {
+    const resources = pool + primitive('vip', 'ocf:heartbeat:IPaddr2', { ip: '10.9.0.2' });
+    const { required, optional } = await written(resources, { enabled: ['iscsi.service'], files: targets });
+    expect([required, optional]).toMatchObject([[], [{ iscsi: 'iqn.t1' }]]);
+  });
+
+  it('takes the bare UUID of an encrypted disk', async () => {
+    const uuid = '0b3f7c52-9d1e-4a6b-8c2d-5e7f90a1b2c3';
+    const { text } = await written(
+      primitive('safe', 'ocf:heartbeat:crypt', { encrypted_dev: uuid, crypt_dev: 'safe' }),
+    );
+    expect(text).toContain(`device: /dev/disk/by-uuid/${uuid}`);
   });
 
   it.each([
@@ -127,7 +153,7 @@ describe('daemons of resource agents', () => {
   it.each<[string, Record<string, string>, string[]]>([
     ['SAPInstance', { InstanceName: 'NW1_ASCS00_v01', ERS_InstanceName: 'NW1_ERS10_v02' }, ['NW1_00', 'NW1_10']],
     ['SAPInstance', { InstanceName: 'OLD_D01_v' }, []],
-    ['SAPStartSrv', { InstanceName: 'NW1_ERS10_v' }, ['NW1_10']],
+    ['SAPStartSrv', { InstanceName: 'NW1_ERS10_v' }, []],
     ['SAPHana', hana, ['HN1_03']],
     ['SAPHanaController', hana, ['HN1_03']],
     ['SAPHanaTopology', hana, ['HN1_03']],

@@ -7,6 +7,8 @@ import { clusterProvides, isBelow } from '../../src/findings/cluster-provides.ts
 import { propose } from '../../src/setup/init/propose.ts';
 import { byHand } from '../../src/setup/layout.ts';
 import { multicast, twoRings, unicast, withDevice } from '../support/corosync-2.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
+import { createVirtualCommands, type ScriptedAnswer } from '../simulation/commands.ts';
 import { look } from './support/look.ts';
 import { sites } from './support/sites.ts';
 
@@ -89,15 +91,6 @@ it('takes a node with all the daemons and without corosync.conf for one whose cl
   expect(text).toContain('services:\n  - corosync\n  - pacemaker\n  - pcsd\n');
 });
 
-it('waits for no iSCSI portal that the node does not log in to at boot', async () => {
-  const site = sites['iscsi-lvm']!;
-  const record = '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.1.1,3260,2/default';
-  const files = { ...site.files, [record]: 'node.name = iqn.2003-01.org.example:array\nnode.startup = manual\n' };
-  const { text } = propose(await look({ ...site, files }), byHand.schema);
-  expect(text).toContain('10.9.0.1:3260');
-  expect(text).not.toContain('10.9.1.1');
-});
-
 it('names a disk as udev does that the cluster knows by a label with a blank', async () => {
   const site = sites['nfs-server']!;
   const path = '/var/lib/pacemaker/cib/cib.xml';
@@ -125,13 +118,22 @@ it('waits for no server at an address that the cluster itself brings up', async 
 describe('on a node that lets itself be seen only in part', () => {
   const site = sites['iscsi-lvm']!;
   const denied = () => Promise.reject(new Error('EACCES: permission denied'));
+  const systemctlSays = (answer: ScriptedAnswer) =>
+    createVirtualCommands(createVirtualClock(), ([program]) => (program === 'systemctl' ? answer : { stdout: '[]' }));
 
   it('says what it could not see, and writes the rest', async () => {
-    const evidence = await look(site, { systemd: { unitFiles: denied } });
+    const evidence = await look(site, { systemd: { unitFiles: denied }, commands: systemctlSays({ exitCode: 1 }) });
     const { text, taken } = propose(evidence, byHand.schema);
     expect(taken).toContain('the unit files of systemd: cannot be read (EACCES: permission denied)');
     expect(text).toContain('address: 10.77.0.11');
     expect(text).toContain('- pcsd');
+    expect(text).toContain('# This file may be incomplete: the unit files of systemd: cannot be read');
+  });
+
+  it('reads the unit files from the disk if systemd does not answer', async () => {
+    const stdout = 'corosync.service  enabled  enabled\nsbd.service       enabled  enabled\n';
+    const { unitFiles } = await look(site, { systemd: { unitFiles: denied }, commands: systemctlSays({ stdout }) });
+    expect(unitFiles).toEqual(['corosync.service', 'sbd.service'].map(name => ({ name, state: 'enabled' })));
   });
 
   it.each<[string, string]>([

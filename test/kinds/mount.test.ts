@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { mountUnitName } from '../../src/systemd/unit-name.ts';
 import { testContract } from './contract.ts';
-import { mount, mountedAs, mountedHow } from './explanations/mount.ts';
+import { mount, mountedAs, mountedHow, mountOfCluster } from './explanations/mount.ts';
 import { specOf, testExplanations } from './support/explain.ts';
 import { createWorld, polling, record } from './support/world.ts';
 
@@ -29,7 +29,7 @@ testContract({
   broken: ({ systemd }) => systemd.set(unit, { loadState: 'masked' }),
 });
 
-describe('mount: explanations', () => testExplanations([...mount, ...mountedHow]));
+describe('mount: explanations', () => testExplanations([...mount, ...mountOfCluster, ...mountedHow]));
 
 describe('mount', () => {
   it('reads the table of its own processes where that of systemd is closed, and names with spaces', async () => {

@@ -138,6 +138,7 @@ const samples: Readonly<Record<Exclude<keyof typeof kinds, 'resource'>, string>>
   unit: '{ unit: store.service }',
   mount: '{ mount: "/srv/da ta", fstype: xfs, options: [noatime], writable: true }',
   device: '{ device: /dev/mapper/data }',
+  iscsi: '{ iscsi: any }',
   path: '{ path: /run/ready, contains: "^yes$" }',
   space: '{ space: /var, free: 20TiB }',
   link: '{ link: bond0 }',

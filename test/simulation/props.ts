@@ -8,6 +8,7 @@ import { unitSwitch } from '../../src/rehearsal/stage.ts';
 import type { Cluster } from './cluster.ts';
 import type { VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
+import { loginCommand, scanCommand, setIscsiSessions } from './iscsi.ts';
 
 export interface Props {
   readonly host: VirtualHost;
@@ -52,6 +53,10 @@ export function propOf(spec: ConditionSpec, stage: Props): Prop {
       return mountProp(spec.settings, stage);
     case 'device':
       return filesProp(files, spec.settings.device, spec.settings.count, 'block');
+    case 'iscsi':
+      commands.answer(loginCommand, {});
+      commands.answer(scanCommand, {});
+      return met => setIscsiSessions(files, ...(met ? [{}] : []));
     case 'path': {
       const { path, absent, count, type = 'file' } = spec.settings;
       const prop = filesProp(files, path, count, type);

@@ -1,5 +1,6 @@
 /** Why the other services fail, and failures that any service can have. */
 import { addListenAddress, addQuorumDevice, fixErrorIn } from '../../cluster/remedies.ts';
+import { foundFencingMessage } from '../../cluster/sbd.ts';
 import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { downs, factOf, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
@@ -35,7 +36,7 @@ export const companionCauses = causes(withoutSbd, {
     message: 'the sbd device holds a fencing message for this node',
     why: 'with SBD_STARTMODE=clean, sbd keeps a fenced node out until an administrator clears the message',
     todo: 'find out on another node why this one was fenced: stonith_admin --history "*"; if it may rejoin: sbd -d DEVICE message LOCAL clear',
-    find: sbdSays(/Found fencing message - aborting start-up/),
+    find: sbdSays(foundFencingMessage),
   },
   'sbd-device': {
     message: 'sbd cannot open its device',

@@ -41,9 +41,21 @@ const keepsTrying = 'muster.service keeps trying by itself until it works';
 const asRoot = 'as root: muster status';
 const invalidFile = 78;
 
+export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {
+  return obstacles.find(({ code }) => code === 'lockspace-abandoned');
+}
+
 /** Of a node on which no run is in progress. */
 export function headlineOf(view: StatusView): Headline {
   const { daemons, running, obstacles, optional } = view;
+  const lockspace = needsReboot(view);
+  // Every other remedy would start the cluster, and so reset the node.
+  if (lockspace)
+    return {
+      ...headline(view, 'NOT WORKING', 'bad', lockspace.effect),
+      why: withCode(lockspace),
+      remedy: lockspace.remedy,
+    };
   const attention = attentionOf(daemons, running !== undefined);
   if (attention) {
     const { is, message, remedy } = attention;

@@ -1,6 +1,7 @@
 /** What `muster init` reads of a node, and the form of what it proposes. */
 import { cibPath, readCib, type Cib } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
+import { automaticTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
 import { clusterProvides, drbdFolder, type Provided } from '../../findings/cluster-provides.ts';
 import { collect } from '../../findings/node-facts.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
@@ -10,6 +11,8 @@ import type { Ports } from '../../ports.ts';
 import { daemonSettings, type DaemonSettings } from '../../systemd/environment-file.ts';
 import type { UnitFile } from '../../systemd/systemd.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
+
+type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 
 export interface Evidence {
   readonly hostname: string;
@@ -22,38 +25,40 @@ export interface Evidence {
   readonly fstab: string;
   /** Configuration of DRBD's resources. */
   readonly drbd: readonly string[];
-  /** As `10.9.0.1:3260`, of each target that this node is to log in to. */
-  readonly iscsiPortals: readonly (readonly string[])[];
+  /** Those that this node logs in to at boot. */
+  readonly iscsiTargets: readonly IscsiTarget[];
   readonly hasMultipathConf: boolean;
   /** Other settings of multipath, a map that is there now, or one that multipath remembers. */
   readonly hasMultipathTraces: boolean;
   readonly sbd: DaemonSettings;
   readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
-  /** Undefined when systemd did not answer. */
-  readonly unitFiles: readonly UnitFile[] | undefined;
+  /** Undefined if neither systemd nor systemctl has answered. */
+  readonly unitFiles: readonly UnitFileState[] | undefined;
   /** The addresses that this node has now. */
   readonly ownAddresses: readonly LinkAddress[];
-  /** What could not be looked at, or what its own program misreads, one line each. */
+  /** What could not be looked at, one line each. */
   readonly unseen: readonly string[];
+  /** Files that their own program misreads, one line each. */
+  readonly misread: readonly string[];
 }
 
 export const authkeyPath = '/etc/pacemaker/authkey';
 const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'resource-agents-deps.target'];
 /** Not /run: that is gone at the next boot. Resource agents write there what they start themselves. */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
-const iscsiFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
 
 type EvidencePorts = Pick<Ports, 'files' | 'commands'> & { readonly systemd: Pick<Ports['systemd'], 'unitFiles'> };
 
 /** Unreadable parts are reported and skipped. */
 export async function gather({ files, commands, systemd }: EvidencePorts, signal: AbortSignal): Promise<Evidence> {
   const unseen: string[] = [];
+  const misread: string[] = [];
   const attempt = <Value>(what: string, look: Promise<Value>) =>
     look.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
   const read = async (path: string) => {
     const text = await attempt(path, files.read(path));
     const wrong = misreading(path, text ?? '');
-    if (wrong !== undefined) unseen.push(`${wrong.message}; ${wrong.remedy}`);
+    if (wrong !== undefined) misread.push(`${wrong.message}; ${wrong.remedy}`);
     return asMeant(path, text);
   };
   const isThere = async (path: string) => (await attempt(path, files.entry(path))) !== undefined;
@@ -65,12 +70,6 @@ export async function gather({ files, commands, systemd }: EvidencePorts, signal
   const dropIns = collect(withDropIns, unit =>
     collect(dropInRoots, async root => (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file }))),
   );
-  const portalsOf = async (target: string) => {
-    const found = await collect(await list(target), name => portalAtBoot(target, name, files));
-    return found.length > 0 ? [[...new Set(found)].sort()] : [];
-  };
-  const targetsIn = async (folder: string) => collect(await list(folder), name => portalsOf(`${folder}/${name}`));
-  const portals = collect(iscsiFolders, targetsIn);
   const reading = await readLinks({ commands }, signal);
   if (!('links' in reading)) unseen.push(`the network interfaces: ${reading.problem}`);
   const found = {
@@ -81,7 +80,7 @@ export async function gather({ files, commands, systemd }: EvidencePorts, signal
     cib: await attempt(cibPath, readCib(files)),
     fstab: (await read('/etc/fstab')) ?? '',
     drbd: (await readAll(drbdFolder, '.res')).map(({ text }) => text),
-    iscsiPortals: await portals,
+    iscsiTargets: (await attempt('the records of iSCSI targets', automaticTargets(files))) ?? [],
     sbd: await daemonSettings('sbd', { read }),
     hasMultipathConf: await isThere('/etc/multipath.conf'),
     hasMultipathTraces:
@@ -89,20 +88,25 @@ export async function gather({ files, commands, systemd }: EvidencePorts, signal
       (await readAll('/etc/multipath/conf.d', '.conf')).length > 0 ||
       (await list('/dev/disk/by-id')).some(name => name.startsWith('dm-uuid-mpath-')),
     dropIns: await dropIns,
-    unitFiles: await attempt('the unit files of systemd', systemd.unitFiles()),
+    unitFiles: await attempt('the unit files of systemd', unitFilesOf({ files, commands, systemd }, signal)),
     ownAddresses: 'links' in reading ? reading.links.flatMap(({ addresses }) => addresses) : [],
   };
-  return { ...found, provided: clusterProvides(found.cib, found.drbd), unseen };
+  return { ...found, provided: clusterProvides(found.cib, found.drbd), unseen, misread };
 }
 
-/** open-iscsi keeps one entry for each portal, named `10.9.0.1,3260,1` (address, port, portal group). */
-async function portalAtBoot(target: string, entry: string, files: Ports['files']): Promise<string[]> {
-  const [, host = '', port] = /^([^,]+),(\d+)(?:,-?\d+)?$/.exec(entry) ?? [];
-  const names = (await files.list(`${target}/${entry}`).catch(() => undefined)) ?? [];
-  const records = await Promise.all(names.map(name => files.read(`${target}/${entry}/${name}`).catch(() => '')));
-  // A portal that was only discovered, or is retired, is `manual` in the record of each of its interfaces.
-  const isManual = records.length > 0 && records.every(text => /^node\.startup *= *manual/m.test(text ?? ''));
-  return port === undefined || isManual ? [] : [hostAndPort(host, port)];
+/** A busy systemd may not answer in time, and in a chroot there is none. With --root=, systemctl reads only files. */
+async function unitFilesOf(
+  { systemd, commands }: EvidencePorts,
+  signal: AbortSignal,
+): Promise<readonly UnitFileState[]> {
+  try {
+    return await systemd.unitFiles();
+  } catch (error) {
+    const argv = ['systemctl', '--root=/', 'list-unit-files', '--no-legend', '--full'];
+    const { exitCode, stdout } = await commands.run(argv, { timeout: 60_000, signal });
+    if (exitCode !== 0) throw error;
+    return [...stdout.matchAll(/^(\S+) +(\S+)/gm)].map(([, name = '', state = '']) => ({ name, state }));
+  }
 }
 
 export function hostAndPort(host: string, port: string): string {

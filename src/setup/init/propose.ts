@@ -34,7 +34,7 @@ export function propose(evidence: Evidence, schemaPath: string): Starter {
     timePart(evidence),
   ]);
   const text = render(parts, evidence, schemaPath);
-  return { text, taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen] };
+  return { text, taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen, ...evidence.misread] };
 }
 
 /** The same thing seen twice is waited for once; two things of one name get a number. */
@@ -76,6 +76,7 @@ function services(evidence: Evidence): string[] {
 function render(parts: readonly Part[], evidence: Evidence, schemaPath: string): string {
   const list = (items: readonly string[]) => [...new Set(items)].map(item => `  - ${word(item)}\n`).join('');
   const stopLater = list(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker));
+  const gaps = evidence.unseen.map(line => `#\n${comment(`This file may be incomplete: ${line}.`)}\n`);
   const stopOrder = `
 # Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
 stopAfterPacemaker:
@@ -85,7 +86,7 @@ ${stopLater}`;
 ${comment(`What ${evidence.hostname || 'this node'} needs before its cluster starts, as found by \`muster init\`.`)}
 #
 ${comment('Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.')}
-
+${gaps.join('')}
 version: 1
 
 # For all prerequisites together. After that, muster keeps trying at boot, but \`muster up\` by hand ends.

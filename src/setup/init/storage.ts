@@ -1,5 +1,7 @@
 /** The devices, links, servers and mounts that the cluster needs, without what a resource provides itself. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
+import { loginUnits, type IscsiTarget } from '../../cluster/iscsi.ts';
+import { sbdDisksOf } from '../../cluster/sbd.ts';
 import { drbdSection, isBelow, type Provided } from '../../findings/cluster-provides.ts';
 import { nameByUdev } from '../../kinds/device.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
@@ -11,15 +13,18 @@ const byTag = /^\/dev\/disk\/by-(uuid|label)\//;
 
 export function storagePart(evidence: Evidence): Part {
   const heading = "What the cluster's resources need, without what a resource provides itself.";
-  if (!evidence.cib) return { heading, proposals: sanProposals(evidence, false), taken: [`${cibPath}: missing`] };
+  if (!evidence.cib) return { heading, proposals: sanProposals(evidence, 'none'), taken: [`${cibPath}: missing`] };
   const resources = [...new Map(evidence.cib.resources.map(resource => [resource.id, resource])).values()];
   const needs = resources.flatMap(resource => needsOf(resource, evidence));
   const onDisks = resources.some(({ agent }) => /:(Filesystem|LVM(-activate)?|iSCSILogicalUnit|ZFS)$/.test(agent));
-  const proposals = [...sanProposals(evidence, onDisks), ...needs.filter(need => typeof need !== 'string')];
+  const own = needs.filter(need => typeof need !== 'string');
+  const remarks = needs.filter(need => typeof need === 'string');
+  const naming = remarks.length === 0 && own.some(({ fields }) => 'device' in fields) ? 'named' : 'unnamed';
+  const proposals = [...sanProposals(evidence, onDisks ? naming : 'none'), ...own];
   const things = [...new Set(proposals.map(thingOf))].join(', ');
   const result = things ? `; to wait for: ${things}` : ', so nothing to wait for';
   const taken = [`${cibPath}: ${count(resources.length, 'resource')}${result}`];
-  return { heading, proposals, remarks: needs.filter(need => typeof need === 'string'), taken };
+  return { heading, proposals, remarks, taken };
 }
 
 /** A text is a remark on what only the administrator can name. */
@@ -29,7 +34,9 @@ function needsOf({ id, agent, parameters }: Resource, evidence: Evidence): Need[
   const value = (name: string) => parameters.get(name) ?? '';
   const device = (text: string, why: string): Proposal[] => {
     const path = devicePath(text);
-    if (path === undefined || isBroughtByCluster(path, evidence.provided)) return [];
+    // A resource does not bring the device that it needs itself.
+    const ofOthers = evidence.provided.filter(({ by }) => by.id !== id);
+    if (path === undefined || isBroughtByCluster(path, ofOthers)) return [];
     const name = path.split('/').at(-1) ?? '';
     return [{ name: nameFrom(byTag.test(path) ? `disk-${name}` : name, 'disk'), fields: { device: path }, why }];
   };
@@ -56,7 +63,8 @@ function needsOf({ id, agent, parameters }: Resource, evidence: Evidence): Need[
     case 'ZFS':
       return [nameDisks(`imports the ZFS pool ${value('pool')}`, 'zpool status -P lists them where it runs')];
     case 'crypt':
-      return device(value('encrypted_dev'), `what ${id} opens`);
+      // The agent takes a UUID without `UUID=`.
+      return device(value('encrypted_dev').replace(/^(?=[\da-f-]{36}$)/i, 'UUID='), `what ${id} opens`);
     case 'drbd':
       return drbdNeeds(id, value('drbd_resource'), evidence);
     case 'fence_sbd':
@@ -120,34 +128,31 @@ function drbdNeeds(id: string, resource: string, { drbd, hostname }: Evidence): 
   return [...needs, optional({ name, fields: { address }, why: `the replication address of DRBD's ${resource}` })];
 }
 
-/** The way to shared disks: iSCSI portals, the login and multipath. `onDisks`: a resource uses a disk. */
-function sanProposals(evidence: Evidence, onDisks: boolean): Proposal[] {
+/** The way to shared disks: the iSCSI login and multipath. `disks` says whether the file names those of the resources. */
+function sanProposals(evidence: Evidence, disks: 'none' | 'named' | 'unnamed'): Proposal[] {
   const ofSbd = sbdDisks(evidence).length;
-  if (!onDisks && ofSbd === 0) return [];
-  const why = 'enabled on this node';
-  const all = evidence.iscsiPortals.map(portalProposal);
-  const after = all.map(keyOf);
-  // These log in to the storage network before any resource starts. systemd skips them where no portal is known.
-  for (const name of after.length > 0 ? ['open-iscsi', 'iscsi'] : []) {
-    const unit = `${name}.service`;
-    // A login gives up after two minutes, and systemd does not begin it again.
-    if (isEnabled(evidence, unit)) all.push({ name, fields: { unit, start: true }, after, why });
-  }
-  const multipath = { name: 'multipathd', fields: { unit: 'multipathd.service' }, why };
-  if (isEnabled(evidence, multipath.fields.unit) && (evidence.hasMultipathConf || evidence.hasMultipathTraces)) {
-    // On RHEL, systemd skips multipathd without multipath.conf.
-    all.push(evidence.hasMultipathConf ? multipath : optional(multipath));
-  }
-  // muster does not know which target holds which disk, and sbd has several disks so that one target may be down.
-  return onDisks && ofSbd < 2 ? all : all.map(optional);
+  if (disks === 'none' && ofSbd === 0) return [];
+  const multipath = { name: 'multipathd', fields: { unit: 'multipathd.service' }, why: 'enabled on this node' };
+  const logins = loginProposals(evidence, disks === 'unnamed');
+  const hasMaps = evidence.hasMultipathConf || evidence.hasMultipathTraces;
+  if (!isEnabled(evidence, multipath.fields.unit) || !hasMaps) return logins;
+  // On RHEL, systemd skips multipathd without multipath.conf. sbd has several disks so that one may be missing.
+  const isNeeded = evidence.hasMultipathConf && disks !== 'none' && ofSbd < 2;
+  return [...logins, isNeeded ? multipath : optional(multipath)];
 }
 
-/** One portal of each target has to answer: several are paths to the same storage. */
-function portalProposal(paths: readonly string[]): Proposal {
-  const any = paths.map(tcp => ({ tcp }));
-  return any.length === 1 && any[0]
-    ? { name: 'portal', fields: any[0], why: 'an iSCSI portal that this node logs in to' }
-    : { name: 'portal', fields: { any }, why: 'the paths to an iSCSI target that this node logs in to; one is enough' };
+/** RHEL enables iscsi-starter.service, which starts the login unit. */
+const loginStarters = [...loginUnits, 'iscsi-starter.service'];
+
+/** Always optional, because muster does not know which target holds which disk. */
+function loginProposals(evidence: Evidence, hasUnnamedDisks: boolean): Proposal[] {
+  const isServed = ({ hosts }: IscsiTarget) => hosts.every(host => isOfCluster(`[${host}]`, evidence.provided));
+  const targets = evidence.iscsiTargets.filter(target => !isServed(target));
+  if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
+  const why = 'a login that muster repeats while it waits, with a scan for LUNs';
+  if (!hasUnnamedDisks) return [optional({ name: 'iscsi', fields: { iscsi: 'any' }, why })];
+  // No disk decides here, so each target gets the time that an array needs.
+  return targets.map(({ name }) => ({ name: 'iscsi', fields: { iscsi: name, timeout: '5min', required: false }, why }));
 }
 
 export function sbdPart(evidence: Evidence): Part {
@@ -155,14 +160,14 @@ export function sbdPart(evidence: Evidence): Part {
   const { file, values } = evidence.sbd;
   if (file === undefined || !values.has('SBD_DEVICE')) return { heading, proposals: [], taken: [] };
   const disks = sbdDisks(evidence);
-  const found = hasSbd(evidence) ? disks.join(', ') || 'no disks' : 'left out, because sbd is not enabled';
+  const whyNot = evidence.unitFiles ? 'sbd is not enabled' : 'muster cannot tell whether sbd is enabled';
+  const found = hasSbd(evidence) ? disks.join(', ') || 'no disks' : `left out, because ${whyNot}`;
   return { heading, proposals: sbdProposals(disks, `SBD_DEVICE in ${file}`), taken: [`${file}: ${found}`] };
 }
 
 /** Empty if sbd does not run on this node, or runs with a watchdog alone. */
 function sbdDisks(evidence: Evidence): readonly string[] {
-  const listed = hasSbd(evidence) ? (evidence.sbd.values.get('SBD_DEVICE') ?? '').split(';') : [];
-  return [...new Set(listed.map(path => path.trim()).filter(path => path.startsWith('/')))];
+  return hasSbd(evidence) ? sbdDisksOf(evidence.sbd.values) : [];
 }
 
 function hasSbd(evidence: Evidence): boolean {

@@ -89,7 +89,11 @@ const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.se
 /** The daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
 export function daemonPart(evidence: Evidence): Part {
   const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
-  const isResource = (unit: string) => evidence.provided.some(({ units }) => units.includes(unit));
+  // The agent SAPStartSrv stops its unit, and that stop would wait for pacemaker's own.
+  const ofStartSrv = resources.filter(({ agent }) => agent.endsWith(':SAPStartSrv')).flatMap(sapUnitsOf);
+  const isResource = (unit: string) =>
+    evidence.provided.some(({ units }) => units.includes(unit)) ||
+    (unit.startsWith('SAP') && ofStartSrv.includes(unit));
   const isStarted = (unit: string) =>
     isEnabled(evidence, unit) || isEnabled(evidence, unit.replace(/\.service$/, '.socket'));
   const used = resources.flatMap(resource => [...daemonsOf(resource).filter(isStarted), ...sapUnitsOf(resource)]);

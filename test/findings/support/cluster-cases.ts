@@ -74,6 +74,19 @@ export const clusterCases: Case[] = [
     found: ['quorum-provider error: corosync.conf … provider'],
   },
   {
+    when: 'the quorum provider is misspelt',
+    files: { '/etc/corosync/corosync.conf': 'quorum {\n  provider: corosync_votquorum\n}\n' },
+    found: ['quorum-provider error: corosync_votquorum … corosync does not start'],
+  },
+  {
+    when: 'two_node is left beside a quorum device',
+    files: {
+      '/etc/corosync/corosync.conf':
+        'quorum {\n  provider: corosync_votequorum\n  two_node: 1\n  device {\n    model: net\n  }\n}\n',
+    },
+    found: ['quorum-device error: both two_node and a quorum device'],
+  },
+  {
     when: 'the ring is that of the sample file',
     file: '',
     files: {
@@ -260,10 +273,27 @@ export const clusterCases: Case[] = [
     found: ['gap warning: sbd waits 30s … /etc/sysconfig/sbd'],
   },
   {
-    when: 'only the disk of sbd knows how long it sleeps, and one that does not sleep',
+    when: 'only the disk of sbd knows how long it sleeps',
     units: sbd(90_000),
     files: { '/etc/default/sbd': "SBD_DEVICE='/dev/sdx'\nSBD_DELAY_START=1\n" },
-    found: [],
+    commands: { 'sbd -d /dev/sdx dump': { exitCode: 1 } },
+    found: ['gap warning: sbd waits for the msgwait of its disk'],
+  },
+  {
+    when: 'the msgwait on the second disk of sbd is longer than systemd lets it sleep',
+    units: sbd(90_000),
+    files: { '/etc/default/sbd': 'SBD_DEVICE="/dev/sdx;/dev/sdy"\nSBD_DELAY_START=yes\n' },
+    commands: {
+      'sbd -d /dev/sdx dump': { exitCode: 1 },
+      'sbd -d /dev/sdy dump': { stdout: 'Timeout (loop)     : 1\nTimeout (msgwait)  : 120\n' },
+    },
+    found: ['timeouts error: sbd waits 2min … 1min 30s'],
+  },
+  {
+    when: 'a prerequisite waits for the login unit of iSCSI',
+    file: 'prerequisites: { login: { unit: iscsi.service, start: true } }',
+    units: { 'iscsi.service': { before: ['pacemaker.service'] } },
+    found: ['iscsi-login note: login waits for iscsi.service'],
   },
   {
     when: 'systemd ends the start of corosync earlier than the file would',

@@ -18,10 +18,8 @@ prerequisites:
   ring1: { address: 10.78.0.11, timeout: 1min, required: false }
 
   # What the cluster's resources need, without what a resource provides itself.
-  # The paths to an iSCSI target that this node logs in to; one is enough:
-  portal: { any: [{ tcp: "10.9.0.1:3260" }, { tcp: "10.9.1.1:3260" }] }
-  # Enabled on this node:
-  open-iscsi: { unit: open-iscsi.service, start: true, after: [portal] }
+  # A login that muster repeats while it waits, with a scan for LUNs:
+  iscsi: { iscsi: "iqn.2003-01.org.example:array", timeout: 5min, required: false }
   # Enabled on this node:
   multipathd: { unit: multipathd.service }
   # The interface of db-ip:

@@ -74,8 +74,8 @@ ${primitive('sbd', 'stonith:fence_sbd', { devices: '/dev/disk/by-id/wwn-0x600140
         '',
       ].join('\n'),
       '/etc/multipath.conf': '',
-      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.0.1,3260,1/default': '',
-      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.1.1,3260,2/default': '',
+      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.0.1,3260,1/default': 'node.startup = automatic\n',
+      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.1.1,3260,2/default': 'node.startup = automatic\n',
       '/etc/systemd/system/corosync.service.d/wait.conf':
         '[Service]\nExecStartPre=/bin/sleep 30\nExecStartPre=-/usr/local/bin/wait-for-san --all\n',
       '/etc/systemd/system/resource-agents-deps.target.d/storage.conf':

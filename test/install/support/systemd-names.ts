@@ -45,9 +45,9 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
     -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --vacuum-size
   `),
   systemctl: words(`
-    cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs mask
-    reenable rescue reset-failed restart show start status stop try-restart unmask
-    -p -s --after --before --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
+    cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
+    list-unit-files mask reboot reenable rescue reset-failed restart show start status stop try-restart unmask
+    -p -s --after --before --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version
   `),
   'systemd-analyze': words('security verify'),

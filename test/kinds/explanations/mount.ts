@@ -1,3 +1,5 @@
+import { cibPath } from '../../../src/cluster/cib.ts';
+import { cib, primitive } from '../../findings/support/cib.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 import type { UnitDetails } from '../../../src/systemd/systemd.ts';
@@ -165,6 +167,20 @@ export const mount: readonly Explanation[] = rows([
     hint: `find the error in its unit file: systemd-analyze verify ${unit}; after correcting it: systemctl daemon-reload; if it comes from /etc/fstab, correct its line there`,
   },
 ]);
+
+export const mountOfCluster: readonly Explanation[] = [
+  {
+    title: 'a resource mounts it',
+    spec: specOf('mount', { mount: path }),
+    world: ({ systemd, files }) => {
+      systemd.set(unit, { loadState: 'not-found' });
+      files.put(cibPath, { text: cib(primitive('data', 'ocf:heartbeat:Filesystem', { directory: `${path}/` })) });
+    },
+    status: 'unmet',
+    reason: `${path} is not mounted`,
+    hint: 'the cluster resource data mounts it; see: crm_mon -1 --inactive',
+  },
+];
 
 /** A line of mountinfo as the kernel writes it, with some of other mounts around it. */
 export const mountedAs =

@@ -66,16 +66,6 @@ src/engine/job.ts:
     means: the SIGTERM of a shutdown reads as one of an administrator
     code: if (goesDown && !over.aborted) stop.request('shutdown');
     becomes: ''
-  cluster-through-the-back-door:
-    test: test/engine/starts.test.ts
-    means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
-    code: if (cluster !== undefined)
-    becomes: if (false)
-  dry-run-starts-unit:
-    test: test/engine/starts.test.ts
-    means: a dry run starts a unit
-    code: else if (context.dryRun) return 'would-start';
-    becomes: ''
   queued-job-fails-the-run:
     test: test/engine/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
@@ -583,7 +573,7 @@ src/engine/watchlist.ts:
     code: '&& one.prerequisite.after.every(isPast)'
     becomes: ''
   watched-before-started:
-    test: test/engine/starts.test.ts
+    test: test/engine/prompting.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
     code: else this.#start(
     becomes: else watch(), this.#start(
@@ -600,3 +590,21 @@ src/engine/watchlist.ts:
     means: what is not in the file any more is polled until the run ends
     code: Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
     becomes: ''
+src/engine/prompting.ts:
+  test: test/engine/prompting.test.ts
+  cluster-through-the-back-door:
+    means: '`start: true` of a unit that requires pacemaker starts the cluster before its prerequisites hold'
+    code: if (cluster !== undefined)
+    becomes: if (false)
+  dry-run-starts-unit:
+    means: a dry run starts a unit
+    code: else if (context.dryRun) return 'would-start';
+    becomes: ''
+  failed-unit-left-down:
+    means: a login that the array has refused once is not tried again before the deadline
+    code: if (isBoot(context)) startAfterFailures(
+    becomes: if (false) startAfterFailures(
+  job-while-nothing-waits:
+    means: a new job of an optional unit delays a cluster whose prerequisites are met
+    code: while (!prompted.isAwaited());
+    becomes: while (false);

@@ -1,11 +1,13 @@
-import { describe } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { VirtualClock } from '../simulation/clock.ts';
+import { loginCommand, scanCommand, setIscsiSessions } from '../simulation/iscsi.ts';
 import type { VirtualSystemd } from '../simulation/systemd.ts';
 import type { VirtualUnit } from '../simulation/unit.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { event, type Need } from './support/needs.ts';
-import { schedules } from './support/schedule.ts';
+import { play, schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';
+import type { World } from './support/world.ts';
 
 /** `start: true` of a service of that name. */
 function started(unit: Partial<VirtualUnit> = {}, options: Need['options'] = {}): Need {
@@ -153,4 +155,84 @@ describe('start: true', () => {
       comes: ['2s interrupted 143'],
     },
   ]);
+});
+
+describe('start: true at boot', () => {
+  const fails = { takes: 1000, ends: { exitStatus: 3 } };
+  const works = { takes: 1000 };
+  const starts = (...times: readonly number[]) => times.map(time => `${time}s start store`);
+
+  schedules([
+    {
+      title: 'starts a failed unit again, with pauses that grow to 10 s',
+      trigger: 'boot',
+      needs: { store: started({ starts: [fails, fails, fails, fails, fails, works] }) },
+      comes: [...starts(0, 3, 8, 17, 28, 39), ...bringsUp('40s')],
+      neverTells: ['prerequisite-broken'],
+    },
+    {
+      title: 'goes on until the deadline, and says so',
+      trigger: 'boot',
+      deadline: '6s',
+      needs: { store: started({ starts: [fails] }) },
+      comes: [...starts(0, 3), ...onlyPcsd('6s', 'late 124')],
+      says: /store\.service exited with an error \(status 3\), and muster starts it again/,
+    },
+    {
+      title: 'starts an optional unit again while something else is awaited, but does not wait for it',
+      trigger: 'boot',
+      needs: { lun: event('met 5s'), store: started({ starts: [fails, { takes: 120_000 }] }, { required: false }) },
+      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+    },
+    {
+      title: 'makes no job while only the stagger is left',
+      trigger: 'boot',
+      stack: { stagger: 60_000 },
+      needs: { store: started({ starts: [fails] }, { required: false }) },
+      comes: [...starts(0), ...bringsUp('31s', 'degraded')],
+    },
+  ]);
+});
+
+describe('iscsi', () => {
+  const iscsi: Need = {
+    spec: () => ({ kind: 'iscsi', settings: { iscsi: 'any' } }),
+    story: [],
+    polled: true,
+    options: {},
+  };
+  /** The times of the logins. The one numbered `works` makes a session. */
+  async function loginsOf(works: number, schedule: Partial<Schedule>): Promise<{ times: number[]; outcome: string }> {
+    const times: number[] = [];
+    const earlier = ({ host: { clock, commands, files } }: World): Promise<void> => {
+      setIscsiSessions(files, ...(works === 0 ? [{}] : []));
+      commands.answer(scanCommand, {});
+      commands.answer(loginCommand, () => {
+        if (times.push(clock.now() / 1000) === works) setIscsiSessions(files, {});
+        return {};
+      });
+      return Promise.resolve();
+    };
+    const { result } = await play({ title: '', comes: [], needs: { iscsi }, earlier, ...schedule });
+    return { times, outcome: result.outcome };
+  }
+
+  test('logs in every 5 s until that works, also by hand', async () => {
+    expect(await loginsOf(3, {})).toEqual({ times: [0, 5, 10], outcome: 'ready' });
+  });
+
+  test('goes on while it is met and a LUN is missing', async () => {
+    expect(await loginsOf(0, { needs: { iscsi, lun: event('met 12s') } })).toEqual({
+      times: [5, 10],
+      outcome: 'ready',
+    });
+  });
+
+  test('does nothing if all is there', async () => {
+    expect(await loginsOf(0, {})).toEqual({ times: [], outcome: 'ready' });
+  });
+
+  test('is not waited for in a dry run, which logs in to nothing', async () => {
+    expect(await loginsOf(1, { dryRun: true })).toEqual({ times: [], outcome: 'degraded' });
+  });
 });

@@ -1,0 +1,79 @@
+/** What the kernel and the records of open-iscsi say about the targets of this node. */
+import type { Files } from '../ports.ts';
+
+/** The first is that of Debian and Ubuntu, and the second that of all others. */
+export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
+
+export interface IscsiSession {
+  /** As `iscsiadm --sid` takes it. */
+  readonly id: string;
+  readonly target: string;
+  /** False while the first login is on its way, and after the path has died. */
+  readonly isLoggedIn: boolean;
+  readonly hasDisk: boolean;
+}
+
+const sessionFolder = '/sys/class/iscsi_session';
+
+/** Throws if the list cannot be read. */
+export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promise<IscsiSession[]> {
+  const sessionOf = async (name: string): Promise<IscsiSession> => {
+    // A session has no attributes before its login, and may be gone at any moment.
+    const read = async (file: string) => (await files.read(`${sessionFolder}/${name}/${file}`).catch(() => '')) ?? '';
+    const [target, state, hasDisk] = await Promise.all([read('targetname'), read('state'), showsDisk(name, files)]);
+    return {
+      id: name.replace('session', ''),
+      target: target.trim(),
+      isLoggedIn: state.trim() === 'LOGGED_IN',
+      hasDisk,
+    };
+  };
+  return Promise.all(((await files.list(sessionFolder)) ?? []).toSorted().map(sessionOf));
+}
+
+/** A disk is `device/target2:0:0/2:0:0:1/block`. The controller of an array, often LUN 0, has no `block`. */
+async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<boolean> {
+  const below = async (folder: string, form: RegExp): Promise<string[]> => {
+    const names = (await files.list(folder).catch(() => undefined)) ?? [];
+    return names.filter(name => form.test(name)).map(name => `${folder}/${name}`);
+  };
+  for (const target of await below(`${sessionFolder}/${session}/device`, /^target/))
+    for (const lun of await below(target, /^\d+:/)) if ((await below(lun, /^block$/)).length > 0) return true;
+  return false;
+}
+
+export interface IscsiTarget {
+  readonly name: string;
+  /** The addresses or host names of its portals. */
+  readonly hosts: readonly string[];
+}
+
+const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
+
+/** The targets that the login unit logs in to. Throws if a folder cannot be read, which needs root. */
+export async function automaticTargets(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
+  const targets: IscsiTarget[] = [];
+  for (const folder of recordFolders) {
+    for (const name of ((await files.list(folder)) ?? []).toSorted()) {
+      const hosts = await automaticPortals(`${folder}/${name}`, files);
+      if (hosts.length > 0) targets.push({ name, hosts });
+    }
+  }
+  return targets;
+}
+
+/** Each portal is named `ADDRESS,PORT,GROUP` and has one record for each interface, or is a record `ADDRESS,PORT` itself. */
+async function automaticPortals(target: string, files: Pick<Files, 'list' | 'read' | 'type'>): Promise<string[]> {
+  const hosts: string[] = [];
+  for (const name of (await files.type(target)) === 'directory' ? ((await files.list(target)) ?? []) : []) {
+    const portal = `${target}/${name}`;
+    const isRecord = (await files.type(portal)) === 'file';
+    const paths = isRecord ? [portal] : ((await files.list(portal)) ?? []).map(iface => `${portal}/${iface}`);
+    const records = await Promise.all(paths.map(path => files.read(path)));
+    if (records.some(text => isAutomatic.test(text ?? ''))) hosts.push(name.split(',')[0] ?? '');
+  }
+  return hosts.sort();
+}
+
+/** Either key is enough for open-iscsi. With `onboot`, the initramfs has logged in already. */
+const isAutomatic = /^node\.(conn\[0\]\.)?startup *= *(automatic|onboot)/m;

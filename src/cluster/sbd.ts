@@ -1,0 +1,41 @@
+/** The settings of sbd, and what its disks say. */
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Commands } from '../ports.ts';
+import { pacemakerFlag, pacemakerTime } from './cib.ts';
+
+/** The values of /etc/default/sbd or /etc/sysconfig/sbd. */
+export type SbdSettings = ReadonlyMap<string, string>;
+
+export const defaultWatchdogTimeout: Milliseconds = 5000;
+
+/** Empty if sbd works with a watchdog alone. */
+export function sbdDisksOf(settings: SbdSettings): string[] {
+  const paths = (settings.get('SBD_DEVICE') ?? '').split(';').map(path => path.trim());
+  return [...new Set(paths.filter(path => path.startsWith('/')))];
+}
+
+/** How long sbd sleeps before it starts. `msgwait` stands for the time of that name on its disk. */
+export function startDelayOf(settings: SbdSettings): Milliseconds | 'msgwait' {
+  const text = settings.get('SBD_DELAY_START') ?? 'no';
+  const isWanted = pacemakerFlag(text);
+  if (isWanted === undefined) return pacemakerTime(text) ?? 0;
+  if (!isWanted) return 0;
+  if (sbdDisksOf(settings).length > 0) return 'msgwait';
+  const watchdog = settings.get('SBD_WATCHDOG_TIMEOUT') ?? '';
+  return 2 * (/^\d+$/.test(watchdog) ? Number(watchdog) * 1000 : defaultWatchdogTimeout);
+}
+
+/** As sbd does, this takes it from the first disk that answers. Undefined if none does, as without root. */
+export async function askMsgwait(
+  settings: SbdSettings,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<Milliseconds | undefined> {
+  const ask = (disk: string) => commands.run(['sbd', '-d', disk, 'dump'], { timeout: 5000, signal, outside: true });
+  const dumps = await Promise.all(sbdDisksOf(settings).map(ask));
+  const seconds = /^Timeout \(msgwait\)\s*: (\d+)/m.exec(dumps.map(({ stdout }) => stdout).join('\n'))?.[1];
+  return seconds === undefined ? undefined : Number(seconds) * 1000;
+}
+
+/** With SBD_STARTMODE=clean, sbd logs this and exits until an administrator clears the message. */
+export const foundFencingMessage = /Found fencing message - aborting start-up/;

@@ -1,0 +1,38 @@
+/** Whether another start can help when sbd has kept corosync or pacemaker from starting. */
+import { linesOf, strayLinesCommand } from '../cluster/logs.ts';
+import { askMsgwait, foundFencingMessage, startDelayOf } from '../cluster/sbd.ts';
+import { sbds } from '../cluster/units.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
+import type { UnitDetails, UnitState } from '../systemd/systemd.ts';
+import type { RunContext } from './context.ts';
+
+/**
+ * Says why only an administrator can help. Undefined in all other cases, because a disk or a watchdog may still come.
+ * Each further start would let corosync vote without pacemaker once more.
+ */
+export async function whySbdCannotStart(
+  context: RunContext,
+  down: readonly UnitState[],
+  since: Date,
+): Promise<string | undefined> {
+  const failed = down.find(({ id, activeState }) => sbds.includes(id) && activeState === 'failed');
+  if (failed === undefined) return undefined;
+  const { ports, stop } = context;
+  const sbd = await ports.systemd.details(failed.id);
+  if (sbd.service?.result === 'timeout') return whyAlwaysLate(context, sbd);
+
+  const argv = strayLinesCommand(sbd, since, ports.clock);
+  const { stdout } = await ports.commands.run(argv, { timeout: 5000, signal: stop.signal });
+  const isKeptOut = linesOf(stdout).some(line => foundFencingMessage.test(line));
+  return isKeptOut ? 'its disk holds a fencing message for this node' : undefined;
+}
+
+async function whyAlwaysLate({ ports, stop }: RunContext, { service }: UnitDetails): Promise<string | undefined> {
+  const { values } = await daemonSettings('sbd', ports.files).catch(() => noSettings);
+  const setting = startDelayOf(values);
+  const delay = setting === 'msgwait' ? await askMsgwait(values, ports.commands, stop.signal) : setting;
+  const limit = service?.timeoutStartMs ?? Infinity;
+  if (delay === undefined || delay < limit) return undefined;
+  return `it waits ${formatDuration(delay)} before it starts (SBD_DELAY_START), and systemd gives it ${formatDuration(limit)}`;
+}

@@ -1,0 +1,50 @@
+/** Whether a block device lies on a multipath map without a working path. Such a map exists, but all I/O to it hangs or fails. */
+import { basename } from 'node:path';
+import type { Ports } from '../ports.ts';
+
+type MapPorts = Pick<Ports, 'files' | 'commands'>;
+
+export interface MultipathMap {
+  readonly name: string;
+  /** Also true in case of doubt, because a wrong no would keep the node down. */
+  readonly hasPath: boolean;
+}
+
+/** Of SCSI and NVMe devices. */
+const deadStates = /^(offline|transport-offline|blocked|deleted|cancel|connecting|deleting|dead)\b/;
+
+/** The map that the device is, or that alone carries it, as for a partition. Undefined if there is none, or nobody knows. */
+export async function multipathMapOf(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {
+  const { files } = ports;
+  const read = async (file: string) => ((await files.read(`/sys/block/${file}`)) ?? '').trim();
+  try {
+    let device = basename((await files.realPath(path)) ?? '');
+    while (device.startsWith('dm-')) {
+      const below = (await files.list(`/sys/block/${device}/slaves`)) ?? [];
+      if ((await read(`${device}/dm/uuid`)).startsWith('mpath-')) {
+        const name = await read(`${device}/dm/name`);
+        const states = await Promise.all(below.map(disk => read(`${disk}/device/state`)));
+        if (states.every(state => deadStates.test(state))) return { name, hasPath: false };
+        return { name, hasPath: !(await haveAllPathsFailed(name, await read(`${device}/dev`), ports)) };
+      }
+      device = below.length === 1 ? (below[0] ?? '') : '';
+    }
+  } catch {
+    // The device has just gone, which the next event tells.
+  }
+  return undefined;
+}
+
+/**
+ * multipathd also fails paths that are connected, as when the array has unmapped the LUN. udev notes that for free, and
+ * the kernel is asked only then, because that takes a process.
+ */
+async function haveAllPathsFailed(name: string, number: string, ports: MapPorts): Promise<boolean> {
+  const noted = (await ports.files.read(`/run/udev/data/b${number}`)) ?? '';
+  if (!/^E:MPATH_DEVICE_READY=0$/m.test(noted)) return false;
+  const argv = ['dmsetup', 'status', '--noflush', '--', name];
+  const options = { timeout: 5000, signal: new AbortController().signal, outside: true };
+  const { exitCode, stdout } = await ports.commands.run(argv, options);
+  // Each path is `MAJOR:MINOR A` or `MAJOR:MINOR F`, for active and failed.
+  return exitCode === 0 && !/ \d+:\d+ A /.test(stdout);
+}

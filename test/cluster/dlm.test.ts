@@ -1,0 +1,90 @@
+import { describe, expect, it } from 'vitest';
+import type { Resource } from '../../src/cluster/cib.ts';
+import { abandonedLockspace, lockUsersBeside } from '../../src/cluster/dlm.ts';
+import type { Files } from '../../src/ports.ts';
+import { createVirtualFiles } from '../simulation/host.ts';
+
+function nodeWith(texts: Readonly<Record<string, string>>): Files {
+  const files = createVirtualFiles();
+  for (const folder of ['/sys/kernel/dlm', '/sys/fs/gfs2', '/proc', '/run/dlm_controld', '/dev/shared', '/dev/global'])
+    void files.remove(folder);
+  for (const [path, text] of Object.entries(texts)) files.put(path, { text });
+  return { ...files, realPath: path => Promise.resolve(path) };
+}
+
+const spool = { '/sys/kernel/dlm/spool/id': '', '/sys/fs/gfs2/lab:spool/id': '' };
+const systemd = { '/proc/1/comm': 'systemd\n' };
+
+describe('an abandoned lockspace', () => {
+  it('is one without dlm_controld, whose pid another process may have by now', async () => {
+    const stale = { '/run/dlm_controld/dlm_controld.pid': '7\n', '/proc/7/comm': 'sleep\n' };
+    const found = await abandonedLockspace(nodeWith({ ...spool, ...systemd, ...stale }));
+    expect(found).toMatchObject({ code: 'lockspace-abandoned', blocks: true });
+    expect([found?.message, found?.remedy]).toEqual([
+      expect.stringContaining('(spool)'),
+      expect.stringContaining('reboot'),
+    ]);
+  });
+
+  it.each([
+    ['there is no lockspace', systemd],
+    ['dlm_controld runs', { ...spool, '/run/dlm_controld/dlm_controld.pid': '7\n', '/proc/7/comm': 'dlm_controld\n' }],
+    ['dlm_controld runs without its pid file', { ...spool, ...systemd, '/proc/7/comm': 'dlm_controld\n' }],
+    ['the processes of root are hidden', { ...spool, '/proc/900/comm': 'bash\n' }],
+  ])('is not reported if %s', async (_, texts) => {
+    expect(await abandonedLockspace(nodeWith(texts))).toBeUndefined();
+  });
+});
+
+describe('the users of locks beside the resources', () => {
+  const resource = (type: string, parameters: Readonly<Record<string, string>> = {}): Resource => ({
+    id: type,
+    agent: `ocf:heartbeat:${type}`,
+    parameters: new Map(Object.entries(parameters)),
+    isCloned: true,
+  });
+  const mounted = {
+    ...spool,
+    '/proc/self/mounts': '/dev/vda / ext4 rw 0 0\n/dev/dm-0 /srv/my\\040spool gfs2 rw 0 0\n',
+  };
+  const lvm = {
+    '/sys/kernel/dlm/lvm_global/id': '',
+    '/sys/kernel/dlm/lvm_shared/id': '',
+    '/proc/self/mounts': '',
+    '/dev/shared/a': '',
+    '/dev/shared/b': '',
+  };
+  const lvmlockd = resource('lvmlockd');
+  const ocfs2 = {
+    [`/sys/kernel/dlm/${'0F'.repeat(16)}/id`]: '',
+    '/proc/self/mounts': '/dev/sdb /srv/o ocfs2 rw 0 0\n',
+  };
+
+  it.each<[string, Record<string, string>, Resource[], string[]]>([
+    ['dlm is idle', {}, [], []],
+    ['a resource mounts the GFS2', mounted, [resource('Filesystem', { directory: '/srv/my spool' })], []],
+    [
+      'it is mounted by hand',
+      mounted,
+      [resource('Filesystem', { directory: '/srv/other' })],
+      ['the mount /srv/my spool'],
+    ],
+    ['a resource mounts the OCFS2', ocfs2, [resource('Filesystem', { directory: '/srv/o' })], []],
+    ['a resource activates the whole group', lvm, [lvmlockd, resource('LVM-activate', { vgname: 'shared' })], []],
+    [
+      'a volume is active by hand',
+      lvm,
+      [lvmlockd, resource('LVM-activate', { vgname: 'shared', lvname: 'a' })],
+      ['the volume shared/b'],
+    ],
+    ['lvmlockd is no resource', lvm, [], ['the lockspace lvm_global', 'the lockspace lvm_shared']],
+    [
+      'another program has a lockspace',
+      { '/sys/kernel/dlm/mine/id': '', '/proc/self/mounts': '' },
+      [],
+      ['the lockspace mine'],
+    ],
+  ])('%s', async (_, texts, resources, users) => {
+    expect(await lockUsersBeside(resources, nodeWith(texts))).toEqual(users);
+  });
+});

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { loginCommand, sanTarget, scanCommand, setIscsiSessions, type VirtualSession } from '../simulation/iscsi.ts';
+import type { ScriptedAnswer } from '../simulation/commands.ts';
+import { testContract } from './contract.ts';
+import { specOf } from './support/explain.ts';
+import { createWorld, polling, type World } from './support/world.ts';
+
+const backup = 'iqn.2004-01.com.example:backup';
+const signal = new AbortController().signal;
+
+testContract({
+  spec: specOf('iscsi', { iscsi: 'any' }),
+  met: ({ files }) => setIscsiSessions(files, {}),
+  unmet: ({ files }) => setIscsiSessions(files),
+  unknown: ({ files }) => files.fail('/sys/class/iscsi_session', 'EIO'),
+});
+
+function setUp(iscsi: string, ...sessions: readonly VirtualSession[]) {
+  const world: World = createWorld();
+  setIscsiSessions(world.files, ...sessions);
+  for (const unit of ['open-iscsi.service', 'iscsi.service']) world.systemd.setSilently(unit, {});
+  const condition = conditionOf(specOf('iscsi', { iscsi }), polling, world);
+  const act = () => world.clock.run(Promise.all((condition.actions ?? []).map(action => action(signal))));
+  return { world, act, look: () => world.clock.run(condition.look(signal)) };
+}
+
+it.each<[string, string, VirtualSession[], string, string]>([
+  ['any target is enough', 'any', [{ target: backup }], 'met', `logged in to ${backup}`],
+  ['one path is enough', sanTarget, [{ state: 'FAILED' }, {}], 'met', `logged in to ${sanTarget}`],
+  ['letter case does not matter', sanTarget.toUpperCase(), [{}], 'met', `logged in to ${sanTarget}`],
+  ['another target is not the named one', sanTarget, [{ target: backup }], 'unmet', `not logged in to ${sanTarget}`],
+  ['a login on its way is none', 'any', [{ state: 'FREE' }], 'unmet', 'not logged in to any iSCSI target'],
+  ['a controller is no disk', 'any', [{ hasDisk: false }], 'unmet', `logged in to ${sanTarget}, but it shows no disk`],
+])('%s', async (_, iscsi, sessions, status, reason) => {
+  const { world, look } = setUp(iscsi, ...sessions);
+  expect(await look()).toMatchObject({ status, reason });
+  expect(world.commands.calls).toEqual([]);
+});
+
+describe('its action', () => {
+  const scanOf = (id: number) => `iscsiadm --mode session --sid ${id} --rescan`;
+  const namedLogin = `iscsiadm --mode node --targetname ${sanTarget} --login`;
+
+  it.each<[string, string, VirtualSession[], string[]]>([
+    ['logs in', 'any', [], [loginCommand.join(' ')]],
+    ['scans all sessions with one call', 'any', [{}, {}], [loginCommand.join(' '), scanCommand.join(' ')]],
+    ['scans no dead path', 'any', [{ state: 'FAILED' }, {}], [loginCommand.join(' '), scanOf(2)]],
+    ['leaves other targets alone', sanTarget, [{ target: backup }, {}], [namedLogin, scanOf(2)]],
+  ])('%s', async (_, iscsi, sessions, calls) => {
+    const { world, act } = setUp(iscsi, ...sessions);
+    for (const call of calls) world.commands.answer(call.split(' '), {});
+    await act();
+    expect(world.commands.calls).toEqual(calls);
+  });
+
+  it('does not wait for a dead path', async () => {
+    const { world, act } = setUp('any');
+    world.commands.answer(loginCommand, { takes: 120_000 });
+    await act();
+    expect(world.clock.now()).toBe(5000);
+  });
+
+  it('leaves the first login to a login unit whose job still waits', async () => {
+    const { world, act } = setUp('any');
+    world.systemd.setSilently('open-iscsi.service', { job: { id: 7, type: 'start' } });
+    await act();
+    expect(world.commands.calls).toEqual([]);
+  });
+
+  const reported = (error: string): ScriptedAnswer => ({
+    exitCode: 1,
+    stderr: `iscsiadm: initiator reported error (${error})\n`,
+  });
+  it.each<[ScriptedAnswer, string]>([
+    [
+      reported('24 - iSCSI login failed due to authorization failure'),
+      ': iSCSI login failed due to authorization failure',
+    ],
+    [reported('15 - session exists'), ''],
+    [{ exitCode: 21, stderr: 'iscsiadm: No records found\n' }, ': iscsiadm has no record to log in with'],
+    [{ exitCode: undefined, spawnError: 'ENOENT' }, ': iscsiadm cannot be run (ENOENT)'],
+  ])('tells why the login failed: %j', async (answer, words) => {
+    const { world, act, look } = setUp('any');
+    world.commands.answer(loginCommand, answer);
+    await act();
+    expect((await look()).reason).toBe(`not logged in to any iSCSI target${words}`);
+  });
+});
+
+it.each(['all', '10.9.0.1:3260', '--logout', 'iqn.a b', ''])('refuses the target %j', iscsi => {
+  expect(kinds.iscsi.schema.safeParse({ iscsi }).success).toBe(false);
+});
