@@ -11,7 +11,7 @@ const needTheMachine = ['test/full-tier/packages.test.ts', 'test/full-tier/same-
 
 /**
  * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` and `alone` have
- * what only `npm run test:full` runs.
+ * what only `npm run test:full` runs, and `vm` what only `npm run test:vm` does.
  */
 export default defineConfig({
   test: {
@@ -73,6 +73,18 @@ export default defineConfig({
           include: ['test/full-tier/**/*.test.ts'],
           exclude: needTheMachine,
           ...besideEachOther,
+        },
+      },
+      {
+        test: {
+          name: 'vm',
+          include: ['test/vm-tier/**/*.test.ts'],
+          setupFiles: ['test/vm-tier/support/tell-failures.ts'],
+          // A guest mostly computes, and sometimes waits for minutes.
+          maxWorkers: 3,
+          sequence: { groupOrder: 3 },
+          testTimeout: 8 * patience,
+          hookTimeout: 8 * patience,
         },
       },
       {

@@ -7,8 +7,9 @@ import type { Box } from './box.ts';
 import { nodeName, ringAddress } from './cluster-files.ts';
 import { poll } from './poll.ts';
 import { rootedPath } from './rooted-path.ts';
-import { run, runChecked, type RunOptions, type RunResult } from './run.ts';
-import { parseUnitFacts, unitFactsArguments, type UnitFacts } from './unit-facts.ts';
+import { run, type RunOptions, type RunResult } from './run.ts';
+import { environment, SystemdNode } from './systemd-node.ts';
+import type { UnitFacts } from './unit-facts.ts';
 
 /** `late`: at each boot the ring address is missing until `addAddress`. */
 export type RingAtBoot = 'present' | 'late';
@@ -21,14 +22,13 @@ export interface BootOptions {
 /** SIGRTMIN+4, what systemd takes for "start poweroff.target". Node knows no real-time signals by name. */
 const powerOffSignal = 34 + 4;
 const consoleTail = 2_000;
-const environment = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'LANG=C.UTF-8'];
 /** The node's clock is the host's: nothing in the node may set it, neither a daemon nor a command of a test. */
 const withheldCapabilities = ['sys_time', 'sys_module', 'sys_rawio'];
 
 export const nodeFolder = (name: string): string => `/run/box/nodes/${name}`;
 
 /** One machine of a lab. Paths are the node's own unless said otherwise; times are milliseconds. */
-export class LabNode {
+export class LabNode extends SystemdNode {
   readonly box: Box;
   readonly name: string;
   /** The node's address on the cluster's network, 10.77.0.11 for n1. */
@@ -38,6 +38,7 @@ export class LabNode {
   #ended: Promise<unknown> | undefined;
 
   constructor(box: Box, number: number, ring: RingAtBoot) {
+    super();
     this.box = box;
     this.name = nodeName(number);
     this.address = ringAddress(number);
@@ -110,34 +111,14 @@ export class LabNode {
     return await run(await this.#execArgv(argv), options);
   }
 
-  /** As `exec`, but throws unless the exit code is 0; resolves with what it wrote to stdout. */
-  async execChecked(argv: readonly string[], options?: RunOptions): Promise<string> {
-    return await runChecked(await this.#execArgv(argv), options);
-  }
-
   /** The argv that runs `argv` in the node, for tests that start and stop the process themselves. */
   async execArgv(argv: readonly string[]): Promise<string[]> {
     return await this.#execArgv(argv);
   }
 
-  async systemctl(...args: string[]): Promise<string> {
-    return await this.execChecked(['systemctl', ...args], { timeout: 120_000 });
-  }
-
   /** The address of the node's system bus, reachable from this process. */
   async busAddress(): Promise<string> {
     return `unix:path=/proc/${await this.#runningLeader()}/root/run/dbus/system_bus_socket`;
-  }
-
-  /** What systemd knows of some units, in the order asked. */
-  async units(...names: string[]): Promise<UnitFacts[]> {
-    return parseUnitFacts(await this.execChecked(['systemctl', 'show', ...unitFactsArguments, ...names]));
-  }
-
-  async unit(name: string): Promise<UnitFacts> {
-    const [facts] = await this.units(name);
-    if (facts === undefined) throw new Error(`systemctl shows nothing for ${name}`);
-    return facts;
   }
 
   /** Waits until a unit is in an ActiveState, and fails with its journal when it is not in time. */
@@ -160,12 +141,6 @@ export class LabNode {
     const jobs = await this.exec(['systemctl', 'list-jobs', '--no-pager']);
     const journal = (await this.journal().catch(String)).slice(-4_000);
     throw new Error(`${this.name} has not booted${timedOut ? ' in time' : `: ${state}`}\n${jobs.stdout}\n${journal}`);
-  }
-
-  /** The messages of a unit in this boot, or of the whole boot; times are seconds on the monotonic clock. */
-  async journal(unit?: string): Promise<string> {
-    const selection = unit === undefined ? [] : ['--unit', unit];
-    return await this.execChecked(['journalctl', '--boot', '--no-pager', '--output=short-monotonic', ...selection]);
   }
 
   /** Asks for an orderly power-off; resolves with the milliseconds it took. */

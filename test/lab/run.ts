@@ -34,7 +34,11 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
 
 /** As `run`, but anything other than exit code 0 is an error that shows what the command said. Resolves with its stdout. */
 export async function runChecked(argv: readonly string[], options: RunOptions = {}): Promise<string> {
-  const result = await run(argv, options);
+  return outputOf(argv, await run(argv, options));
+}
+
+/** What a command wrote to stdout. Throws unless its exit code was 0. */
+export function outputOf(argv: readonly string[], result: RunResult): string {
   if (result.exitCode === 0) return result.stdout;
   const end = result.timedOut ? 'ran out of time' : `exit code ${result.exitCode ?? result.signal ?? '?'}`;
   throw new Error(`${argv.join(' ')}: ${end}\n${result.stderr}\n${result.stdout}`.trimEnd());

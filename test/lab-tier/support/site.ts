@@ -4,6 +4,7 @@ import type { Finding } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { poll } from '../../lab/poll.ts';
+import type { SystemdNode } from '../../lab/systemd-node.ts';
 import { installAtBoot, unpack } from './deploy.ts';
 
 export interface Deployment {
@@ -76,7 +77,7 @@ export async function awaitBootRun(node: LabNode, timeout = 90_000): Promise<str
   });
 }
 
-export async function readReport(node: LabNode): Promise<Report> {
+export async function readReport(node: SystemdNode): Promise<Report> {
   const { stdout, stderr } = await node.muster(['report', '--format', 'json']);
   if (stdout === '')
     throw new Error(`muster report printed nothing: ${stderr}\n${await node.journal('muster.service')}`);
@@ -84,7 +85,7 @@ export async function readReport(node: LabNode): Promise<Report> {
 }
 
 /** What `muster plan` finds. */
-export async function findingsOf(node: LabNode): Promise<readonly Finding[]> {
+export async function findingsOf(node: SystemdNode): Promise<readonly Finding[]> {
   const { stdout, stderr } = await node.muster(['plan', '--format', 'json']);
   if (stdout === '') throw new Error(`muster plan printed nothing: ${stderr}`);
   return (JSON.parse(stdout) as { readonly findings: readonly Finding[] }).findings;
@@ -107,7 +108,7 @@ export function orderBy(report: Report, step: 'requestedMs' | 'activeMs' | 'read
 export const cluster = ['corosync.service', 'pacemaker.service', 'pcsd.service'] as const;
 
 /** No corosync and no pacemaker was ever started in this boot. */
-export async function clusterWasNeverStarted(node: LabNode): Promise<boolean> {
+export async function clusterWasNeverStarted(node: SystemdNode): Promise<boolean> {
   const [corosync, pacemaker] = await node.units('corosync.service', 'pacemaker.service');
   return corosync?.inactiveExit === 0 && pacemaker?.inactiveExit === 0;
 }
