@@ -190,7 +190,8 @@ export class UnitWatch extends Watch<UnitState> {
     const loaded = this.#loaded;
     if (loaded.size === 0) return;
     this.#loaded = new Set();
-    const patterns = loaded.size > maxPatterns ? [] : [...loaded].map(id => id.replaceAll('\\', '\\\\'));
+    // A name is its own pattern, because systemd takes a backslash literally (FNM_NOESCAPE).
+    const patterns = loaded.size > maxPatterns ? [] : [...loaded];
     this.manager.send(toManager('ListUnitsByPatterns', 'asas', [], patterns), end => {
       for (const { state, path } of rowsOf(end).map(row => decodeRow('', row))) {
         if (!loaded.has(state.id)) continue;
