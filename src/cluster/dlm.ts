@@ -51,24 +51,51 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   const directories = await Promise.all(
     ofAgent('Filesystem').map(({ parameters }) => files.realPath(parameters.get('directory') ?? '/')),
   );
-  // A bind mount of a resource's file system has to go first, too.
+  // Only newer agents unmount the bind mounts of their file system, so these count too.
   const users = mounts.filter(({ path }) => !directories.includes(path)).map(({ path }) => `the mount ${path}`);
 
-  const gfs2Tables = (await files.list('/sys/fs/gfs2')) ?? [];
+  const ofMounts = await lockspacesOf(mounts, files);
   const hasOcfs2 = mounts.some(({ type }) => type === 'ocfs2');
+  const hasArray = [...ofAgent('Raid1'), ...ofAgent('mdraid')].length > 0;
   for (const name of lockspaces.toSorted()) {
-    const isOfMount = gfs2Tables.some(table => table.endsWith(`:${name}`)) || (hasOcfs2 && /^[0-9A-F]{32}$/.test(name));
+    // OCFS2 and clustered MD name their lockspace after a UUID, each in its own form.
+    const isKnown =
+      ofMounts.includes(name) ||
+      (hasOcfs2 && /^[0-9A-F]{32}$/.test(name)) ||
+      (hasArray && /^[0-9a-f-]{36}$/.test(name));
     const isOfLvm = name.startsWith('lvm_') && ofAgent('lvmlockd').length > 0;
     if (isOfLvm) users.push(...(await volumesBeside(ofAgent('LVM-activate'), name.slice('lvm_'.length), files)));
-    else if (!isOfMount) users.push(`the lockspace ${name}`);
+    else if (!isKnown) users.push(`the lockspace ${name}`);
   }
   return users;
 }
 
-async function clusterMounts(files: Files): Promise<{ readonly path: string; readonly type: string }[]> {
-  const lines = ((await files.read('/proc/self/mounts', 16 * 1024 * 1024)) ?? '').split('\n');
-  const mounts = lines.map(line => line.split(' ')).filter(([, , type]) => type === 'gfs2' || type === 'ocfs2');
-  return mounts.map(([, path = '', type = '']) => ({ path: path.replaceAll('\\040', ' '), type }));
+interface ClusterMount {
+  readonly path: string;
+  readonly type: string;
+  /** `MAJOR:MINOR`. */
+  readonly device: string;
+}
+
+/** proc_pid_mountinfo(5). */
+async function clusterMounts(files: Files): Promise<ClusterMount[]> {
+  const table = (await files.read('/proc/self/mountinfo', 16 * 1024 * 1024)) ?? '';
+  const lines = table.matchAll(/^\d+ \d+ (\S+) \S+ (\S+) .* - (gfs2|ocfs2) /gm);
+  return Array.from(lines, ([, device = '', path = '', type = '']) => ({
+    device,
+    path: path.replaceAll('\\040', ' '),
+    type,
+  }));
+}
+
+/** A GFS2 keeps its lockspace after `umount --lazy`, and while a container still has it. No visible mount stands for that one. */
+async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
+  const names: string[] = [];
+  for (const table of (await files.list('/sys/fs/gfs2')) ?? []) {
+    const id = (await files.read(`/sys/fs/gfs2/${table}/id`))?.trim();
+    if (mounts.some(({ device }) => device === id)) names.push(table.slice(table.indexOf(':') + 1));
+  }
+  return names;
 }
 
 /** The agent of lvmlockd stops the lockspace of a group, unless a volume of it is still active. */

@@ -7,7 +7,7 @@ import { clauses, listing } from '../lib/words.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/why.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
+import { isBoot, stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
 import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
 import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
@@ -45,9 +45,9 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     if (isLast && onFailure === 'leave') return giveUp();
     const { stuck, stopped } = await takeBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    // Another start would reset a node with such a lockspace.
-    if (isLast || (await abandonedLockspace(context.ports.files)))
-      return giveUp(stopped ? 'the stack was stopped' : '');
+    // Another start would reset a node with such a lockspace. Only at boot is that better than to stay down.
+    const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
+    if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
     if (stopped) queue.noteStoppedStack();

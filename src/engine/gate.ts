@@ -1,6 +1,6 @@
 /** What may hold up the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
-import { agentDepsTarget, corosync, managerOf } from '../cluster/units.ts';
+import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -25,15 +25,17 @@ export interface Gate {
 
 /** Follows all that the services up to pacemaker (or pacemaker_remote) need or come after, and starts their targets. */
 export async function watchJobsAhead(context: RunContext, queue: BootQueue): Promise<Gate> {
-  const { board, config, done } = context;
+  const { board, config, done, ports } = context;
   const services = unitsOf(config);
   const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
   const facts = upToLast.flatMap(unit => done.facts.get(unit) ?? []);
-  const after = facts.flatMap(unit => unit.after);
+  const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
+  // pacemaker waits for sbd, and sbd for the iSCSI login.
+  const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
+  const after = [...facts, ...ofSbd].flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
-  const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
   const [heldBack] = await Promise.all([queue.unitsHeldBack(), board.follow([...ahead, ...stops])]);
   // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.

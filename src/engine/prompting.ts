@@ -59,7 +59,16 @@ async function startAfterFailures(
   const { signal } = prompted;
   let job = first;
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
-    await untilFailed(context, toStart.unit, job, signal);
+    const end =
+      job &&
+      (await untilAborted(
+        job.ended.catch(() => undefined),
+        signal,
+      ));
+    // Somebody has stopped the unit, which leaves a oneshot failed.
+    if (end?.result === 'canceled') return;
+    // A unit whose device did not come is inactive, so only its job tells.
+    if (end?.result !== 'dependency' && end?.result !== 'timeout') await untilFailed(context, toStart.unit, signal);
     do await context.ports.clock.sleep(pause, signal);
     while (!prompted.isAwaited());
     const started = await startOnce(context, toStart, prompted);
@@ -67,20 +76,7 @@ async function startAfterFailures(
   }
 }
 
-/** A unit whose device did not come is inactive, so only its job tells. A start that somebody has cancelled is no failure. */
-async function untilFailed(
-  { board }: RunContext,
-  unit: string,
-  job: Job | undefined,
-  signal: AbortSignal,
-): Promise<void> {
-  const end =
-    job &&
-    (await untilAborted(
-      job.ended.catch(() => undefined),
-      signal,
-    ));
-  if (end?.result === 'dependency' || end?.result === 'timeout') return;
+async function untilFailed({ board }: RunContext, unit: string, signal: AbortSignal): Promise<void> {
   using listening = scope(signal);
   const failure = Promise.withResolvers<UnitState>();
   board.follow([unit]).catch(() => undefined);

@@ -43,10 +43,10 @@ class Watch {
     this.name = prerequisite.name;
     this.prerequisite = prerequisite;
     this.#context = context;
-    this.#condition = context.probes.condition(prerequisite.spec, {
-      ...prerequisite.polling,
-      startsAgain: isBoot(context),
-    });
+    const { spec, polling, required } = prerequisite;
+    // An optional combination is given up when it is broken, so its failed part has to count as that.
+    const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
+    this.#condition = context.probes.condition(spec, { ...polling, startsAgain });
   }
 
   get isLeftOut(): boolean {
@@ -104,8 +104,9 @@ class Watch {
 
   /** Further starts of an optional unit that has failed must not open the wait for it again. */
   #unlessGivenUp(seen: Observation): Observation {
+    if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
     if (seen.status === 'met') this.#failure = undefined;
-    else if (seen.why === 'started-again' && !this.prerequisite.required) this.#failure = { ...seen, status: 'broken' };
+    else if (seen.status === 'broken' || seen.why === 'started-again') this.#failure = { ...seen, status: 'broken' };
     return this.#failure ?? seen;
   }
 

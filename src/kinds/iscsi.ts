@@ -5,7 +5,8 @@
  * RHEL it stays active after a failure.
  */
 import * as z from 'zod/mini';
-import { iscsiSessions, loginUnits, type IscsiSession } from '../cluster/iscsi.ts';
+import { automaticTargets, iscsiSessions, loginUnits, type IscsiSession } from '../cluster/iscsi.ts';
+import { within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
@@ -39,18 +40,14 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
   describe: ({ iscsi }) => `iscsi ${iscsi}, logged in by muster`,
   rehearsed: ({ iscsi }) => [`logged in to ${named(iscsi)}`, unmet(`not logged in to ${named(iscsi)}`, seeLogin)],
   condition({ iscsi }, ports, polling) {
-    let refusal = '';
+    const initiator = new Initiator(iscsi, ports);
     const look = (): Promise<Observation> =>
       sessionsTo(iscsi, ports).then(
-        sessions => judge(iscsi, sessions, refusal),
+        sessions => judge(iscsi, sessions, initiator.refusal),
         asUnknown('the iSCSI sessions cannot be read'),
       );
-    const run = async (signal: AbortSignal): Promise<void> => {
-      if (await isLoginOfBootQueued(ports)) return;
-      const [answer] = await Promise.all([logIn(iscsi, ports, signal), scan(iscsi, ports, signal)]);
-      refusal = refusalIn(answer);
-    };
-    return { ...pollingCondition({ look, tryTimeout: 5000 }, polling, ports), actions: [run] };
+    const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
+    return { ...pollingCondition({ look, tryTimeout: 5000 }, polling, ports), actions };
   },
 };
 
@@ -60,7 +57,11 @@ function named(wanted: string): string {
 
 async function sessionsTo(wanted: string, { files }: Ports): Promise<IscsiSession[]> {
   const sessions = await iscsiSessions(files);
-  return sessions.filter(({ target }) => wanted === anyTarget || target.toLowerCase() === wanted.toLowerCase());
+  return sessions.filter(({ target }) => wanted === anyTarget || isSame(target, wanted));
+}
+
+function isSame(one: string, other: string): boolean {
+  return one.toLowerCase() === other.toLowerCase();
 }
 
 function judge(wanted: string, sessions: readonly IscsiSession[], refusal: string): Observation {
@@ -71,34 +72,68 @@ function judge(wanted: string, sessions: readonly IscsiSession[], refusal: strin
   return unmet(`not logged in to ${named(wanted)}${refusal && `: ${refusal}`}`, seeLogin);
 }
 
-/** That unit would find muster's sessions half made and end at once, and what comes after it would run too early. */
-async function isLoginOfBootQueued({ systemd }: Ports): Promise<boolean> {
-  const states = await systemd.list(loginUnits).catch(() => []);
-  return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
-}
+/** iscsiadm waits for the slowest path, so the next round begins without it. That round skips each login that is on its way. */
+const roundLimit: Milliseconds = 5000;
+/** Longer than iscsid tries. An iscsiadm that is killed may leave the lock of its records behind, so muster lets it end. */
+const callLimit: Milliseconds = 180_000;
 
-/** iscsiadm waits for the slowest path. iscsid goes on with each login after that, and the next call skips those. */
-const callLimit: Milliseconds = 5000;
+/** Logs in and scans. It never logs out, and a scan removes no disk. */
+class Initiator {
+  /** Why the last login has failed. Empty if iscsiadm has not said so. */
+  refusal = '';
+  readonly #wanted: string;
+  readonly #ports: Ports;
+  readonly #scansOnTheirWay = new Set<string>();
 
-function iscsiadm(args: readonly string[], { commands }: Ports, signal: AbortSignal): Promise<CommandResult> {
-  return commands.run(['iscsiadm', ...args], { timeout: callLimit, signal, outside: true });
-}
+  constructor(wanted: string, ports: Ports) {
+    this.#wanted = wanted;
+    this.#ports = ports;
+  }
 
-/** Leaves the sessions that exist alone. */
-function logIn(wanted: string, ports: Ports, signal: AbortSignal): Promise<CommandResult> {
-  const which = wanted === anyTarget ? ['--loginall=automatic'] : ['--targetname', wanted, '--login'];
-  return iscsiadm(['--mode', 'node', ...which], ports, signal);
-}
+  async logInAndScan(signal: AbortSignal): Promise<void> {
+    if (await this.#isLoginOfBootQueued()) return;
+    signal.throwIfAborted();
+    await within(Promise.all([this.#logIn(), this.#scan()]), roundLimit, this.#ports.clock, signal);
+  }
 
-/** Linux does not notice a LUN that the array maps after the login. A scan adds disks and removes none. */
-async function scan(wanted: string, ports: Ports, signal: AbortSignal): Promise<void> {
-  const sessions = await sessionsTo(wanted, ports).catch(() => []);
-  const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
-  if (working.length === 0) return;
-  // One call is cheaper, but it may hang at a session whose path is dead.
-  const isOneCall = wanted === anyTarget && working.length === sessions.length;
-  const calls = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
-  await Promise.all(calls.map(which => iscsiadm(['--mode', 'session', ...which, '--rescan'], ports, signal)));
+  /** That unit would find muster's sessions half made and end at once, and what comes after it would run too early. */
+  async #isLoginOfBootQueued(): Promise<boolean> {
+    const states = await this.#ports.systemd.list(loginUnits).catch(() => []);
+    return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
+  }
+
+  async #logIn(): Promise<void> {
+    const wanted = this.#wanted;
+    const automatic = wanted === anyTarget ? [] : await automaticTargets(this.#ports.files).catch(() => []);
+    // A login by name would also use the portals that an administrator has set to manual.
+    const isAsAtBoot = wanted === anyTarget || automatic.some(({ name }) => isSame(name, wanted));
+    const which = isAsAtBoot ? ['--loginall=automatic'] : ['--targetname', wanted, '--login'];
+    this.refusal = refusalIn(await this.#iscsiadm('node', which));
+  }
+
+  /** Linux does not notice a LUN that the array maps after the login. */
+  async #scan(): Promise<void> {
+    const sessions = await sessionsTo(this.#wanted, this.#ports).catch(() => []);
+    const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
+    if (working.length === 0) return;
+    // One call is cheaper, but it may hang at a session whose path is dead.
+    const isOneCall = this.#wanted === anyTarget && working.length === sessions.length;
+    const scopes = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
+    await Promise.all(scopes.map(scope => this.#scanUnlessOnItsWay(scope)));
+  }
+
+  async #scanUnlessOnItsWay(scope: readonly string[]): Promise<void> {
+    const key = scope.join();
+    if (this.#scansOnTheirWay.has(key)) return;
+    this.#scansOnTheirWay.add(key);
+    await this.#iscsiadm('session', [...scope, '--rescan']);
+    this.#scansOnTheirWay.delete(key);
+  }
+
+  #iscsiadm(mode: 'node' | 'session', args: readonly string[]): Promise<CommandResult> {
+    const options = { timeout: callLimit, signal: new AbortController().signal, outside: true };
+    return this.#ports.commands.run(['iscsiadm', '--mode', mode, ...args], options);
+  }
 }
 
 /** iscsiadm(8): ISCSI_ERR_NO_OBJS_FOUND. */

@@ -188,8 +188,8 @@ describe('muster down looks at the cluster first', () => {
 
   const gfs2 = (one: ReturnType<typeof node>): void => {
     const { files } = one.world.host;
-    for (const path of ['/sys/kernel/dlm/spool/id', '/sys/fs/gfs2/lab:spool/id']) files.put(path);
-    files.put('/proc/self/mounts', { text: '/dev/sdb /srv/spool gfs2 rw 0 0\n' });
+    for (const path of ['/sys/kernel/dlm/spool/id', '/sys/fs/gfs2/lab:spool/id']) files.put(path, { text: '8:16' });
+    files.put('/proc/self/mountinfo', { text: '61 1 8:16 / /srv/spool rw - gfs2 /dev/sdb rw\n' });
   };
 
   test.each<[string, NodeOptions]>([

@@ -12,7 +12,7 @@ function nodeWith(texts: Readonly<Record<string, string>>): Files {
   return { ...files, realPath: path => Promise.resolve(path) };
 }
 
-const spool = { '/sys/kernel/dlm/spool/id': '', '/sys/fs/gfs2/lab:spool/id': '' };
+const spool = { '/sys/kernel/dlm/spool/id': '', '/sys/fs/gfs2/lab:spool/id': '254:0\n' };
 const systemd = { '/proc/1/comm': 'systemd\n' };
 
 describe('an abandoned lockspace', () => {
@@ -45,19 +45,19 @@ describe('the users of locks beside the resources', () => {
   });
   const mounted = {
     ...spool,
-    '/proc/self/mounts': '/dev/vda / ext4 rw 0 0\n/dev/dm-0 /srv/my\\040spool gfs2 rw 0 0\n',
+    '/proc/self/mountinfo': '61 1 254:0 / /srv/my\\040spool rw shared:9 - gfs2 /dev/dm-0 rw\n',
   };
   const lvm = {
     '/sys/kernel/dlm/lvm_global/id': '',
     '/sys/kernel/dlm/lvm_shared/id': '',
-    '/proc/self/mounts': '',
+    '/proc/self/mountinfo': '',
     '/dev/shared/a': '',
     '/dev/shared/b': '',
   };
   const lvmlockd = resource('lvmlockd');
   const ocfs2 = {
     [`/sys/kernel/dlm/${'0F'.repeat(16)}/id`]: '',
-    '/proc/self/mounts': '/dev/sdb /srv/o ocfs2 rw 0 0\n',
+    '/proc/self/mountinfo': '61 1 8:16 / /srv/o rw - ocfs2 /dev/sdb rw\n',
   };
 
   it.each<[string, Record<string, string>, Resource[], string[]]>([
@@ -68,6 +68,13 @@ describe('the users of locks beside the resources', () => {
       mounted,
       [resource('Filesystem', { directory: '/srv/other' })],
       ['the mount /srv/my spool'],
+    ],
+    ['it was unmounted lazily', { ...spool, '/proc/self/mountinfo': '' }, [], ['the lockspace spool']],
+    [
+      'a resource assembles a clustered array',
+      { '/sys/kernel/dlm/0b3f7c52-9d1e-4a6b-8c2d-5e7f90a1b2c3/id': '', '/proc/self/mountinfo': '' },
+      [resource('Raid1')],
+      [],
     ],
     ['a resource mounts the OCFS2', ocfs2, [resource('Filesystem', { directory: '/srv/o' })], []],
     ['a resource activates the whole group', lvm, [lvmlockd, resource('LVM-activate', { vgname: 'shared' })], []],
@@ -80,7 +87,7 @@ describe('the users of locks beside the resources', () => {
     ['lvmlockd is no resource', lvm, [], ['the lockspace lvm_global', 'the lockspace lvm_shared']],
     [
       'another program has a lockspace',
-      { '/sys/kernel/dlm/mine/id': '', '/proc/self/mounts': '' },
+      { '/sys/kernel/dlm/mine/id': '', '/proc/self/mountinfo': '' },
       [],
       ['the lockspace mine'],
     ],

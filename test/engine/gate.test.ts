@@ -186,3 +186,18 @@ describe('the targets that the daemons pull in are started early', () => {
     },
   ]);
 });
+
+schedules([
+  {
+    title: 'a job that sbd is ordered after keeps corosync from voting alone',
+    units: [
+      { name: 'sbd.service', after: ['iscsi.service'] },
+      { name: 'iscsi.service', type: 'oneshot', starts: [{ takes: 120_000 }] },
+    ],
+    daemons: {
+      pacemaker: { requires: ['corosync.service', 'sbd.service'], after: ['corosync.service', 'sbd.service'] },
+    },
+    earlier: ({ systemd }) => Promise.resolve(systemd.administrator.start('iscsi.service')),
+    comes: bringsUp('120s'),
+  },
+]);

@@ -185,6 +185,26 @@ describe('start: true at boot', () => {
       comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
     },
     {
+      title: 'does not wait for an optional combination with such a unit either',
+      trigger: 'boot',
+      needs: {
+        lun: event('met 5s'),
+        store: {
+          ...started({ starts: [fails, { takes: 120_000 }] }, { required: false }),
+          spec: name => ({ kind: 'all', settings: { parts: [started().spec(name)] } }),
+        },
+      },
+      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+    },
+    {
+      title: 'does not undo the stop of an administrator',
+      trigger: 'boot',
+      deadline: '30s',
+      needs: { store: started({ starts: [fails, { takes: 120_000 }] }) },
+      happens: { '5s': ({ systemd }) => systemd.administrator.stop('store.service') },
+      comes: [...starts(0, 3), ...onlyPcsd('30s', 'late 124')],
+    },
+    {
       title: 'makes no job while only the stagger is left',
       trigger: 'boot',
       stack: { stagger: 60_000 },

@@ -66,7 +66,7 @@ describe('sbd', () => {
     const files = { '/etc/default/sbd': `SBD_DEVICE=${a};${b};${c}`, ...Object.fromEntries(targets) };
     const { required, text } = await written(pool, { enabled: ['sbd.service', 'iscsi.service'], files });
     expect(required).toMatchObject([{ atLeast: { count: 2 } }]);
-    expect(text).toContain('{ iscsi: iqn.t3, timeout: 5min, required: false }');
+    expect(text).toContain('{ iscsi: any, timeout: 5min, required: false }');
   });
 });
 
@@ -88,10 +88,9 @@ describe('shared disks', () => {
     expect((await written(onLun, { files: targets })).optional).toEqual([]);
   });
 
-  it('waits for each target if it cannot name the disks, but not for one that the cluster serves', async () => {
-    const resources = pool + primitive('vip', 'ocf:heartbeat:IPaddr2', { ip: '10.9.0.2' });
-    const { required, optional } = await written(resources, { enabled: ['iscsi.service'], files: targets });
-    expect([required, optional]).toMatchObject([[], [{ iscsi: 'iqn.t1' }]]);
+  it('waits for no target that the cluster serves itself', async () => {
+    const vips = [1, 2].map(n => primitive(`vip${n}`, 'ocf:heartbeat:IPaddr2', { ip: `10.9.0.${n}` }));
+    expect(await written(pool + vips.join(''), { enabled: ['iscsi.service'], files: targets })).toMatchObject(nothing);
   });
 
   it('takes the bare UUID of an encrypted disk', async () => {

@@ -54,11 +54,21 @@ describe('its action', () => {
     expect(world.commands.calls).toEqual(calls);
   });
 
-  it('does not wait for a dead path', async () => {
-    const { world, act } = setUp('any');
-    world.commands.answer(loginCommand, { takes: 120_000 });
+  it('uses only the automatic portals of a named target that has some', async () => {
+    const { world, act } = setUp(sanTarget);
+    await world.files.remove('/etc/iscsi/nodes');
+    world.files.put(`/var/lib/iscsi/nodes/${sanTarget}/10.9.0.1,3260`, { text: 'node.startup = automatic\n' });
+    world.commands.answer(loginCommand, {});
     await act();
-    expect(world.clock.now()).toBe(5000);
+    expect(world.commands.calls).toEqual([loginCommand.join(' ')]);
+  });
+
+  it('neither waits for a slow iscsiadm nor kills it, and piles up no scans', async () => {
+    const { world, act } = setUp('any', {});
+    for (const command of [loginCommand, scanCommand]) world.commands.answer(command, { takes: 120_000 });
+    await act();
+    await act();
+    expect([world.clock.now(), world.commands.running]).toEqual([10_000, 3]);
   });
 
   it('leaves the first login to a login unit whose job still waits', async () => {

@@ -1,7 +1,7 @@
 /** LVM-activate, and the recipes for disks of a SAN. qemu has no Fibre Channel, so iSCSI paths bear the names of one. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readReport } from '../lab-tier/support/site.ts';
-import { IscsiArray, targetName, type Lun } from '../vm/iscsi-array.ts';
+import { IscsiArray, type Lun } from '../vm/iscsi-array.ts';
 import { VmLab } from '../vm/vm-lab.ts';
 import type { VmNode } from '../vm/vm-node.ts';
 import { example, recipes } from './support/manual.ts';
@@ -80,7 +80,6 @@ it('a volume group on a late array is activated with the file of init, and deact
   await node.boot();
   await node.waitForUnit('open-iscsi.service', 'failed');
   await untilMusterWaitsFor(node, 'iscsi');
-  expect(await node.read(configPath)).toContain(`{ iscsi: "${targetName}", timeout: 5min, required: false }`);
   await array.map([dataLun]);
   await expectStartSoonAfter(node, () => array.exportTarget());
   await untilMounted(node, '/srv/data');

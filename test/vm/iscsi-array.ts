@@ -7,7 +7,7 @@ export interface Lun {
   readonly wwid: string;
 }
 
-export const targetName = 'iqn.2004-01.com.example:san';
+const targetName = 'iqn.2004-01.com.example:san';
 export const portals = ['10.9.0.1', '10.9.1.1'] as const;
 
 /** An iSCSI array with one target, on both storage networks of a lab. Its LUNs keep their data while it is off. */

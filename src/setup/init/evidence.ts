@@ -170,7 +170,7 @@ export interface Part {
 /** What a proposal waits for, in one line. */
 export function thingOf({ fields }: Proposal): string {
   const texts = (of: Value): string[] => (typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)]);
-  return texts(Object.values(fields)[0] ?? '').join(' or ');
+  return 'iscsi' in fields ? 'iSCSI' : texts(Object.values(fields)[0] ?? '').join(' or ');
 }
 
 /** For a guess, which must not keep the node down. */

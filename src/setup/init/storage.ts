@@ -144,15 +144,15 @@ function sanProposals(evidence: Evidence, disks: 'none' | 'named' | 'unnamed'): 
 /** RHEL enables iscsi-starter.service, which starts the login unit. */
 const loginStarters = [...loginUnits, 'iscsi-starter.service'];
 
-/** Always optional, because muster does not know which target holds which disk. */
+/** Any target is enough, and none is required, because muster does not know which one holds which disk. */
 function loginProposals(evidence: Evidence, hasUnnamedDisks: boolean): Proposal[] {
   const isServed = ({ hosts }: IscsiTarget) => hosts.every(host => isOfCluster(`[${host}]`, evidence.provided));
   const targets = evidence.iscsiTargets.filter(target => !isServed(target));
   if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
   const why = 'a login that muster repeats while it waits, with a scan for LUNs';
-  if (!hasUnnamedDisks) return [optional({ name: 'iscsi', fields: { iscsi: 'any' }, why })];
-  // No disk decides here, so each target gets the time that an array needs.
-  return targets.map(({ name }) => ({ name: 'iscsi', fields: { iscsi: name, timeout: '5min', required: false }, why }));
+  // muster goes on logging in while it waits for a named disk. Without one, only this entry gives a late array time.
+  const timeout = hasUnnamedDisks ? '5min' : '15s';
+  return [{ name: 'iscsi', fields: { iscsi: 'any', timeout, required: false }, why }];
 }
 
 export function sbdPart(evidence: Evidence): Part {

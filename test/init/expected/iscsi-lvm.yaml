@@ -19,7 +19,7 @@ prerequisites:
 
   # What the cluster's resources need, without what a resource provides itself.
   # A login that muster repeats while it waits, with a scan for LUNs:
-  iscsi: { iscsi: "iqn.2003-01.org.example:array", timeout: 5min, required: false }
+  iscsi: { iscsi: any, timeout: 5min, required: false }
   # Enabled on this node:
   multipathd: { unit: multipathd.service }
   # The interface of db-ip:
