@@ -21,7 +21,7 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
       blocks: true,
       message: `dlm_controld has ended and left lockspaces in the kernel (${shortList(lockspaces.toSorted())}), so a start of the cluster would reset this node`,
       remedy:
-        'reboot this node; with --force, because it cannot unmount its cluster file systems: systemctl reboot --force',
+        'reboot this node without a shutdown, which would hang at its cluster file systems: systemctl reboot --force --force',
     };
   } catch {
     return undefined;

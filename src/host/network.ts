@@ -45,7 +45,7 @@ export const hostNetwork: Network = {
 };
 
 /** Node never compares an address with the common name, but curl does if the certificate has no other names. */
-function checkAsCurl(tls: typeof import('node:tls')): typeof tls.checkServerIdentity {
+function checkAsCurl(tls: typeof Tls): typeof Tls.checkServerIdentity {
   return (host, certificate) => {
     const isNamed = certificate.subjectaltname === undefined && certificate.subject.CN === host;
     return isNamed ? undefined : tls.checkServerIdentity(host, certificate);

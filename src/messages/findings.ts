@@ -246,7 +246,7 @@ export const findings = {
   'lockspace-abandoned': finding(
     'error',
     'dlm_controld has ended while GFS2 or lvmlockd used it, as it does when corosync ends under it. The kernel keeps those lockspaces. The next start of dlm would find them and reset this node, so `muster up` and `muster release` refuse.',
-    'Reboot this node with `systemctl reboot --force`. An orderly reboot would hang at its cluster file systems.',
+    'Stop what else runs on this node. Then reboot it with `systemctl reboot --force --force`, because a shutdown would hang at its cluster file systems.',
   ),
   'peer-fenced': warning(
     'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',

@@ -219,6 +219,7 @@ describe('iscsi', () => {
     spec: () => ({ kind: 'iscsi', settings: { iscsi: 'any' } }),
     story: [],
     polled: true,
+    unit: undefined,
     options: {},
   };
   /** The times of the logins. The one numbered `works` makes a session. */

@@ -257,8 +257,7 @@ describe('killed at each of its commands', () => {
       expect(names.some(name => name === 'running' || name === 'clean')).toBe(true);
       if (verb === 'running' && 'running' in before) expect(names).toContain('running');
       expect(node.run('running')).toBe(0);
-      const { 'running.earlier': _, ...marks } = node.content();
-      expect(marks).toEqual({ running: 'run-2\n' });
+      expect({ ...node.content(), 'running.earlier': undefined }).toEqual({ running: 'run-2\n' });
     }
   });
 });

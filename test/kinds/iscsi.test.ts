@@ -25,16 +25,17 @@ function setUp(iscsi: string, ...sessions: readonly VirtualSession[]) {
   return { world, act, look: () => world.clock.run(condition.look(signal)) };
 }
 
-it.each<[string, string, VirtualSession[], string, string]>([
-  ['any target is enough', 'any', [{ target: backup }], 'met', `logged in to ${backup}`],
-  ['one path is enough', sanTarget, [{ state: 'FAILED' }, {}], 'met', `logged in to ${sanTarget}`],
-  ['letter case does not matter', sanTarget.toUpperCase(), [{}], 'met', `logged in to ${sanTarget}`],
-  ['another target is not the named one', sanTarget, [{ target: backup }], 'unmet', `not logged in to ${sanTarget}`],
-  ['a login on its way is none', 'any', [{ state: 'FREE' }], 'unmet', 'not logged in to any iSCSI target'],
-  ['a controller is no disk', 'any', [{ hasDisk: false }], 'unmet', `logged in to ${sanTarget}, but it shows no disk`],
-])('%s', async (_, iscsi, sessions, status, reason) => {
+it.each<[string, string, VirtualSession[], string]>([
+  ['any target is enough', 'any', [{ target: backup }], `met: logged in to ${backup}`],
+  ['one path is enough', sanTarget, [{ state: 'FAILED' }, {}], `met: logged in to ${sanTarget}`],
+  ['letter case does not matter', sanTarget.toUpperCase(), [{}], `met: logged in to ${sanTarget}`],
+  ['another target is not the named one', sanTarget, [{ target: backup }], `unmet: not logged in to ${sanTarget}`],
+  ['a login on its way is none', 'any', [{ state: 'FREE' }], 'unmet: not logged in to any iSCSI target'],
+  ['a controller is no disk', 'any', [{ hasDisk: false }], `unmet: logged in to ${sanTarget}, but it shows no disk`],
+])('%s', async (_, iscsi, sessions, expected) => {
   const { world, look } = setUp(iscsi, ...sessions);
-  expect(await look()).toMatchObject({ status, reason });
+  const { status, reason } = await look();
+  expect(`${status}: ${reason}`).toBe(expected);
   expect(world.commands.calls).toEqual([]);
 });
 

@@ -114,7 +114,7 @@ it('with an abandoned lockspace, muster starts nothing and says to reboot, which
     systemctl kill --signal=KILL pacemaker
     systemctl stop pacemaker corosync
     sync -f /`);
-  const reboot = 'systemctl reboot --force';
+  const reboot = 'systemctl reboot --force --force';
   for (const verb of ['status', 'up', 'release']) {
     const { stdout, stderr } = await node.muster([verb]);
     expect((stdout + stderr).replaceAll(/\s+/g, ' '), verb).toContain(reboot);

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
-import { Box, type Bind } from '../lab/box.ts';
+import { Box } from '../lab/box.ts';
 
 /** `ring` is 10.77.0.0/24, and the two storage networks are 10.9.0.0/24 and 10.9.1.0/24. */
 export const networks = ['ring', 'san0', 'san1'] as const;
@@ -29,18 +29,17 @@ export class Outside {
     this.#box = box;
   }
 
-  /** The targets of `binds` are paths as the programs see them, below /run. */
-  static async open(tree: string, binds: readonly Bind[] = []): Promise<Outside> {
-    const inBox = binds.map(({ source, target }) => ({ source, target: `/run/box/outside${target}` }));
-    const box = await Box.open([{ source: tree, target: root }, ...inBox]);
+  static async open(tree: string): Promise<Outside> {
+    const box = await Box.open([{ source: tree, target: root }]);
     const switches = networks.map(
       // Without an address of its own, a bridge takes another one whenever a cable is cut.
       (name, index) =>
         `ip link add ${name} address 02:00:00:00:00:0${index} up type bridge; ip address add ${ownAddresses[name]} dev ${name}`,
     );
     const mounts = [
-      `mount -o remount,bind,ro ${root}`,
-      `mkdir -p /run/box/outside/run; mount --rbind /run/box/outside/run ${root}/run`,
+      // Only /srv stays writable, for the NFS server, which exports nothing from memory.
+      `mount --bind ${root}/srv ${root}/srv; mount -o remount,bind,ro ${root}`,
+      `mount -t tmpfs tmpfs ${root}/run`,
       ...['dev', 'proc', 'sys', 'tmp'].map(folder => `mount --rbind /${folder} ${root}/${folder}`),
     ];
     await box.runChecked(['sh', '-ec', [...mounts, ...switches].join('\n')]).catch(async (error: unknown) => {

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 
-import type { Bind } from '../lab/box.ts';
 import { currentImages } from './images.ts';
 import { networks, Outside } from './outside.ts';
 import { VmNode, type Disk } from './vm-node.ts';
@@ -26,8 +25,8 @@ export class VmLab {
   }
 
   /** `image` is a path in the tree. */
-  static async onImage(tree: string, image: string, count: number, binds: readonly Bind[] = []): Promise<VmLab> {
-    const lab = new VmLab(await Outside.open(tree, binds), count);
+  static async onImage(tree: string, image: string, count: number): Promise<VmLab> {
+    const lab = new VmLab(await Outside.open(tree), count);
     VmLab.open.add(lab);
     const format = image.endsWith('.raw') ? 'raw' : 'qcow2';
     for (const { name, disk } of lab.nodes) {

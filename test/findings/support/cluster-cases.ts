@@ -74,19 +74,6 @@ export const clusterCases: Case[] = [
     found: ['quorum-provider error: corosync.conf … provider'],
   },
   {
-    when: 'the quorum provider is misspelt',
-    files: { '/etc/corosync/corosync.conf': 'quorum {\n  provider: corosync_votquorum\n}\n' },
-    found: ['quorum-provider error: corosync_votquorum … corosync does not start'],
-  },
-  {
-    when: 'two_node is left beside a quorum device',
-    files: {
-      '/etc/corosync/corosync.conf':
-        'quorum {\n  provider: corosync_votequorum\n  two_node: 1\n  device {\n    model: net\n  }\n}\n',
-    },
-    found: ['quorum-device error: both two_node and a quorum device'],
-  },
-  {
     when: 'the ring is that of the sample file',
     file: '',
     files: {

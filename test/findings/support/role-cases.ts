@@ -7,6 +7,19 @@ const quorumDevice =
 
 export const roleCases: Case[] = [
   {
+    when: 'the quorum provider is misspelt',
+    files: { '/etc/corosync/corosync.conf': 'quorum {\n  provider: corosync_votquorum\n}\n' },
+    found: ['quorum-provider error: corosync_votquorum … corosync does not start'],
+  },
+  {
+    when: 'two_node is left beside a quorum device',
+    files: {
+      '/etc/corosync/corosync.conf':
+        'quorum {\n  provider: corosync_votequorum\n  two_node: 1\n  device {\n    model: net\n  }\n}\n',
+    },
+    found: ['quorum-device error: both two_node and a quorum device'],
+  },
+  {
     when: 'nobody would cast the vote of the quorum device',
     file: 'services: [corosync, pacemaker]',
     files: { '/etc/corosync/corosync.conf': quorumDevice },

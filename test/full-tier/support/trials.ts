@@ -34,6 +34,8 @@ const override = (unit: string, lines = ''): string =>
   `cd /etc/systemd/system; mkdir -p ${unit}.service.d; printf '[Service]\\n${lines}\\n' >${unit}.service.d/override.conf; systemctl daemon-reload`;
 const meanwhile = (script: string): string => `systemd-run --unit=meanwhile --expand-environment=no sh -c '${script}'`;
 const reinstall = (name: string): string => `dpkg -i /opt/packages/${name}_*.deb`;
+/** On a busy machine pacemaker has not given up yet. Without a controller it would not stop for the package. */
+const reinstallAfterItsEnd = `while pgrep -x pacemakerd; do sleep 0.3; done; ${reinstall('pacemaker')}`;
 const setting = (line: string): string => `echo ${line} >>/etc/default/pacemaker`;
 
 const start = 'systemctl start corosync pacemaker';
@@ -189,9 +191,9 @@ export const rows: readonly Row[] = [
   // A stand-in, because all nodes of a lab have the same version. The journal knows the unit only of a logger that still runs.
   ['version-refused', write(controld, '#!/bin/sh\n(echo cluster join with leader n2 failed; sleep 2) | logger\nexit 100\n'),
     [['install the version', reinstall('pacemaker')]]],
-  ['subdaemon-missing', `rm ${controld}`, [['reinstall pacemaker', reinstall('pacemaker')]]],
-  ['controller-fails', controllerExits(1), [['fix it', reinstall('pacemaker')]], { shows: /controld/ }],
-  ['pacemaker-fatal', controllerExits(100), [['fix it', reinstall('pacemaker')]], { shows: /controld/ }],
+  ['subdaemon-missing', `rm ${controld}`, [['reinstall pacemaker', reinstallAfterItsEnd]]],
+  ['controller-fails', controllerExits(1), [['fix it', reinstallAfterItsEnd]], { shows: /controld/ }],
+  ['pacemaker-fatal', controllerExits(100), [['fix it', reinstallAfterItsEnd]], { shows: /controld/ }],
   ['corosync-lost', meanwhile(`${untilOnline}; corosync-cfgtool -H --force`), [], lasting],
   ['controller-restarted', meanwhile(`until crm_node -n; do sleep 0.3; done; ${signalDaemon('controld', 'KILL')}`), [], { quick: false, shows: /signal 9/ }],
   ['controller-stuck', meanwhile(`until ${signalDaemon('controld', 'STOP')}; do sleep 0.05; done`), [['kill -CONT PID', signalDaemon('controld', 'CONT')]], { shows: /\d T/ }],
