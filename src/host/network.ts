@@ -178,6 +178,9 @@ function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal):
 function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnswer> {
   return finish => {
     const request = begin().on('response', response => {
+      // The lax parser lets these through, and curl does not.
+      const isGarbled = !response.httpVersion.startsWith('1.') || response.rawHeaders.some(text => text.includes('\0'));
+      if (isGarbled) finish({ reason: 'does not speak HTTP' });
       let body = '';
       const answer = (): void => finish({ status: response.statusCode ?? 0, body });
       if (!wantsBody) answer();

@@ -3,7 +3,7 @@ import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { addUnit, deploy } from '../lab-tier/support/site.ts';
 
-/** The recipes for iSCSI and NFS of docs/prerequisites.md. */
+/** A login unit, and the recipe for NFS of docs/prerequisites.md. */
 const config = `version: 1
 prerequisites:
   portals: { tcp: "127.0.0.1:3260" }
