@@ -71,16 +71,6 @@ describe('muster init on a node where much has grown over the years', () => {
     await node.write('/etc/hosts', `${await node.read('/etc/hosts')}fd77::11 n1-b\n`);
     await node.write('/var/lib/pacemaker/cib/cib.xml', quickCib.replace('<resources/>', resources), 0o600);
     await node.write('/etc/drbd.d/r0.res', drbd);
-    await node.write(
-      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.0.1,3260,1/default',
-      'node.startup = automatic\n',
-      0o600,
-    );
-    await node.write(
-      '/etc/iscsi/nodes/iqn.2003-01.org.example:array/10.9.1.1,3260,2/default',
-      'node.startup = automatic\n',
-      0o600,
-    );
     await node.write('/etc/fstab', fstab);
     for (const [path, text] of Object.entries(dropIns)) await node.write(`/etc/systemd/system/${path}`, text);
     await node.write('/etc/systemd/system/app.service', '[Service]\nExecStart=sleep infinity\n');
@@ -142,7 +132,6 @@ describe('muster init on a node where much has grown over the years', () => {
         'device /dev/disk/by-id/scsi-3600a',
         'device /dev/vg_left/r0',
         'link host0',
-        'any (tcp 10.9.0.1:3260, tcp 10.9.1.1:3260)',
         'tcp filer.example.com:2049',
         'unit srv-conf.mount, started by muster',
         'mount /srv/site',

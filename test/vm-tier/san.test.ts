@@ -136,7 +136,7 @@ it('the recipe for many LUNs waits for the last of 60 maps', async () => {
   });
   await array.start([dataLun, ...others.slice(1)]);
   await node.boot();
-  await node.until(`journalctl --boot --unit muster | grep -q '59 found, 60 needed'`);
+  await node.until(`grep -q '59 found, 60 needed' /run/muster/state.json`);
   await node.sh(`
     modprobe scsi_transport_fc
     mount -t tmpfs tmpfs /sys/class/fc_host
