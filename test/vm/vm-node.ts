@@ -105,10 +105,6 @@ export class VmNode extends SystemdNode {
     return Number.parseFloat(await this.read('/proc/uptime')) * 1_000;
   }
 
-  async bootId(): Promise<string> {
-    return await this.read('/proc/sys/kernel/random/boot_id');
-  }
-
   async waitForUnit(name: string, state = 'active'): Promise<UnitFacts> {
     await this.until(`[ "$(systemctl show --value -p ActiveState ${name})" = ${state} ]`);
     return await this.unit(name);
