@@ -126,7 +126,7 @@ it('LUNs that are mapped after the login are found, without a new session', asyn
   await node.waitForUnit('open-iscsi.service');
   await untilMusterWaitsFor(node, 'mpath');
   const before = await sessions();
-  expect((await node.muster(['check'])).stdout).toContain('but it shows no disk');
+  expect((await node.muster(['check', '--format', 'json'])).stdout).toContain('but it shows no disk');
   await expectStartSoonAfter(node, () => array.map([dataLun]));
   expect(await sessions()).toBe(before);
 });
@@ -181,22 +181,22 @@ it('a failed login unit with start: true is started again at boot, and ends a ru
 });
 
 it('a map is not met while all its paths are dead, or while the array has unmapped its LUN', async () => {
-  const untilCheckSays = (words: string) =>
-    node.sh(`until muster check san-lun | grep -q '${words}'; do sleep 3; done`);
+  const untilMet = () => node.until('muster check san-lun');
+  const untilWithoutPath = () => node.until(`muster check san-lun --format json | grep -q 'has no working path'`);
   await begin('muster', () => node.sh('systemctl disable corosync pacemaker').then(withFile(recipe)));
   await array.start([dataLun]);
   await node.boot();
-  await untilCheckSays('1 of 1 met');
+  await untilMet();
   await node.cut('san0');
   await node.until('multipath -ll | grep -q failed');
   expect(await node.muster(['check', 'san-lun'])).toMatchObject({ exitCode: 0 });
   await node.cut('san1');
-  await untilCheckSays('has no working path');
+  await untilWithoutPath();
   await node.heal('san0', 'san1');
-  await untilCheckSays('1 of 1 met');
+  await untilMet();
   await node.until('! multipath -ll | grep -q failed');
   await array.unmap(dataLun);
-  await untilCheckSays('has no working path');
+  await untilWithoutPath();
   expect(await node.sh('cat /sys/block/sd?/device/state')).toBe('running\nrunning');
 });
 
