@@ -192,7 +192,7 @@ export const rows: readonly Row[] = [
   ['version-refused', write(controld, '#!/bin/sh\n(echo cluster join with leader n2 failed; sleep 2) | logger\nexit 100\n'),
     [['install the version', reinstall('pacemaker')]]],
   ['subdaemon-missing', `rm ${controld}`, [['reinstall pacemaker', reinstallAfterItsEnd]]],
-  ['controller-fails', controllerExits(1), [['fix it', reinstallAfterItsEnd]], { shows: /controld/ }],
+  ['controller-fails', controllerExits(1), [['fix it', reinstall('pacemaker')]], { shows: /controld/ }],
   ['pacemaker-fatal', controllerExits(100), [['fix it', reinstallAfterItsEnd]], { shows: /controld/ }],
   ['corosync-lost', meanwhile(`${untilOnline}; corosync-cfgtool -H --force`), [], lasting],
   ['controller-restarted', meanwhile(`until crm_node -n; do sleep 0.3; done; ${signalDaemon('controld', 'KILL')}`), [], { quick: false, shows: /signal 9/ }],
