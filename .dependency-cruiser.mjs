@@ -16,7 +16,7 @@ const core = [
   'report',
 ];
 /** The core imports none of these. Where a run uses one, `cli` hands it in. */
-const beside = ['findings', 'diagnose', 'pictures', 'setup', 'rehearsal'];
+const beside = ['status', 'findings', 'diagnose', 'pictures', 'setup', 'rehearsal'];
 const entries = ['run-process', 'main', 'executable'];
 const layers = [...core, ...beside, 'cli', ...entries];
 const mayNotImport = (from, to, why) => ({

@@ -3,7 +3,7 @@ import { prerequisiteFindings } from '../findings/findings.ts';
 import { withHint } from '../kinds/condition.ts';
 import { conditionOf, describeSpec } from '../kinds/spec.ts';
 import type { Ports } from '../ports.ts';
-import { renderCheck, type Checked } from '../report/text/status.ts';
+import { renderCheck, type Checked } from '../report/text/check.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
 import { loadOrExplain } from './load.ts';

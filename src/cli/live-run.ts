@@ -7,7 +7,7 @@ import { joinNames, messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { parseSkips, parseState, skipFileName, stateFileName, writeSkips, type RunKey } from '../report/state-file.ts';
-import type { StatusView } from '../report/words/node.ts';
+import type { StatusView } from '../status/view.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
 

@@ -17,7 +17,7 @@ import { dateOf } from '../lib/iso-time.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../report/words/node.ts';
+import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../status/view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
 import { isCalm, type ClusterFacts } from '../services/readiness.ts';

@@ -53,7 +53,7 @@ export async function runCli(argv: readonly string[], given: CliContext, version
     return Infinity;
   });
   if (exitCode <= unknown) return exitCode;
-  const { checkLine } = await import('../report/monitoring.ts');
+  const { checkLine } = await import('../status/health.ts');
   given.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
   return unknown;
 }

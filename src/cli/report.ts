@@ -18,7 +18,7 @@ import {
 } from '../report/history.ts';
 import { renderJunit } from '../report/junit.ts';
 import { startedSomething } from '../report/key-times.ts';
-import { renderPrometheus } from '../report/monitoring.ts';
+import { renderPrometheus } from '../report/prometheus.ts';
 import { renderJson, type Report } from '../report/report.ts';
 import {
   compare,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { crmMonCommand } from '../../src/cluster/crm-mon.ts';
 import type { Report } from '../../src/report/report.ts';
-import type { StatusDocument } from '../../src/report/monitoring.ts';
+import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { corosyncConf } from '../lab/cluster-files.ts';
 import { node, type CliNode, type NodeOptions } from './support/node.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readCrmMon, type CrmView } from '../../src/cluster/crm-mon.ts';
 import { overviewOf } from '../../src/cluster/overview.ts';
-import { renderCluster } from '../../src/report/text/status.ts';
+import { renderCluster } from '../../src/status/cluster-table.ts';
 import { fixture, pacemakers } from '../services/fixtures.ts';
 
 const style = { columns: 80, colour: false, utf8: true };

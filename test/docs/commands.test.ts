@@ -6,7 +6,7 @@ import { createProgram } from '../../src/cli/program.ts';
 import { numberBoots, runsOf } from '../../src/report/history.ts';
 import type { Report } from '../../src/report/report.ts';
 import { renderComparison, renderRuns } from '../../src/report/runs.ts';
-import { renderCluster } from '../../src/report/text/status.ts';
+import { renderCluster } from '../../src/status/cluster-table.ts';
 import { node } from '../cli/support/node.ts';
 import { boot, bootId, held, inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';

@@ -1,6 +1,6 @@
 /** Each obstacle on real nodes, and its remedy up to a resource that runs. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { StatusDocument } from '../../src/report/monitoring.ts';
+import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { corosyncConf, hosts } from '../lab/cluster-files.ts';
 import { contractSuites } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { timelineOf } from '../../src/pictures/timeline.ts';
 import { gateWait, gateWaitOf, type Settled } from '../../src/report/key-times.ts';
-import { renderPrometheus } from '../../src/report/monitoring.ts';
+import { renderPrometheus } from '../../src/report/prometheus.ts';
 import { renderText } from '../../src/report/text/report.ts';
 import { createNarrator } from '../../src/report/words/journal.ts';
 import { gateWords } from '../../src/report/words/run.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
-import { renderPrometheus } from '../../src/report/monitoring.ts';
+import { renderPrometheus } from '../../src/report/prometheus.ts';
 import type { Report } from '../../src/report/report.ts';
 import { readExposition } from './support/exposition.ts';
 import { neverReached } from './support/pictures.ts';

@@ -5,7 +5,7 @@ import { numberBoots, runsOf } from '../../../src/report/history.ts';
 import { renderPlan } from '../../../src/report/plan.ts';
 import { renderRuns } from '../../../src/report/runs.ts';
 import { renderText } from '../../../src/report/text/report.ts';
-import { renderCheck } from '../../../src/report/text/status.ts';
+import { renderCheck } from '../../../src/report/text/check.ts';
 import { config } from '../../findings/support/node.ts';
 import { bootId, inBoot, record } from '../support/boots.ts';
 import { longWait, pictured } from '../support/pictures.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { renderCheck, type Checked } from '../../../src/report/text/status.ts';
+import { renderCheck, type Checked } from '../../../src/report/text/check.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
 

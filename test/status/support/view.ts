@@ -1,6 +1,6 @@
-import type { StatusView } from '../../../src/report/words/node.ts';
-import { goodBoot } from './runs.ts';
-import { reportOf } from './stream.ts';
+import type { StatusView } from '../../../src/status/view.ts';
+import { goodBoot } from '../../report/support/runs.ts';
+import { reportOf } from '../../report/support/stream.ts';
 
 /** The boot that the runs of runs.ts are of. */
 export const { bootId } = reportOf(goodBoot());

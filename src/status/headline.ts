@@ -2,19 +2,37 @@
  * The state of a node in one line, and what to do. The daemons and the boot unit come first, because the last run may
  * be out of date: after a boot that failed on an invalid file, it is the READY of the boot before.
  */
-import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
-import { joinNames, shortList } from '../../lib/words.ts';
-import type { Obstacle } from '../../messages/findings.ts';
-import { typed } from '../../systemd/unit-name.ts';
-import type { Report, ReportedCluster } from '../report.ts';
-import { prefixed, present, type Verdict } from '../text/layout.ts';
-import { attentionOf, endedWell, meaningOf, obstacleWords, outcomeMeaning, verdictOf, withCode } from './outcome.ts';
-import { daemonName } from './stage.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { joinNames, shortList } from '../lib/words.ts';
+import type { Report } from '../report/report.ts';
+import { prefixed, present, type Verdict } from '../report/text/layout.ts';
+import {
+  attentionOf,
+  endedWell,
+  meaningOf,
+  obstacleWords,
+  outcomeMeaning,
+  verdictOf,
+  withCode,
+} from '../report/words/outcome.ts';
+import { daemonName } from '../report/words/stage.ts';
+import { typed } from '../systemd/unit-name.ts';
+import { wordOf, type NodeState } from './node-state.ts';
+import {
+  isUnchecked,
+  needsReboot,
+  notWorking,
+  works,
+  type BootUnit,
+  type LiveDaemon,
+  type SecondLook,
+  type StatusView,
+} from './view.ts';
 
 export interface Headline {
-  /** In capitals what is so now: `READY`, `NO RUN`, `NOT WORKING`. */
-  readonly word: string;
+  readonly state: NodeState;
+  /** Only the last run says so, because muster cannot see the daemons now. */
+  readonly isOutOfDate?: boolean;
   readonly verdict: Verdict;
   /** `on n1`, `in this boot on n1`; empty: here. */
   readonly where: string;
@@ -31,19 +49,20 @@ export interface Headline {
   readonly isImpeded?: boolean;
 }
 
-function headline({ host }: StatusView, word: string, verdict: Verdict, message: string): Headline {
-  return { word, verdict, where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
+function headline({ host }: StatusView, state: NodeState, verdict: Verdict, message: string): Headline {
+  return { state, verdict, where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
 }
 
-const attentionWords = { stranded: 'STRANDED', gap: 'IN BETWEEN', 'no-corosync': 'NO COROSYNC' };
+/** Capitals mean that it is so now. */
+export function firstWordOf({ state, isOutOfDate }: Headline): string {
+  return isOutOfDate ? wordOf(state).toLowerCase() : wordOf(state);
+}
+
+const attentionStates = { stranded: 'stranded', gap: 'in-between', 'no-corosync': 'no-corosync' } as const;
 const outOfDate = '; that was at the end of the last run, and the current state is unknown';
 const keepsTrying = 'muster.service keeps trying by itself until it works';
 const asRoot = 'as root: muster status';
 const invalidFile = 78;
-
-export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {
-  return obstacles.find(({ code }) => code === 'lockspace-abandoned');
-}
 
 /** Of a node on which no run is in progress. */
 export function headlineOf(view: StatusView): Headline {
@@ -52,14 +71,14 @@ export function headlineOf(view: StatusView): Headline {
   // Every other remedy would start the cluster, and so reset the node.
   if (lockspace)
     return {
-      ...headline(view, 'NOT WORKING', 'bad', lockspace.effect),
+      ...headline(view, 'not-working', 'bad', lockspace.effect),
       why: withCode(lockspace),
       remedy: lockspace.remedy,
     };
   const attention = attentionOf(daemons, running !== undefined);
   if (attention) {
     const { is, message, remedy } = attention;
-    return { ...headline(view, attentionWords[is], is === 'gap' ? 'doubtful' : 'bad', message), where: '', remedy };
+    return { ...headline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message), where: '', remedy };
   }
   const head = byLastRun(view);
   if (obstacles.length === 0 || running) return head;
@@ -67,7 +86,7 @@ export function headlineOf(view: StatusView): Headline {
   const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
   return {
     ...head,
-    isImpeded: isImpeded && head.word !== 'NO RUN',
+    isImpeded: isImpeded && head.state !== 'no-run',
     verdict: head.verdict === 'good' ? 'doubtful' : head.verdict,
     message: present(!isImpeded && head.message, effect).join('; '),
     why: present(why, head.verdict !== 'good' && head.why).join('; '),
@@ -91,10 +110,10 @@ function byLastRun(view: StatusView): Headline {
     const remedy = bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
       : 'muster up, which continues from the current state';
-    return { ...headline(view, 'ENDED WITHOUT A REPORT', 'doubtful', message), remedy, isOfRun: true };
+    return { ...headline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
   }
   const why = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
-  const head = headline(view, outcome.toUpperCase(), verdictOf(outcome), meaningOf(outcome, report));
+  const head = headline(view, outcome, verdictOf(outcome), meaningOf(outcome, report));
   const correct = endedWell(report) ? afterGoodRun : afterBadRun;
   return correct(view, report, { ...head, why, remedy: advice, isOfRun: true });
 }
@@ -102,7 +121,7 @@ function byLastRun(view: StatusView): Headline {
 /** A daemon may have failed since, the obstacles of that time may be gone, and something optional may have come. */
 function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, again } = view;
-  if (daemons.length === 0) return { ...head, word: head.word.toLowerCase(), message: head.message + outOfDate };
+  if (daemons.length === 0) return { ...head, isOutOfDate: true, message: head.message + outOfDate };
   // A degraded run has already reported what is missing, and a oneshot may have finished.
   const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
   const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
@@ -116,7 +135,7 @@ function afterGoodRun(view: StatusView, report: Report, head: Headline): Headlin
   if (effect === '' && lacking.length === lacked.length && left.length === again.length) return head;
   const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
   if (missing.length === 0)
-    return { ...headline(view, 'READY', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
+    return { ...headline(view, 'ready', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
   const message = `every required service works; missing: ${joinNames(missing, 5)}`;
   const facts = [...factsOf(left, report), ...lacking.map(unit => `${unit} does not work`)];
   return { ...head, message, why: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
@@ -124,7 +143,7 @@ function afterGoodRun(view: StatusView, report: Report, head: Headline): Headlin
 
 function afterBadRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, again, bootUnit } = view;
-  const working = headline(view, 'WORKING', 'good', 'every service works now');
+  const working = headline(view, 'working', 'good', 'every service works now');
   const isProved = daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
   if (isProved && daemons.length > finished.length) return working;
   if (report.outcome === 'interrupted') return head;
@@ -159,14 +178,14 @@ function toCheck(looks: readonly SecondLook[]): string {
 function withoutRun(view: StatusView, when: string): Headline {
   const { host, bootUnit, file, daemons } = view;
   const unseen = 'only root can see whether there was a run in this boot';
-  if (view.isUnseen && !bootUnit?.failure) return { ...headline(view, 'UNKNOWN', 'doubtful', unseen), remedy: asRoot };
+  if (view.isUnseen && !bootUnit?.failure) return { ...headline(view, 'unknown', 'doubtful', unseen), remedy: asRoot };
   const isIdle = bootUnit?.isEnabled && !bootUnit.failure && !bootUnit.isStarting && bootUnit.active !== 'active';
   const message =
     isIdle && allWork(daemons)
       ? 'muster starts the cluster from the next boot on; every service works now'
       : present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
   const verdict = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
-  return { ...headline(view, 'NO RUN', verdict, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
+  return { ...headline(view, 'no-run', verdict, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
 }
 
 function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
@@ -200,7 +219,7 @@ function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
     if (active === 'active') return group.map(({ unit, detail }) => `${daemonName(unit)}: ${detail}`);
     return `${joinNames(group.map(({ unit }) => daemonName(unit)))} ${group.length === 1 ? 'is' : 'are'} ${active}`;
   });
-  const head = headline(view, isDown ? 'DOWN' : 'NOT WORKING', isDown ? 'doubtful' : 'bad', facts.join('; '));
+  const head = headline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
   return { ...head, why: fall?.why ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
 }
 
@@ -216,105 +235,9 @@ function allWork(daemons: readonly LiveDaemon[]): boolean {
   return daemons.length > 0 && daemons.every(works);
 }
 
-export function notWorking({ daemons, finished }: StatusView): LiveDaemon[] {
-  return daemons.filter(daemon => !works(daemon) && !finished.includes(daemon.unit));
-}
-
 /** systemd's state counts for a service that has no check now, unless the last run checked it and it did not work. */
 function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
   const then = services.find(service => service.unit === unit)?.state;
   const isBelieved = ready === undefined && detail === '' && then !== 'active' && then !== 'failed';
   return active === 'active' && (ready === true || isBelieved);
-}
-
-/** If muster could not check it, for example without root, systemd's state counts. */
-function works({ active, ready }: LiveDaemon): boolean {
-  return active === 'active' && ready !== false;
-}
-
-/** True if it runs, but muster could not ask it, for example without root. */
-export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
-  return ready === undefined && detail !== '';
-}
-
-// What is known of a node when somebody asks how it is.
-
-export interface StatusView {
-  readonly host: string;
-  readonly bootId: string;
-  /** The run in progress, else the last one, of whichever boot; undefined when none is known. */
-  readonly report: Report | undefined;
-  /** Whether there was a run in this boot cannot be read. */
-  readonly isUnseen: boolean;
-  /** When the report was written, on the monotonic clock; undefined when only its copy on disk is left. */
-  readonly writtenAtMs: Milliseconds | undefined;
-  /** Of a run in progress. */
-  readonly running: { readonly pid: number; readonly sinceWritten: Milliseconds } | undefined;
-  /** Undefined when systemd cannot be asked, or when it is a user's. */
-  readonly bootUnit: BootUnit | undefined;
-  readonly file: FileView;
-  /** Whether systemd could be asked; if not, nothing is known of daemons and of the boot unit. */
-  readonly sawSystemd: boolean;
-  readonly daemons: readonly LiveDaemon[];
-  /** Those that end once they have done their work, and have ended well. */
-  readonly finished: readonly string[];
-  /** What the daemons say of the cluster now; undefined when none of them says anything. */
-  readonly cluster: ReportedCluster | undefined;
-  /** The services that the file does not require. */
-  readonly optional: readonly string[];
-  readonly obstacles: readonly Obstacle[];
-  /** Why a service has failed since a run that went well. */
-  readonly fall?: { readonly why: string; readonly remedy: string } | undefined;
-  /** After `pcs cluster disable`. */
-  readonly isDisabled?: boolean;
-  /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */
-  readonly again: readonly SecondLook[];
-}
-
-export interface SecondLook {
-  /** The prerequisite, if it is one. */
-  readonly name?: string;
-  readonly isOver: boolean;
-  /** One sentence with its subject. Empty if the words of the run are still true. */
-  readonly fact: string;
-  readonly hint?: string | undefined;
-}
-
-/** muster.service as systemd has it now. */
-export interface BootUnit {
-  readonly isInstalled: boolean;
-  readonly isEnabled: boolean;
-  /** systemd's ActiveState. */
-  readonly active: string;
-  /** A start of it runs, is queued, or follows by itself. */
-  readonly isStarting: boolean;
-  /** Of one that failed. */
-  readonly failure: BootFailure | undefined;
-}
-
-export interface BootFailure {
-  /** Undefined unless its main process exited with an error. */
-  readonly exitStatus: number | undefined;
-  /** Goes after its name: `failed (exit status 78)`. */
-  readonly how: string;
-  /** On the monotonic clock. */
-  readonly at: Milliseconds;
-}
-
-export type FileView =
-  | { readonly is: 'valid' }
-  | { readonly is: 'missing'; readonly path: string }
-  /** `problem`: how many there are, and the first with its place. */
-  | { readonly is: 'invalid'; readonly problem: string };
-
-/** A daemon as systemd has it now. */
-export interface LiveDaemon {
-  readonly unit: string;
-  /** systemd's ActiveState: `active`, `inactive`, `failed`, ... */
-  readonly active: string;
-  /** systemd's UnitFileState: `enabled`, `disabled`, `masked`, ... */
-  readonly enabled: string;
-  /** Undefined when it could not be checked, or when it is not active. */
-  readonly ready: boolean | undefined;
-  readonly detail: string;
 }

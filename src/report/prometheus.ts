@@ -1,0 +1,93 @@
+/**
+ * Metrics in Prometheus' text exposition format (0.0.4), for the textfile collector of node_exporter. All are gauges in
+ * base units without timestamps. Labels are names of the file and closed sets only, so that their number stays bounded.
+ */
+import type { Milliseconds } from '../lib/duration.ts';
+import { millisecondsOf } from '../lib/iso-time.ts';
+import { between, gateWaitOf, readyAfter } from './key-times.ts';
+import type { Report } from './report.ts';
+import { prefixed, safeLine } from './text/layout.ts';
+import { bySeverity, outcomeMeaning } from './words/outcome.ts';
+import { isUnseen } from './words/stage.ts';
+
+/** The help text of each metric, in the order of the output. */
+const helps = {
+  run_info: 'The last run of muster: its version, and whether it ran at boot or was started by hand.',
+  run_outcome: 'How the run ended: 1 for its outcome, 0 for all others.',
+  run_exit_code: 'Exit status of the run.',
+  run_start_time_seconds: 'When the run began, in seconds since the epoch.',
+  run_end_time_seconds: 'When the run ended, in seconds since the epoch.',
+  run_duration_seconds: 'From the start of the run to its end.',
+  run_required_seconds: 'From the start of the run until all required prerequisites held.',
+  run_gate_seconds: 'From the start of the run until corosync might be started: all held or were given up.',
+  run_ready_seconds: 'From the start of the run until the last service was proved to work.',
+  prerequisite_met: 'Whether the prerequisite was met when the run ended.',
+  prerequisite_wait_seconds:
+    'From the first look at the prerequisite until it was met for good, or until the run stopped waiting.',
+  prerequisite_losses: 'How often the prerequisite was lost again after it had been met.',
+  service_ready: 'Whether the service was proved to work.',
+  service_start_attempts: 'How often the start of the service was requested.',
+  service_start_seconds: 'From the first request of the service until systemd called it active.',
+  service_verify_seconds: 'From when systemd called the service active until it was proved to work.',
+  findings: 'What speaks against the set-up of the node, by severity.',
+  cluster_quorate: 'Whether the cluster was quorate when the run ended.',
+  node_health: 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.',
+  node_state: 'The first word of muster status.',
+  node_obstacle: 'What keeps the running cluster from its work.',
+};
+
+/** A value of null or NaN is not known, and left out. */
+export type Sample = readonly [
+  name: keyof typeof helps,
+  value: number | boolean | null,
+  labels?: Record<string, string>,
+];
+
+export function renderPrometheus(report: Report): string {
+  return exposition(samplesOf(report));
+}
+
+function* samplesOf(report: Report): Iterable<Sample> {
+  const seconds = (duration: Milliseconds | null) => (duration === null ? null : Number((duration / 1000).toFixed(6)));
+  const started = millisecondsOf(report.startedAt);
+  yield ['run_info', 1, { version: report.version, trigger: report.trigger }];
+  for (const outcome of Object.keys(outcomeMeaning)) yield ['run_outcome', outcome === report.outcome, { outcome }];
+  yield ['run_exit_code', report.exitCode];
+  yield ['run_start_time_seconds', started / 1000];
+  yield ['run_end_time_seconds', seconds(started + report.durationMs)];
+  yield ['run_duration_seconds', seconds(report.durationMs)];
+  yield ['run_required_seconds', seconds(gateWaitOf(report)?.requiredAt ?? null)];
+  yield ['run_gate_seconds', seconds(report.gateMs)];
+  yield ['run_ready_seconds', seconds(readyAfter(report))];
+  for (const one of report.prerequisites) {
+    const labels = { name: one.name, kind: one.kind, required: String(one.required) };
+    if (!isUnseen(one)) yield ['prerequisite_met', one.state === 'met', labels];
+    if (one.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(one.waitedMs), labels];
+    yield ['prerequisite_losses', one.lost, labels];
+  }
+  for (const { unit, state, attempts, requestedMs, activeMs, readyMs } of report.services) {
+    yield ['service_ready', state === 'ready', { unit }];
+    yield ['service_start_attempts', attempts.length, { unit }];
+    yield ['service_start_seconds', seconds(between(requestedMs, activeMs)), { unit }];
+    yield ['service_verify_seconds', seconds(between(activeMs, readyMs)), { unit }];
+  }
+  for (const [severity, found] of bySeverity(report.findings)) yield ['findings', found.length, { severity }];
+  yield ['cluster_quorate', report.cluster?.quorate ?? null];
+}
+
+export function exposition(samples: Iterable<Sample>): string {
+  const known = [...samples].filter(([, value]) => value !== null && !Number.isNaN(value));
+  const gauges = Object.entries(helps).map(([name, help]) => {
+    // A duplicate sample would invalidate the whole file.
+    const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [labelSet(labels), value]));
+    const lines = Array.from(own, ([labels, value]) => `muster_${name}${labels} ${Number(value)}\n`);
+    // A HELP without a sample would stand for a metric that is not there.
+    return prefixed(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
+  });
+  return gauges.join('');
+}
+
+function labelSet(labels: Record<string, string> = {}): string {
+  const pairs = Object.entries(labels).map(([name, text]) => `${name}="${safeLine(text).replace(/[\\"]/g, '\\$&')}"`);
+  return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
+}

@@ -1,0 +1,32 @@
+/** What `muster check` prints. */
+import type { Observation } from '../../kinds/condition.ts';
+import { count } from '../../lib/words.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { padEnd, Page, widthOf, type Style } from './layout.ts';
+import { addFindings } from './report.ts';
+
+/** The result of one check of one prerequisite. */
+export interface Checked extends Omit<Observation, 'why'> {
+  readonly name: string;
+  readonly kind: string;
+  readonly text: string;
+  readonly required: boolean;
+}
+
+/** What `muster check` found. Unmet required ones come last, where the eye is; findings add what no check can see. */
+export function renderCheck(checked: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
+  const page = new Page(style);
+  const names = page.widest(checked, 20);
+  const groups = Object.groupBy(checked, one => (one.status === 'met' ? 'good' : one.required ? 'bad' : 'doubtful'));
+  for (const verdict of ['good', 'doubtful', 'bad'] as const)
+    for (const { name, text, required, status, reason, hint } of groups[verdict] ?? []) {
+      const first = `${status.padEnd(7)}  ${padEnd(page.clean(name), names)}  `;
+      page.say(first, `${page.clean(reason || text)}${required ? '' : ' (optional)'}`, status, verdict);
+      if (status !== 'met') page.remedy(' '.repeat(widthOf(first)), hint);
+    }
+  const { good = [], bad } = groups;
+  const unmet = bad && `${count(bad.length, 'required prerequisite')} ${bad.length === 1 ? 'is' : 'are'} not met`;
+  page.add(`${good.length} of ${checked.length} met; ${unmet ?? 'all required prerequisites are met'}`);
+  addFindings(page, findings);
+  return String(page);
+}

@@ -1,0 +1,80 @@
+/** The level and the line of `muster status --check`. */
+import { cut, prefixed, present, safeLine } from '../report/text/layout.ts';
+import { describeAttempt, describeCluster } from '../report/words/outcome.ts';
+import { firstWordOf, headlineOf, type Headline } from './headline.ts';
+import { wordOf, type NodeState } from './node-state.ts';
+import { isUnchecked, notWorking, type StatusView } from './view.ts';
+
+/** The four levels of Nagios plugins. The place of each is its exit status. */
+export const levels = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const;
+export type Level = (typeof levels)[number];
+
+export interface Health {
+  readonly level: Level;
+  readonly state: NodeState;
+  readonly text: string;
+}
+
+export function healthOf(view: StatusView): Health {
+  const { daemons, running, report } = view;
+  if (!view.sawSystemd) return { level: 'UNKNOWN', state: 'unknown', text: 'systemd does not answer' };
+
+  const unchecked = daemons.find(isUnchecked);
+  if (unchecked && !isRequiredServiceDown(view) && !running)
+    return { level: 'UNKNOWN', state: 'unknown', text: `the state of ${unchecked.unit} ${unchecked.detail}` };
+
+  if (running && report) {
+    // A node may start for one deadline before anybody has to get up.
+    const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
+    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeAttempt(report.attempt))}`;
+    return { level, state: 'in-progress', text };
+  }
+
+  const head = headlineOf(view);
+  const level = levelOf(view, head);
+  return { level, state: head.state, text: describe(view, head, level) };
+}
+
+const healthyStates: ReadonlySet<NodeState> = new Set<NodeState>(['ready', 'working', 'no-run']);
+
+function levelOf(view: StatusView, head: Headline): Level {
+  const { obstacles, file } = view;
+  if (isRequiredServiceDown(view) || head.state === 'failed') return 'CRITICAL';
+  if (obstacles.some(({ blocks }) => blocks)) return 'CRITICAL';
+
+  if (!healthyStates.has(head.state) || head.isOutOfDate || head.verdict === 'bad') return 'WARNING';
+  if (file.is === 'invalid' || obstacles.length > 0) return 'WARNING';
+  if (notWorking(view).length > 0 || stillMissing(view).length > 0) return 'WARNING';
+  return 'OK';
+}
+
+function isRequiredServiceDown(view: StatusView): boolean {
+  return notWorking(view).some(({ unit }) => !view.optional.includes(unit));
+}
+
+/** The prerequisites that the last run went without, and that have not come since. */
+function stillMissing({ again }: StatusView): string[] {
+  return again.filter(({ isOver }) => !isOver).flatMap(({ name }) => name ?? []);
+}
+
+function describe(view: StatusView, head: Headline, level: Level): string {
+  const { file, cluster } = view;
+  const word = firstWordOf(head);
+  // After a run that failed, the message only explains the outcome.
+  const summary = level === 'CRITICAL' && head.isOfRun && head.why ? head.why : head.message;
+  const down = notWorking(view).map(({ unit }) => unit);
+  const parts = present(
+    head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,
+    head.state === 'working' && prefixed('missing: ', stillMissing(view).join(', ')),
+    head.state === 'no-run' && prefixed('not working: ', down.join(', ')),
+    file.is === 'invalid' && `the file has ${file.problem}`,
+    level === 'OK' && describeCluster(cluster),
+  );
+  return parts.join('; ');
+}
+
+/** NRPE cuts its answer at 1024 bytes, and Nagios takes what follows a `|` for performance data. */
+export function checkLine({ level, text }: Omit<Health, 'state'>): string {
+  const line = `MUSTER ${level} - ${text}`;
+  return `${cut(safeLine(line).replaceAll('|', '/'), 240, { utf8: false })}\n`;
+}
