@@ -8,6 +8,7 @@ const core = [
   'messages',
   '(ports|systemd)',
   'cluster',
+  'reboot',
   'kinds',
   'config',
   'services',

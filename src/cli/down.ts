@@ -3,6 +3,7 @@ import type { Services } from '../boot/behind-the-gate.ts';
 import { keepClusterDown } from '../boot/parking.ts';
 import { bootUnit } from '../boot/units.ts';
 import { pcsd } from '../cluster/units.ts';
+import { readLastValid } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
@@ -10,10 +11,13 @@ import { Stop, Stopped } from '../engine/context.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
+import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { renderNextBoot } from '../report/text/next-boot.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import type { UnitState } from '../systemd/systemd.ts';
 import { complain, type Call } from './context.ts';
 import { load } from './load.ts';
+import { askNextBoot } from './next-boot.ts';
 import { endBootRun, takeLock } from './take-lock.ts';
 
 /** The services of a usual cluster node. Services that do not exist count as down. */
@@ -26,6 +30,7 @@ interface Result {
   readonly objections: readonly Objection[];
   /** Undefined if the stop was refused, or in a dry run. */
   readonly services?: readonly StoppedService[];
+  readonly nextBoot?: NextBoot | undefined;
 }
 
 /**
@@ -39,12 +44,17 @@ export async function down(call: DownCall): Promise<number> {
   const toStop = await servicesToStop(call);
   const lock = dryRun ? undefined : await takeLock(call, 'down');
   try {
-    const { exitCode, objections, services } = await call.withPorts(async ports => {
+    const {
+      exitCode,
+      objections,
+      services,
+      nextBoot = null,
+    } = await call.withPorts(async ports => {
       await call.expectSystemd(ports);
       return stopNode(call, toStop, ports, stopSignal(call));
     });
     const isStopped = services?.every(({ result }) => result === 'stopped' || result === 'was down') ?? false;
-    call.print({ schema: 'muster.down/1', dryRun, down: isStopped, objections, services: services ?? [] });
+    call.print({ schema: 'muster.down/1', dryRun, down: isStopped, objections, services: services ?? [], nextBoot });
     return exitCode;
   } catch (error) {
     return endInterrupted(call, error, 'muster down');
@@ -71,6 +81,8 @@ async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: 
   const stuck = (await Promise.all(states.map(state => whyStuck(state, ports)))).find(each => each !== undefined);
   const up = states.filter(state => !isDown(state)).map(({ name }) => name);
   const isAllDown = up.length === 0 && !stuck;
+  // This may take seconds, so it comes before the objections, which must be fresh.
+  const nextBoot = isAllDown ? undefined : await lookAtNextBoot(call, ports, signal);
   const objections = isAllDown || user ? [] : await objectionsToStop(ports, signal);
   // --force overrides all objections. A list of dangers to accept one by one would be copied from the last time.
   if (objections.length > 0 && !force) {
@@ -78,9 +90,10 @@ async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: 
     const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
     tellObjections(call, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
     // Not 2, because the command line was right.
-    return { exitCode: 1, objections };
+    return { exitCode: 1, objections, nextBoot };
   }
   if (objections.length > 0) tellObjections(call, labelled('harm-overridden'), objections);
+  if (nextBoot) warnOfNextBoot(call, nextBoot);
   // This also ends a run that systemd is about to start again, because it would start what is stopped here.
   if (!dryRun && (await endBootRun(ports))) call.notice('boot-run-ended');
   // Nor may the fallback start the cluster, if muster.service could not run.
@@ -91,12 +104,25 @@ async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: 
   }
   if (dryRun && !stuck) {
     call.say(`muster down would stop ${up.toReversed().join(', then ')}`);
-    return { exitCode: 0, objections };
+    return { exitCode: 0, objections, nextBoot };
   }
   const services = dryRun && stuck ? [stuck] : await stopServices(call, units, ports, signal);
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) call.error('stop-failed', failed);
-  return { exitCode: failed ? 1 : 0, objections, services };
+  return { exitCode: failed ? 1 : 0, objections, services, nextBoot };
+}
+
+async function lookAtNextBoot(call: Call, ports: Ports, signal: AbortSignal): Promise<NextBoot | undefined> {
+  const config = (await load(call)).config ?? (call.usesBootFile ? await readLastValid(ports.files) : undefined);
+  return config && askNextBoot(call, config, { ports, signal, isThorough: false });
+}
+
+/** A stop is often the first step of a reboot. It still goes on, because it may be urgent. */
+function warnOfNextBoot(call: Call, nextBoot: NextBoot): void {
+  if (nextBoot.outcome === 'disabled') call.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
+  if (!isAlarming(nextBoot)) return;
+  call.notice('would-not-return');
+  call.console.err(renderNextBoot(nextBoot, call.styleOn(call.console.errIsTerminal)));
 }
 
 /** Returns a service that may still have processes. Nothing under it may be stopped then. */

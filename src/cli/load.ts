@@ -44,6 +44,8 @@ function refuse(call: Call, { diagnostics = [], sources }: LoadResult): never {
 
 export interface FileToRun {
   readonly config: Config;
+  /** The files as they were read, even if they are invalid. */
+  readonly sources: readonly SourceText[];
   /** Becomes the last valid file; undefined if the boot does not use this file, or if it was kept before. */
   readonly toKeep?: readonly SourceText[] | undefined;
   readonly finding?: Finding;
@@ -53,7 +55,8 @@ export interface FileToRun {
 export async function loadToRun(call: Call): Promise<FileToRun> {
   const { system, usesBootFile } = call;
   const loaded = await load(call);
-  if (loaded.config) return { config: loaded.config, toKeep: usesBootFile ? loaded.sources : undefined };
+  const { sources } = loaded;
+  if (loaded.config) return { config: loaded.config, sources, toKeep: usesBootFile ? sources : undefined };
   const config = usesBootFile && call.atBoot && (await call.within(diskLimit, readLastValid(call.host.files)));
   if (!config || config === timedOut) return refuse(call, loaded);
   const problems = summarise(loaded.diagnostics);
@@ -66,7 +69,7 @@ export async function loadToRun(call: Call): Promise<FileToRun> {
     message: `this boot uses the last valid file (${lastValidPath}), because the current one has ${problems}`,
     remedy: 'correct it, because each boot uses the old file until then; to see all problems: muster check',
   };
-  return { config, finding };
+  return { config, sources, finding };
 }
 
 /** The rejoin guard of this node; a user's own systemd manager has none. */

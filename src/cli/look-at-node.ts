@@ -2,6 +2,7 @@
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
+import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { surroundings } from '../config/load-config.ts';
@@ -16,6 +17,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../status/view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
@@ -25,6 +27,7 @@ import { isUp } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/why.ts';
 import type { Call } from './context.ts';
 import { guardOf } from './load.ts';
+import { askNextBoot } from './next-boot.ts';
 
 // The daemons and the boot unit as they are at this moment.
 
@@ -71,6 +74,17 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
     cluster,
     obstacles: lockspace ? [lockspace] : [...obstacles, ...fallback],
   };
+}
+
+/** Undefined unless the cluster runs on this node, because the rest of the status then says why it is down. */
+export async function lookAtNextBoot(
+  config: Config,
+  { call, ports, signal }: Looking,
+  known?: NextBoot,
+): Promise<NextBoot | undefined> {
+  const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
+  if (last === undefined || !call.isPrivileged || !isUp((await ports.systemd.list([last]))[0])) return undefined;
+  return known ?? askNextBoot(call, config, { ports, signal, isThorough: false });
 }
 
 /** The unit fails when it has stepped in, and starts again with each start of muster.service. */

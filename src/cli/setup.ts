@@ -1,5 +1,4 @@
 /** The verbs that set a node up: init, install, uninstall and schema. */
-import { isClusterDisabled } from '../boot/enabled.ts';
 import type { Config } from '../config/config.ts';
 import { keepValid, readLastValid, surroundings } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
@@ -9,6 +8,8 @@ import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
+import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { renderNextBoot } from '../report/text/next-boot.ts';
 import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
@@ -20,18 +21,21 @@ import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
 import { misplaced, type Call } from './context.ts';
 import { diskLimit, load, loadOrExplain } from './load.ts';
+import { askNextBoot } from './next-boot.ts';
 import { tryLock } from './take-lock.ts';
 
 /** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
-export async function init(call: Call<{ force?: boolean; stdout?: boolean }>): Promise<number> {
-  const { stdout, force, format } = call.options;
+export async function init(
+  call: Call<{ force?: boolean; stdout?: boolean; requireStorage?: boolean }>,
+): Promise<number> {
+  const { stdout, force, format, requireStorage = false } = call.options;
   const file = call.givenFile ?? configPath;
   if (!stdout && !call.givenFile) expectRoot(call, `muster init writes ${file}`, 'muster init --stdout');
   if (!stdout && !force && (await isEdited(call, file))) throw new ToldError('file-exists', { file });
   return call.interruptible(signal =>
     call.withPortsToLook(async ports => {
       const layout = await layoutOf(ports.files, call.system.program());
-      const { text, taken } = propose(await gather(ports, signal), layout.schema);
+      const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
       const sources = [{ file, text }];
       const { diagnostics } = readConfig(sources);
       if (diagnostics) throw new ToldError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
@@ -40,8 +44,9 @@ export async function init(call: Call<{ force?: boolean; stdout?: boolean }>): P
       call.print({ schema: 'muster.init/1', file, taken, text });
       if (!stdout) {
         await ports.files.write(file, text, 0o644).catch(throwInWords);
-        call.say(`wrote ${file}; add what only you know, such as your storage, then run: muster plan`);
+        call.say(`wrote ${file}; add what only you know, then run: muster plan`);
       } else if (format === 'text') call.console.out(text);
+      choice.forEach(call.say);
       return 0;
     }),
   );
@@ -61,20 +66,28 @@ type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean; refresh?: boolean
 export function install(call: InstallCall): Promise<number> {
   if (call.options.migrate) return migrateOffline(call);
   if (call.options.refresh) return call.withPortsToLook(ports => refresh(call, ports).then(() => 0, throwInWords));
-  return changeInstallation(call, 'install', async installing => {
+  return changeInstallation(call, 'install', async (installing, ports) => {
     const config = await configToInstall(call);
     await putInPlace(config, installing);
-    if (call.options.dryRun) return 0;
+    if (call.options.dryRun) return { exitCode: 0 };
     await keepFile(call);
-    if (!call.options.quiet && !(await isClusterDisabled(config, installing)))
-      call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
-    return 0;
+    const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
+    if (nextBoot) tellNextBoot(call, nextBoot);
+    // An image is built without its storage, so the answer does not change the exit status.
+    return { exitCode: 0, nextBoot };
   });
+}
+
+function tellNextBoot(call: Call, nextBoot: NextBoot): void {
+  if (call.options.quiet && !isAlarming(nextBoot)) return;
+  if (nextBoot.outcome === 'starts' || nextBoot.outcome === 'unknown')
+    call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
+  call.console.err(renderNextBoot(nextBoot, call.styleOn(call.console.errIsTerminal)));
 }
 
 /** Restores the autostart from before muster. Starts and stops nothing. */
 export function uninstall(call: InstallCall): Promise<number> {
-  return changeInstallation(call, 'uninstall', async installing => ((await putBack(installing)) ? 0 : 1));
+  return changeInstallation(call, 'uninstall', async installing => ({ exitCode: (await putBack(installing)) ? 0 : 1 }));
 }
 
 /** Writes the drop-ins that follow from the file which the next boot would use. Throws InstallError. */
@@ -123,7 +136,12 @@ async function keepFile(call: Call): Promise<void> {
   if (config) await keepValid(sources, call.host.files).catch(() => undefined);
 }
 
-type Change = (installing: InstallContext) => Promise<number>;
+interface Changed {
+  readonly exitCode: number;
+  readonly nextBoot?: NextBoot | undefined;
+}
+
+type Change = (installing: InstallContext, ports: Ports) => Promise<Changed>;
 
 /** Checks permissions, takes the lock and reports errors for both install and uninstall. */
 async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstall', change: Change): Promise<number> {
@@ -138,15 +156,16 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
     steps.push(line);
     if (format === 'text' && !quiet) call.console.out(`${line}\n`);
   };
+  let changed: Changed | undefined;
   try {
-    const changing = call.withPorts(ports => change(installContext(call, ports, say, dryRun)));
-    const exitCode = await changing.catch(throwInWords);
+    const changing = call.withPorts(ports => change(installContext(call, ports, say, dryRun), ports));
+    changed = await changing.catch(throwInWords);
     if (dryRun) call.console.err('dry run: nothing was changed\n');
-    return exitCode;
+    return changed.exitCode;
   } finally {
     lock?.release();
     // Print this even after a failure, because the listed steps have been done.
-    call.print({ schema: `muster.${verb}/1`, dryRun, steps });
+    call.print({ schema: `muster.${verb}/1`, dryRun, steps, nextBoot: changed?.nextBoot });
   }
 }
 

@@ -7,6 +7,7 @@ import { summarise } from '../config/diagnostic.ts';
 import { defaultFile, readLastValid, type LoadResult } from '../config/load-config.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
 import { openScreen } from '../report/live/live.ts';
 import { checkLine, healthOf, levels } from '../status/health.ts';
@@ -19,7 +20,7 @@ import { whyNotLoaded } from '../systemd/why.ts';
 import { Call, misplaced, withConsole } from './context.ts';
 import { readLiveRun, statePath } from './live-run.ts';
 import { load } from './load.ts';
-import { lookAgain, lookAtFall, lookAtUnits, readFallbackNote } from './look-at-node.ts';
+import { lookAgain, lookAtFall, lookAtNextBoot, lookAtUnits, readFallbackNote } from './look-at-node.ts';
 
 /** How long a daemon may take to answer. A person waits at a console, but a busy node must not wake anybody. */
 const patienceOfPeople: Milliseconds = 2000;
@@ -48,8 +49,8 @@ export async function status(call: Call<{ cluster?: boolean; watch?: boolean; ch
   return watch && exitCode === exitCodeOf('interrupted', 'SIGINT') ? 0 : exitCode;
 }
 
-/** Looks once, and reports on stderr what it cannot see. */
-async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds): Promise<StatusView> {
+/** Looks once, and reports on stderr what it cannot see. `known` is a recent answer about the next boot. */
+async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds, known?: NextBoot): Promise<StatusView> {
   const { host, bootId } = call.system.identity();
   const [run, loaded] = await Promise.all([readRun(call), load(call)]);
   const config = loaded.config ?? (call.usesBootFile ? await readLastValid(call.host.files) : undefined);
@@ -57,13 +58,14 @@ async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds): 
   const ended = call.isPrivileged && run.report?.bootId === bootId && run.report.outcome ? run.report : undefined;
   const asking = call.withPortsToLook(async ports => {
     const looking = { call, ports, signal, patience };
-    const [units, again] = await Promise.all([
+    const [units, again, nextBoot] = await Promise.all([
       lookAtUnits(config, looking),
       ended && config ? lookAgain(ended, config, looking) : [],
+      config && !run.running ? lookAtNextBoot(config, looking, known) : undefined,
     ]);
     const fall = ended && (await lookAtFall(ended, units.daemons, looking));
     const disabled = config && call.usesBootFile && (await isClusterDisabled(config, ports));
-    return { ...units, again, fall, isDisabled: disabled === true, sawSystemd: true };
+    return { ...units, again, fall, nextBoot, isDisabled: disabled === true, sawSystemd: true };
   });
   const live = await asking.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
@@ -94,6 +96,8 @@ async function fileViewOf(call: Call, { diagnostics }: LoadResult): Promise<File
 const every: Milliseconds = 2000;
 /** The shortest time between two looks, because each one also asks the services. */
 const least: Milliseconds = 500;
+/** The answer about the next boot checks every required prerequisite, which is too much for each look. */
+const forecastLasts: Milliseconds = 60_000;
 
 /**
  * Shows the status whenever a run has written its state, and every two seconds. A terminal is redrawn in place.
@@ -105,11 +109,14 @@ async function watchStatus(call: Call, signal: AbortSignal): Promise<number> {
   const show = await createShow(call);
   let changed = new AbortController();
   files.watch(statePath(call), () => changed.abort(new Error('the state has changed')), signal);
+  let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBoot | undefined } | undefined;
   while (call.console.outIsOpen()) {
     changed = new AbortController();
     let notices = '';
     const noting = new Call(withConsole(call, { err: text => (notices += text) }), call.options);
-    const view = await lookAt(noting, signal, patienceOfPeople);
+    const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
+    const view = await lookAt(noting, signal, patienceOfPeople, known);
+    if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
     signal.throwIfAborted();
     show(view, notices);
     await clock.sleep(least, signal);

@@ -1,9 +1,8 @@
 /** `muster up`: gives a run its lock, its file, its orders and its outputs. */
-import { oneLine, summarise } from '../config/diagnostic.ts';
+import { summarise } from '../config/diagnostic.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { keepValid } from '../config/load-config.ts';
 import { noneKnown, planRun } from '../config/plan.ts';
-import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Orders } from '../engine/context.ts';
@@ -14,9 +13,9 @@ import { apply, initialState } from '../engine/state.ts';
 import { unitTimeouts } from '../findings/delays.ts';
 import { findings } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
-import { oneAtATime, timedOut } from '../lib/async.ts';
+import { timedOut } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { count, joinNames } from '../lib/words.ts';
+import { joinNames } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { addRun } from '../report/history.ts';
@@ -28,6 +27,7 @@ import { toReport } from '../report/to-report.ts';
 import { endIfDisabled, giveLastSign, signsOfLife } from './boot-run.ts';
 import { Call, complain, misplaced, withConsole } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
+import { FileFollower } from './follow-file.ts';
 import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
 import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
 import { startProgress } from './progress.ts';
@@ -114,6 +114,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const fold: EventSink = event => (state = apply(state, event));
   const sinks = [fold, progress.sink, status?.sink, stateFile?.sink, holdHalfWay(call, config)];
   const over = new AbortController();
+  const follower = new FileFollower(call, file.sources);
   const result = await run({
     config,
     ports,
@@ -126,7 +127,8 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     recover: options.recover === true,
     without: { names: [...new Set(options.without)], by: whoAsks(call) },
     onBegin: (stop, orders) => {
-      system.stopOnSignals(stop, onHangup(call, orders));
+      system.stopOnSignals(stop, onHangup(call, orders, follower));
+      if (call.atBoot && !dryRun) follower.follow(orders, over.signal);
       if (!dryRun) followSkips(call, orders, { pid, startedAt: state.run?.startedAt ?? '' }, over.signal);
     },
     findings: async known => {
@@ -145,7 +147,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   // An administrator at the console of a node that did not start cannot see the journal.
   if (call.atBoot && needsSomebody.has(outcome))
     await system.tellConsole(`muster: ${outcome}: ${reason}; to do: ${advice}`);
-  if (!dryRun) await keep(call, report, file);
+  if (!dryRun) await keep(call, report, call.usesBootFile ? (follower.taken ?? file.toKeep) : undefined);
   if (!dryRun && outcome !== 'interrupted' && !lostSystemd) await refreshAfterRun(call, ports);
   // If a run by hand has started the cluster and failed, muster.service must not try again: an administrator decides.
   const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
@@ -156,7 +158,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
 }
 
 /** Keeps the report, and the file for a boot that finds a mistake in the current one. A full disk is reported once. */
-async function keep(call: Call, report: Report, { toKeep }: FileToRun): Promise<void> {
+async function keep(call: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = call.within(diskLimit, addRun(call.history, report));
   const keeping = toKeep && call.system.userId === 0 && keepValid(toKeep, call.host.files).catch(() => undefined);
   const [added] = await Promise.all([adding, keeping && call.within(diskLimit, keeping)]);
@@ -190,19 +192,11 @@ function lastStopBy(state: EarlierRun, { host }: Call): Milliseconds {
 }
 
 /**
- * A unit has no terminal to lose, so at boot SIGHUP reads the file again. If it is invalid, muster shows all problems
- * and keeps the current settings. The trigger decides and not the terminal, so a command means the same under `nohup`.
+ * A unit has no terminal to lose, so at boot SIGHUP reads the file again. The trigger decides and not the terminal,
+ * so a command means the same under `nohup`.
  */
-function onHangup(call: UpCall, orders: Orders): (() => void) | undefined {
+function onHangup(call: UpCall, orders: Orders, follower: FileFollower): (() => void) | undefined {
+  if (call.atBoot) return follower.rereader(orders);
   // By hand, SIGHUP means that the terminal was closed. Services stopped by --recover still have to start again.
-  if (!call.atBoot) return call.options.recover ? () => undefined : undefined;
-  return oneAtATime(async () => {
-    const { config, diagnostics, sources } = await load(call);
-    if (config) orders.give({ is: 'reload', config });
-    else {
-      complain(call, printDiagnostics(diagnostics, sources));
-      const problems = diagnostics.map(oneLine);
-      orders.give({ is: 'keep', reason: `it has ${count(problems.length, 'problem')}`, problems });
-    }
-  });
+  return call.options.recover ? () => undefined : undefined;
 }

@@ -201,6 +201,7 @@ export const verbs = [
     options: [
       option('--stdout', 'print the file instead of writing it'),
       option('--force', 'replace the file even if it was edited'),
+      option('--require-storage', 'keep this node down until the storage of its resources is there'),
     ],
     examples: { 'muster init --stdout': 'see what it would write', 'muster init': '' },
   },

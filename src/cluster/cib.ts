@@ -12,11 +12,15 @@ export interface Resource {
   readonly parameters: ReadonlyMap<string, string>;
   /** It may run on several nodes at once. */
   readonly isCloned: boolean;
+  /** Somebody has stopped it on purpose: itself, its group or its clone, or a resource before it in its group. */
+  readonly isDisabled: boolean;
 }
 
 export interface Cib {
   readonly options: ReadonlyMap<string, string>;
   readonly resources: readonly Resource[];
+  /** For each resource, those that start directly after it, by a group or an order constraint. */
+  readonly startsBefore: ReadonlyMap<string, readonly string[]>;
   /** The names of the members that the cluster has seen, without remote nodes. */
   readonly nodes: readonly string[];
 }
@@ -35,17 +39,27 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
   const inClones = named(all, 'clone', 'master', 'bundle').flatMap(within);
   const cloned = new Set(inClones.map(each => each.get('id')));
+  const isOffByDefault = isStopped(named(all, 'rsc_defaults')[0]) ?? false;
+  const tops = named(all, 'resources').flatMap(({ children }) => children);
+  const disabled = new Set(tops.flatMap(top => disabledIn(top, isOffByDefault)));
   const primitives = named(all, 'primitive').map(own => {
     // A template provides the settings that a resource leaves out.
     const template = templates.get(own.get('template')) ?? own;
     const get = (name: string) => own.get(name) || template.get(name);
     const agent = ['class', 'provider', 'type'].map(get).filter(Boolean).join(':');
     const parameters = pairs(named([...template.children, ...own.children], 'instance_attributes'));
-    return { id: get('id'), agent, parameters, isCloned: cloned.has(own.get('id')) };
+    return {
+      id: get('id'),
+      agent,
+      parameters,
+      isCloned: cloned.has(own.get('id')),
+      isDisabled: disabled.has(own.get('id')),
+    };
   });
   return {
     options: pairs(named(all, 'cluster_property_set').toSorted(byWeight)),
     resources: [...primitives, ...named(all, 'bundle').flatMap(containersOf)],
+    startsBefore: startOrderOf(all),
     nodes: named(all, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
   };
 }
@@ -60,7 +74,57 @@ function byWeight(one: Element, other: Element): number {
 /** Pacemaker runs the containers of a bundle with the agent of their engine. */
 function containersOf(bundle: Element): Resource[] {
   const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
-  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true }));
+  const isDisabled = isStopped(bundle) ?? false;
+  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true, isDisabled }));
+}
+
+const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
+
+/** Undefined if it has no `target-role` of its own. */
+function isStopped(element: Element | undefined): boolean | undefined {
+  const role = pairs(named(element?.children ?? [], 'meta_attributes')).get('target-role');
+  return role ? role.toLowerCase() === 'stopped' : undefined;
+}
+
+/** The ids of the disabled primitives in a resource. `isInherited`: what it is part of is disabled. */
+function disabledIn(resource: Element, isInherited: boolean): string[] {
+  const isOff = isStopped(resource) ?? isInherited;
+  if (resource.name === 'primitive') return isOff ? [resource.get('id')] : [];
+  const members = named(resource.children, ...resourceElements);
+  const first = members.findIndex(member => disabledIn(member, isOff).length > 0);
+  if (first < 0) return [];
+  // The members of a group that follow a stopped one cannot run either.
+  return resource.name === 'group'
+    ? members.slice(first).flatMap(primitivesIn)
+    : members.flatMap(member => disabledIn(member, isOff));
+}
+
+function primitivesIn(resource: Element): string[] {
+  return named(within(resource), 'primitive').map(each => each.get('id'));
+}
+
+function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
+  const byId = new Map(named(all, ...resourceElements).map(each => [each.get('id'), primitivesIn(each)]));
+  const order = new Map<string, string[]>();
+  const add = (first: string, then: string) => {
+    // A group has its own order, so its last member stands for it as the first, and its first member as the follower.
+    const [from, to] = [byId.get(first)?.at(-1), byId.get(then)?.[0]];
+    if (from !== undefined && to !== undefined) order.set(from, [...(order.get(from) ?? []), to]);
+  };
+  const addInTurn = (ids: readonly string[]) => ids.slice(1).forEach((id, place) => add(ids[place] ?? '', id));
+
+  for (const group of named(all, 'group')) addInTurn(primitivesIn(group));
+  for (const constraint of named(all, 'rsc_order')) {
+    add(constraint.get('first'), constraint.get('then'));
+    let earlier: readonly string[] = [];
+    for (const set of named(constraint.children, 'resource_set')) {
+      const ids = set.children.map(reference => reference.get('id'));
+      if (pacemakerFlag(set.get('sequential')) !== false) addInTurn(ids);
+      for (const first of earlier) for (const then of ids) add(first, then);
+      earlier = ids;
+    }
+  }
+  return order;
 }
 
 function pairs(sets: readonly Element[]): Map<string, string> {
@@ -118,4 +182,14 @@ export function pacemakerTime(text: string): Milliseconds | undefined {
 export function pacemakerFlag(text: string): boolean | undefined {
   if (/^(true|on|yes|y|1)$/i.test(text)) return true;
   return /^(false|off|no|n|0)$/i.test(text) ? false : undefined;
+}
+
+/** After this time, quorate nodes fence every node that they have not seen. */
+export function deadTimeOf(cib: Cib | undefined): Milliseconds {
+  return pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 20_000;
+}
+
+/** The second name is that of Pacemaker 3.0.2. */
+export function isFencingOn({ options }: Cib): boolean {
+  return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
 }

@@ -3,6 +3,8 @@ import type { Files } from '../ports.ts';
 
 /** The first is that of Debian and Ubuntu, and the second that of all others. */
 export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
+/** RHEL enables iscsi-starter.service, which starts the login unit. */
+export const loginStarters = [...loginUnits, 'iscsi-starter.service'];
 
 export interface IscsiSession {
   /** As `iscsiadm --sid` takes it. */
@@ -44,19 +46,23 @@ async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<b
 
 export interface IscsiTarget {
   readonly name: string;
-  /** The addresses or host names of its portals. */
+  /** The addresses or host names of the portals that the login unit uses. Empty if all are manual. */
   readonly hosts: readonly string[];
 }
 
-const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
+export const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
 
 /** The targets that the login unit logs in to. Throws if a folder cannot be read, which needs root. */
 export async function automaticTargets(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
+  return (await iscsiRecords(files)).filter(({ hosts }) => hosts.length > 0);
+}
+
+/** All targets that open-iscsi has a record of. */
+export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
   const targets: IscsiTarget[] = [];
   for (const folder of recordFolders) {
     for (const name of ((await files.list(folder)) ?? []).toSorted()) {
-      const hosts = await automaticPortals(`${folder}/${name}`, files);
-      if (hosts.length > 0) targets.push({ name, hosts });
+      targets.push({ name, hosts: await automaticPortals(`${folder}/${name}`, files) });
     }
   }
   return targets;

@@ -34,3 +34,7 @@ export function behindTheCluster<Service extends Services[number]>(services: rea
 
 /** pacemaker pulls it in and is ordered after it. Sites and resource agents order it after what resources need. */
 export const agentDepsTarget = 'resource-agents-deps.target';
+
+export const timeDaemons = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'
+  .split(' ')
+  .map(name => `${name}.service`);

@@ -166,8 +166,8 @@ export class Stopped extends Error {
 export type Order =
   /** Go on without a prerequisite. `by` is who said so. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
-  /** The file was read again, and is valid. */
-  | { readonly is: 'reload'; readonly config: Config }
+  /** The file was read again, and is valid. `mayRestart`: a boot begins a new attempt for what this one cannot apply. */
+  | { readonly is: 'reload'; readonly config: Config; readonly mayRestart?: boolean }
   /** The file was read again, and is invalid. The run only reports that. */
   | { readonly is: 'keep'; readonly reason: string; readonly problems: readonly string[] };
 

@@ -3,7 +3,7 @@ import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
-import { listing } from '../lib/words.ts';
+import { listing, mostNamed } from '../lib/words.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { lookAt } from '../systemd/why.ts';
@@ -31,6 +31,8 @@ export interface Ending {
   readonly step?: string | undefined;
   /** A prerequisite ended the run before any start. A boot then exits with 124, even if that one is broken. */
   readonly mayGoOn?: boolean;
+  /** The prerequisites that the next attempt of a boot will wait for again. */
+  readonly skippable?: readonly string[];
   /** What keeps the running cluster from its work. The outcome stays, because this node has done its part. */
   readonly obstacles?: readonly Obstacle[];
 }
@@ -56,6 +58,10 @@ export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' ||
 
 export const seeMissing = (names: readonly string[]): string =>
   listing('see what is missing: muster check', names, ' ');
+
+export function toSkip(names: readonly string[]): string {
+  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names.slice(0, mostNamed), ' ');
+}
 
 export function failedBy(unit: string, reason: string): Ending {
   return { outcome: 'failed', reason, advice: lookAt(unit), again: 'muster up', culprit: unit };

@@ -17,7 +17,7 @@ import {
   type RunContext,
   type RunSettings,
 } from './context.ts';
-import { endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, type Ending } from './ending.ts';
+import { endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, toSkip, type Ending } from './ending.ts';
 import { wayOut, type EventSink } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
@@ -121,8 +121,9 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
 
 /** All steps from here to a running cluster. */
 function wholeAdvice(context: RunContext, ending: Ending): string {
-  const { beside, advice, again } = ending;
-  if (goesOn(context, ending)) return clauses(beside, advice, 'muster.service keeps trying by itself until it works');
+  const { beside, advice, again, skippable = [] } = ending;
+  if (goesOn(context, ending))
+    return clauses(beside, advice, toSkip(skippable), 'muster.service keeps trying by itself until it works');
   return clauses(beside, advice, again === undefined || context.dryRun ? '' : `then: ${again}`);
 }
 

@@ -87,7 +87,8 @@ export class Waits {
     let toldJobs = '';
     this.#told = '';
     for (;;) {
-      if (this.#obeyOrders()) return 'reloaded';
+      const obeyed = this.#obeyOrders();
+      if (obeyed) return obeyed;
       const stack = stackOf(context);
       if (stack !== 'down') return stack;
       const hopeless = unusableService(config, board) ?? heldByStop?.();
@@ -95,7 +96,12 @@ export class Waits {
 
       const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
       this.queue.cannotStartAnyway = this.#cannotStartAnyway(awaited, standpoints);
-      if (isUnmet(verdict)) return { ...this.#unmetEnding(verdict, standpoints), mayGoOn: done.isUntouched };
+      if (isUnmet(verdict))
+        return {
+          ...this.#unmetEnding(verdict, standpoints),
+          mayGoOn: done.isUntouched,
+          skippable: this.#ownOf(verdict.names),
+        };
       if (verdict.is === 'waiting' && !isFirst) this.#tellWait(corosync, awaited, standpoints);
       if (verdict.is === 'waiting' || ports.clock.now() < done.pausedUntil) {
         wokenAt = await this.#sleep(verdict.is === 'waiting' ? verdict.wakeAt : done.pausedUntil);
@@ -211,16 +217,28 @@ export class Waits {
     return ports.clock.now();
   }
 
-  /** Returns true if the file was read again. The wait has to begin again then. */
-  #obeyOrders(): boolean {
+  /** Returns something if the file was read again. The wait or the whole attempt has to begin again then. */
+  #obeyOrders(): 'reloaded' | Ending | undefined {
     const { queue } = this.#context.orders;
     for (let order = queue.shift(); order; order = queue.shift()) {
       if (order.is === 'skip') this.watchlist.skip(order.name, order.by);
       if (order.is !== 'reload') continue;
+      const fixed = changedFixedKeys(this.#context.config, order.config);
+      if (fixed.length > 0 && order.mayRestart && this.#context.done.isUntouched) {
+        const reason = `${fixed.join(' and ')} changed in the file, so muster begins again with the new one`;
+        return { outcome: 'late', reason, advice: '' };
+      }
       reload(this.#context, this.watchlist, withoutHaste(order.config, this.#context));
-      return true;
+      return 'reloaded';
     }
-    return false;
+    return undefined;
+  }
+
+  /** A skip of muster's own test of corosync.conf would only let corosync fail. */
+  #ownOf(names: readonly string[]): string[] {
+    return this.#context.config.prerequisites
+      .filter(({ name, implicit }) => !implicit && names.includes(name))
+      .map(({ name }) => name);
   }
 
   #tellWait(unit: string, awaited: ReadonlySet<string>, standpoints: Standpoints): void {
@@ -287,11 +305,15 @@ function notHolding(names: ReadonlySet<string>, standpoints: Standpoints): strin
   return [...names].filter(name => standpoints.get(name)?.is !== 'holds');
 }
 
+/** When the run began, it asked systemd about the services and what they are ordered after. */
+function changedFixedKeys(before: Config, now: Config): string[] {
+  return (['services', 'stack'] as const).filter(key => !sameContent(before[key], now[key]));
+}
+
 /** Applies a file that was read again, as a whole or not at all, because nobody intends half of a file. */
 function reload(context: RunContext, watchlist: Watchlist, config: Config): void {
   const { config: before, emit, done } = context;
-  // When the run began, it asked systemd about the services and what they are ordered after.
-  const keys = (['services', 'stack'] as const).filter(key => !sameContent(before[key], config[key]));
+  const keys = changedFixedKeys(before, config);
   if (keys.length > 0) {
     const reason = `${keys.join(' and ')} changed, which a run in progress cannot apply, so nothing of the file was applied; to apply it: systemctl restart muster`;
     emit({ type: 'config-kept', reason, problems: [] });

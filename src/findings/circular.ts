@@ -1,10 +1,10 @@
 /** Things that both the cluster and something before it claim. */
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { fstabPath, readFstab, serversOf } from '../cluster/fstab.ts';
 import { corosync, pacemaker, pcsd } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Finding } from '../messages/findings.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { isUnitName, mountUnitName, typed } from '../systemd/unit-name.ts';
@@ -16,7 +16,11 @@ const neverMet = 'muster starts the cluster after its prerequisites, so this one
 
 /** Prerequisites that need the running cluster: resources in the CIB on disk, and units that start with its daemons. */
 export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
-  const [together, cib] = await Promise.all([startedTogether(node), readCib(node.files)]);
+  return (await Promise.all([startedTogether(node), checkResourceCircles(node)])).flat();
+}
+
+export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> {
+  const cib = await readCib(node.files);
   const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
   const provided = clusterProvides(cib, drbd);
   const behind = behindTheGate(node.config);
@@ -31,8 +35,7 @@ export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
     }
     // Only the cluster on this node provides a thing here. Another node may already provide an address to connect to.
     const here = provided.find(one => isProvidedHere(spec, one));
-    const host = canonicalAddress(serverOf(spec)?.host ?? mainSetting(spec)) ?? '';
-    const by = (here ?? provided.find(({ addresses }) => addresses.includes(host)))?.by;
+    const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
     if (!by || (here && (await systemdStarts(spec, node)))) return [];
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here
@@ -42,7 +45,7 @@ export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
     return circle(name, needed && here !== undefined, what, advice);
   };
   const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
-  return [...together, ...(await collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required)))];
+  return collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required));
 }
 
 /** `needed`: the thing is required and has no alternative. */
@@ -50,6 +53,27 @@ function circle(name: string, needed: boolean, what: string, advice: string): Fi
   const message = `prerequisite ${name} waits for ${what}`;
   const remedy = `remove ${name} from the file, ${advice}`;
   return [{ code: 'circular', prerequisite: name, severity: needed ? 'error' : 'warning', message, remedy }];
+}
+
+/** The resource whose address the prerequisite connects to, also behind a host name or the source of a mount. */
+async function providerOfServer(
+  spec: ConditionSpec,
+  provided: readonly Provided[],
+  node: NodeFacts,
+): Promise<Provided | undefined> {
+  if (provided.every(({ addresses }) => addresses.length === 0)) return undefined;
+  const behind = await collect(await hostsOf(spec, node), host => node.addressesOf(host));
+  return provided.find(({ addresses }) => addresses.some(address => behind.includes(address)));
+}
+
+async function hostsOf(spec: ConditionSpec, { files }: NodeFacts): Promise<string[]> {
+  const { kind, settings } = spec;
+  if (kind === 'ping') return [settings.ping];
+  if (kind !== 'mount' && kind !== 'unit') return [serverOf(spec)?.host].filter(host => host !== undefined);
+  const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
+  if (!unit?.endsWith('.mount')) return [];
+  const lines = readFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
+  return lines.flatMap(serversOf).map(({ host }) => host);
 }
 
 function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {

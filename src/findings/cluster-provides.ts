@@ -25,22 +25,56 @@ export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = 
 }
 
 function pathsOf(type: string, value: (name: string) => string, drbd: readonly string[]): Provided['paths'] {
-  const simplified = (paths: readonly string[]) => paths.flatMap(path => simplifyPath(path) ?? []);
-  if (type === 'Filesystem') return simplified([value('directory')]);
-  if (type === 'mdraid' || type === 'Raid1') return simplified((value('md_dev') || value('raiddev')).split(/\s+/));
-  if (/^LVM(-activate)?$/.test(type)) return volumePaths(value('vgname') || value('volgrpname'), value('lvname'));
-  if (type === 'drbd' && value('drbd_resource')) return drbdPaths(value('drbd_resource'), drbd);
-  if (type === 'crypt' && value('crypt_dev')) return [`/dev/mapper/${value('crypt_dev')}`];
-  // By default, a pool is mounted at its own name.
-  return type === 'ZFS' && value('pool') ? [`/dev/zvol/${value('pool')}`, `/${value('pool')}`] : [];
+  switch (type) {
+    case 'Filesystem':
+      return [value('directory')].flatMap(path => simplifyPath(path) ?? []);
+    case 'mdraid':
+    case 'Raid1':
+      return (value('md_dev') || value('raiddev')).split(/\s+/).flatMap(raidPaths);
+    case 'LVM':
+    case 'LVM-activate':
+      return volumePaths(value('vgname') || value('volgrpname'), value('lvname'));
+    case 'drbd':
+      return value('drbd_resource') ? drbdPaths(value('drbd_resource'), drbd) : [];
+    case 'crypt':
+      return mappedPaths(value('crypt_dev'));
+    case 'vdo-vol':
+      return mappedPaths(value('volume'));
+    case 'rbd':
+      return value('name') ? [`/dev/rbd/${value('pool') || 'rbd'}/${value('name')}`] : [];
+    case 'gcp-pd-move':
+      return withPartitions(`/dev/disk/by-id/google-${value('device_name') || value('disk_name')}`);
+    case 'iscsi':
+      return [new RegExp(`^/dev/disk/by-path/ip-.*-iscsi-${escapeExpression(value('target'))}-lun-`)];
+    case 'ZFS':
+      // By default, a pool is mounted at its own name.
+      return value('pool') ? [`/dev/zvol/${value('pool')}`, `/${value('pool')}`] : [];
+    default:
+      return [];
+  }
+}
+
+/** With `auto`, the agent assembles every array of its own mdadm.conf. */
+function raidPaths(device: string): Provided['paths'] {
+  if (device === 'auto') return [/^\/dev\/md[\d/_]/];
+  const path = simplifyPath(device);
+  return path === undefined ? [] : withPartitions(path);
+}
+
+function withPartitions(path: string): Provided['paths'] {
+  return [path, new RegExp(`^${escapeExpression(path)}(p|-part)\\d+$`)];
+}
+
+function mappedPaths(name: string): Provided['paths'] {
+  return name === '' ? [] : [`/dev/mapper/${name}`, `/dev/disk/by-id/dm-name-${name}`];
 }
 
 /** The device mapper doubles each hyphen in a name and joins the names with one. */
 function volumePaths(group: string, volume: string): Provided['paths'] {
   if (group === '') return [];
   const mapped = (name: string) => name.replaceAll('-', '--');
-  if (volume !== '') return [`/dev/${group}/${volume}`, `/dev/mapper/${mapped(group)}-${mapped(volume)}`];
-  return [`/dev/${group}`, new RegExp(`^/dev/mapper/${escapeExpression(mapped(group))}-(?!-)`)];
+  if (volume !== '') return [`/dev/${group}/${volume}`, ...mappedPaths(`${mapped(group)}-${mapped(volume)}`)];
+  return [`/dev/${group}`, new RegExp(`^/dev/(mapper/|disk/by-id/dm-name-)${escapeExpression(mapped(group))}-(?!-)`)];
 }
 
 /** If the configuration does not name the devices of a resource, it may own any DRBD device. */

@@ -1,6 +1,6 @@
 /** Whether the settings of corosync, pacemaker and sbd fit the file, each other and the other nodes. */
 import * as z from 'zod/mini';
-import { pacemakerFlag, pacemakerTime, readCib, type Cib } from '../cluster/cib.ts';
+import { deadTimeOf, isFencingOn, pacemakerFlag, pacemakerTime, readCib } from '../cluster/cib.ts';
 import {
   clusterNodes,
   differingKeys,
@@ -9,10 +9,11 @@ import {
   readCorosyncConf,
   usualConf,
 } from '../cluster/corosync-conf.ts';
+import { addressesInHosts } from '../cluster/host-names.ts';
 import { addQuorumDevice, addQuorumProvider, correctHosts, hasOnlyCrmsh } from '../cluster/remedies.ts';
 import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../cluster/sbd.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
-import { behindTheGate } from '../config/plan.ts';
+import { behindTheGate, planRun } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/words.ts';
@@ -87,21 +88,14 @@ export async function checkRingLoopback({ services, files }: NodeFacts): Promise
   }
   // A cluster of one node needs no other address.
   if (nodes.length < 2) return [];
-  const hosts = ((await files.read('/etc/hosts')) ?? '').toLowerCase();
+  const hosts = (await files.read('/etc/hosts')) ?? '';
   const names = nodes.flatMap(member => member.addresses);
   return names.flatMap(name => {
-    const address = addressesInHosts(name.toLowerCase(), hosts).find(isLoopback);
+    const address = addressesInHosts(name, hosts).find(isLoopback);
     if (address === undefined) return [];
     const message = `/etc/hosts gives the ring name ${name} the address ${address}, which no other node can reach`;
     return [{ code: 'ring-loopback', severity: 'warning', message, remedy: correctHosts }];
   });
-}
-
-export function addressesInHosts(name: string, hosts: string): string[] {
-  // Most lines of a long file are about other hosts.
-  const lines = hosts.split('\n').filter(line => line.includes(name));
-  const rows = lines.map(line => line.replace(/#.*/, '').trim().split(/\s+/));
-  return rows.flatMap(([address = '', ...names]) => (names.includes(name) ? address : []));
 }
 
 /** The keys from `pcs host auth`, which let pcs ask other nodes. Only root can read them. */
@@ -169,8 +163,6 @@ async function ask(peer: string, commands: Commands, signal: AbortSignal): Promi
 
 // What may get this node fenced, and whether muster would notice.
 
-/** The default of pacemaker. */
-const defaultDeadTime: Milliseconds = 20_000;
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
 /**
@@ -184,7 +176,7 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
   if (readyTimeout === undefined) return [];
   const [{ nodes, waitForAll }, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
   if (cib === undefined) return [];
-  const deadTime = pacemakerTime(cib.options.get('dc-deadtime') ?? '') ?? defaultDeadTime;
+  const deadTime = deadTimeOf(cib);
   const found: Finding[] = [];
   if (readyTimeout <= deadTime) {
     const message = `pacemaker has ${formatDuration(readyTimeout)} to become ready (readyTimeout), but the first node of a cluster needs ${formatDuration(deadTime)} (dc-deadtime) to join`;
@@ -198,21 +190,18 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
   // the deadline, the administrator has already decided.
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const hasLimit = isWeighed || !awaited.some(({ required }) => required);
-  const longest = (hasLimit ? (awaited.length > 0 ? config.deadline : 0) : Infinity) + stagger;
+  const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
+  const longest = (hasLimit ? Math.max(0, ...limits.map(({ latest }) => latest)) : Infinity) + stagger;
   const fencesUnseen = isFencingOn(cib) && pacemakerFlag(cib.options.get('startup-fencing') ?? '') !== false;
   if (longest <= deadTime || waitForAll || nodes < 2 || !fencesUnseen) return found;
-  const parts = [awaited.length > 0 && 'deadline', stagger > 0 && 'stagger'].filter(part => part !== false);
+  const ownLimit = longest - stagger < config.deadline ? 'timeout' : 'deadline';
+  const parts = [awaited.length > 0 && ownLimit, stagger > 0 && 'stagger'].filter(part => part !== false);
   const [reason, orShorter] = Number.isFinite(longest)
     ? [`it may wait ${formatDuration(longest)} before it starts`, `; or set a shorter ${parts.join(' and ')}`]
     : ['it waits for its prerequisites without a limit', ''];
   const message = `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`;
   const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}`;
   return [...found, { code: 'dc-deadtime', severity: 'warning', message, remedy }];
-}
-
-/** The second name is that of Pacemaker 3.0.2. */
-export function isFencingOn({ options }: Cib): boolean {
-  return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
 }
 
 /** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. A run reads no disk for this. */

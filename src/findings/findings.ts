@@ -9,6 +9,7 @@ import { checkAutostart } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
+import { checkGuesses } from './guesses.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { fullDisk } from './space.ts';
@@ -58,6 +59,7 @@ export function findings(node: NodeFacts): Promise<Finding[]> {
 export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
+    [checkGuesses, 'entries of an earlier muster init'],
     // A run writes the stop order itself.
     [checkStopOrder, 'the stop order'],
     [checkWrittenOrder, 'the stop order that is installed'],
@@ -93,11 +95,21 @@ async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
       return [];
     }
   });
-  for (const [reason, subjects] of Map.groupBy(reasons.keys(), subject => reasons.get(subject) ?? '')) {
+  const unchecked = wanted.map(([, subject]) => subject).filter(subject => reasons.has(subject));
+  for (const [reason, subjects] of Map.groupBy(unchecked, subject => reasons.get(subject) ?? '')) {
     const message = `not checked: ${subjects.join(', ')} (${reason})`;
     const isDenied = /EACCES|EPERM|denied|permitted/i.test(reason);
     const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
     found.push({ code: 'not-visible', severity: 'note', message, remedy });
   }
-  return found.sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  return worstFirst(found);
+}
+
+/** Adds the reasons why the next boot would not start. A check that has found the same has its own, often worse, severity. */
+export function withReasons(found: readonly Finding[], reasons: readonly Finding[]): Finding[] {
+  return worstFirst([...found, ...reasons.filter(({ code }) => !found.some(one => one.code === code))]);
+}
+
+function worstFirst(found: readonly Finding[]): Finding[] {
+  return found.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }

@@ -1,5 +1,6 @@
 /** What the checks can read of a node, and the order of its units. */
 import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
+import { knownAddresses, resolvedAddresses } from '../cluster/host-names.ts';
 import type { Config } from '../config/config.ts';
 import { walk, type Ways } from '../lib/graph.ts';
 import { asMeant } from '../lib/saved-text.ts';
@@ -17,6 +18,8 @@ export interface NodeFacts {
   /** Files as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
   quorum(): Promise<QuorumOptions>;
+  /** By /etc/hosts, and by the name server if the look may wait for that. Empty if the name is unknown. */
+  addressesOf(host: string): Promise<readonly string[]>;
   readonly unit: (unit: string) => Promise<UnitFacts>;
   /** Undefined for units that are not services. */
   settings(unit: string): Promise<ServiceSettings | undefined>;
@@ -36,6 +39,8 @@ export type Check = (node: NodeFacts) => Promise<readonly Finding[]> | readonly 
 interface LookOptions {
   /** After it, no new question is asked, and a running check ends with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
+  /** For names that /etc/hosts lacks. A run has no time for a name server. */
+  readonly network?: Pick<Ports['network'], 'resolve'>;
   /** Facts that were read before, by unit. */
   readonly known?: ReadonlyMap<string, UnitFacts> | undefined;
 }
@@ -43,12 +48,13 @@ interface LookOptions {
 export function look(
   config: Config,
   { systemd, files }: NodeFactsPorts,
-  { signal, known }: LookOptions = {},
+  { signal, known, network }: LookOptions = {},
 ): NodeFacts {
   const units = new Map(Array.from(known ?? [], ([unit, facts]) => [unit, Promise.resolve(facts)]));
   const settings = new Map<string, Promise<ServiceSettings | undefined>>();
   const orders = new Map<string, Promise<readonly string[]>>();
   const lists = new Map<string, Promise<readonly UnitState[]>>();
+  const texts = new Map<string, Promise<string | undefined>>();
   const once = <Answer>(asked: Map<string, Promise<Answer>>, key: string, ask: () => Promise<Answer>) => {
     signal?.throwIfAborted();
     const answer = asked.get(key) ?? ask();
@@ -62,6 +68,10 @@ export function look(
     files: { ...files, read },
     saved: files,
     quorum: async () => quorumOptions((await readCorosyncConf({ read })) ?? ''),
+    async addressesOf(host) {
+      const hosts = (await once(texts, 'hosts', () => read('/etc/hosts'))) ?? '';
+      return network && signal ? resolvedAddresses(host, hosts, network, signal) : knownAddresses(host, hosts);
+    },
     unit: async unit => once(units, unit, () => systemd.unit(unit)),
     settings: async unit => once(settings, unit, () => systemd.settings(unit)),
     order: async (unit, direction) =>

@@ -3,6 +3,7 @@ import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Clock } from '../ports.ts';
+import { atLeastOf, byLastBoot, unitFolder, unlessLost } from '../reboot/outlook.ts';
 import {
   met,
   unknown,
@@ -27,10 +28,11 @@ const listOfParts = z
   .array(part, { error: 'must be a list of kinds, such as `[{ mount: /srv/data }, { link: eth1 }]`' })
   .check(z.minLength(1, { error: 'needs at least one part, such as `[{ mount: /srv/data }]`' }));
 
-export const all = listKind('all', 'all parts are met', seen => atLeastMet(seen.length, seen));
-export const any = listKind('any', 'at least one part is met', seen => atLeastMet(1, seen));
+export const all = listKind('all', 'all parts are met', parts => parts);
+export const any = listKind('any', 'at least one part is met', () => 1);
 
-function listKind(key: string, metWhen: string, combine: Combine): Kind<CombinedSettings> {
+/** `needed`: how many of that many parts must be met. */
+function listKind(key: string, metWhen: string, needed: (parts: number) => number): Kind<CombinedSettings> {
   return {
     key,
     metWhen,
@@ -38,7 +40,10 @@ function listKind(key: string, metWhen: string, combine: Combine): Kind<Combined
     parts: { path: [key], form: 'list' },
     schema: mapped(z.strictObject({ [key]: listOfParts }), given => ({ parts: given[key] ?? [] })),
     describe: ({ parts }, describePart) => `${key} (${listed(parts.map(describePart), ', ')})`,
-    condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), combine, clock),
+    afterReboot: async ({ parts }, _node, outlookOf) =>
+      atLeastOf(needed(parts.length), await Promise.all(parts.map(outlookOf))),
+    condition: ({ parts }, { clock }, _polling, conditionOf) =>
+      combined(parts.map(conditionOf), seen => atLeastMet(needed(parts.length), seen), clock),
   };
 }
 
@@ -61,14 +66,19 @@ export const atLeast: Kind<CombinedSettings & { readonly count: number }> = {
   parts: { path: ['atLeast', 'of'], form: 'list' },
   schema: mapped(z.strictObject({ atLeast: possibleCountOf }), ({ atLeast: { count, of } }) => ({ count, parts: of })),
   describe: ({ count, parts }, describePart) => `at least ${count} of (${listed(parts.map(describePart), ', ')})`,
+  afterReboot: async ({ count, parts }, _node, outlookOf) => atLeastOf(count, await Promise.all(parts.map(outlookOf))),
   condition: ({ count, parts }, { clock }, _polling, conditionOf) =>
     combined(parts.map(conditionOf), seen => atLeastMet(count, seen), clock),
 };
 
 export const not: Kind<CombinedSettings> = {
-  ...listKind('not', 'its part was checked and is not met', notMet),
+  ...listKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
   schema: mapped(z.strictObject({ not: part }), ({ not }) => ({ parts: [not] })),
+  // The running cluster itself may be why the part is met now.
+  afterReboot: async (_settings, node) =>
+    unlessLost(await byLastBoot(node, 'a boot may bring what must be missing', [unitFolder]), 'doubtful'),
+  condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), notMet, clock),
 };
 
 /** Judges the latest observations of all parts, in the order of the parts. Pure. */

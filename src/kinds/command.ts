@@ -4,6 +4,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
+import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
 import { concealed, placeholder, realOf } from './concealed.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
@@ -41,6 +42,7 @@ export const command = polledKind({
   schema,
   describe: ({ command }) => `command ${shorten(redactWords(command).join(' '), 80)}`,
   conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
+  afterReboot: (_settings, node) => byLastBoot(node, 'muster cannot tell what its command depends on', [unitFolder]),
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
 });
 

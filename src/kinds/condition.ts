@@ -6,6 +6,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Why } from '../lib/why.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Clock, Ports } from '../ports.ts';
+import type { Outlook, RunningNode } from '../reboot/outlook.ts';
 
 /**
  * `unmet`: not yet, but it can still happen. `broken`: waiting longer cannot help. `unknown`: it could not be checked,
@@ -103,6 +104,12 @@ export interface Kind<Settings> {
   conceal?(settings: Settings): Settings;
   /** What a rehearsal shows for it. Without this, it only says whether it is met. */
   rehearsed?(settings: Settings): Rehearsed;
+  /** Whether it is there again after a reboot. muster also checks it now, so this need only look at the set-up. */
+  afterReboot(
+    settings: Settings,
+    node: RunningNode,
+    outlookOf: (part: PartSpec) => Promise<Outlook>,
+  ): Outlook | Promise<Outlook>;
   condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;
 }
 

@@ -13,9 +13,11 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { shortList } from '../lib/words.ts';
 import type { CommandResult, Ports } from '../ports.ts';
+import { lastChangeOf } from '../reboot/changes.ts';
+import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
-import { familyOf, isInNetwork, isUsable, localLinks, readLinks, type Link } from './ip.ts';
+import { broken, met, polledKind, unknown, unmet, type Observation, type PartSpec } from './condition.ts';
+import { familyOf, isInNetwork, isUsable, linksNow, localLinks, readLinks, type Link } from './ip.ts';
 import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
 
 interface Settings {
@@ -44,6 +46,8 @@ export const corosyncConfig = polledKind<Settings>({
     `${usualConf} is valid`,
     unmet('no interface has the ring address of this node', hintFor(undefined, false), 'no-ring-address'),
   ],
+  afterReboot: async (_settings, node, outlookOf) =>
+    unlessLost((await whyRefused(node)) ?? (await ringOutlook(node, outlookOf)), 'harmless'),
   poll: (settings, ports) => ({
     look: createLook(settings, ports),
     tryTimeout: longest,
@@ -288,4 +292,51 @@ function addressChoice(text: string, isOld: boolean): (ring: { answers: readonly
   const value = (key: string) => totem.map(({ values }) => values.get(key)).findLast(Boolean) ?? '';
   const families = familiesByIpVersion[value('ip_version')] ?? (isOld || value('transport') === 'udp' ? [4] : [6, 4]);
   return ({ answers }) => families.map(family => answers.find(address => familyOf(address) === family)).find(Boolean);
+}
+
+// The next boot.
+
+/** Besides corosync.conf, these decide whether corosync starts. */
+const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/usr/sbin/corosync'];
+
+/** Undefined if corosync would accept its file. */
+async function whyRefused(node: RunningNode): Promise<Outlook | undefined> {
+  const { ports, signal } = node;
+  const path = await corosyncConfPath(ports.files);
+  // The test writes a line to the journal, so a check of every minute leaves it out for the files that corosync runs with.
+  if (!node.isThorough && (await runsWithThese([path, ...testDependsOn], node))) return undefined;
+
+  const text = (await ports.files.read(path)) ?? '';
+  const { status, reason, hint = '', isUnproved, lacks } = await testConfig({ path, text }, ports, brief, signal);
+  if (status === 'met' || (lacks !== undefined && (await isMadeBySystemd(lacks, ports, signal)))) return undefined;
+  // Without a running cluster, the network may be down too, as it is where an image is built.
+  const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
+  return isUnproved || (needsNetwork && !node.isClusterUp) ? notKnown(reason) : lost('corosync-refuses', reason, hint);
+}
+
+async function runsWithThese(paths: readonly string[], { ports, ...node }: RunningNode): Promise<boolean> {
+  const unit = await node.unit(corosync);
+  const startedAt = ports.clock.wallTime().getTime() - (ports.clock.now() - unit.inactiveExitAt);
+  const changes = await Promise.all(paths.map(path => lastChangeOf(path, ports.files)));
+  return isUp(unit) && Math.max(...changes) <= startedAt;
+}
+
+/** One ring is enough. */
+async function ringOutlook(node: RunningNode, outlookOf: (part: PartSpec) => Promise<Outlook>): Promise<Outlook> {
+  const { ports, signal } = node;
+  const text = (await ports.files.read(await corosyncConfPath(ports.files))) ?? '';
+  const nodes = clusterNodes(text);
+  const here = (await linksNow(node)).flatMap(({ addresses }) => addresses);
+  const isHere = (address: string | undefined) => here.some(({ local }) => local === address);
+  const own =
+    (await nodeByHostname(nodes, ports)) ?? nodes.find(({ addresses }) => addresses.map(canonicalAddress).some(isHere));
+
+  const answers = await Promise.all((own?.addresses ?? []).map(name => addressesOf(name, brief, ports, signal)));
+  const listed = answers.flatMap(each => each.find(isHere) ?? each[0] ?? []);
+  // Without a nodelist, corosync 2 takes the address in the network of each `bindnetaddr`.
+  const bound = bindNetworks(text).flatMap(network => here.find(address => isInNetwork(address, network))?.local ?? []);
+  const rings = nodes.length > 0 ? listed : bound;
+  if (rings.length === 0) return notKnown('muster cannot tell which ring address is that of this node');
+  if (rings.every(isLoopback)) return returns;
+  return atLeastOf(1, await Promise.all(rings.map(address => outlookOf({ kind: 'address', settings: { address } }))));
 }

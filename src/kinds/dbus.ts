@@ -2,6 +2,8 @@
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
+import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
+import { startsAtBoot, unitOutlook } from '../reboot/units.ts';
 import { isUnitName, typed } from '../systemd/unit-name.ts';
 import { lookAt, whyNotLoaded } from '../systemd/why.ts';
 import { askWhy, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
@@ -32,6 +34,11 @@ export const dbus = eventKind({
   metWhen: 'the name on the system bus has an owner',
   schema: z.strictObject({ dbus: wellKnownName }),
   describe: ({ dbus }) => `dbus ${dbus}`,
+  async afterReboot({ dbus: name }, node) {
+    const unit = await activatedUnit(name, node.ports.files);
+    if (unit !== undefined && (await startsAtBoot((await node.unit(unit)).id, node))) return unitOutlook(unit, node);
+    return byLastBoot(node, `muster knows no unit of the boot that takes the name ${name}`, [unitFolder]);
+  },
   condition({ dbus: name }, ports) {
     const look = () =>
       observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));

@@ -1,14 +1,16 @@
 /** `device: PATH`: a block device is there, and udev is done with it. Lives on D-Bus signals and inotify. */
 import * as z from 'zod/mini';
+import { nameByUdev } from '../cluster/fstab.ts';
 import { iscsiSessions } from '../cluster/iscsi.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
+import { deviceOutlook } from '../reboot/devices.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField, withRules } from './fields.ts';
 import { multipathMapOf } from './multipath.ts';
-import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
+import { countField, describePattern, matchesOutlook, needsPattern, pathsOf } from './path.ts';
 
 /** The socket of udev. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
@@ -38,6 +40,8 @@ export const device = eventKind({
   }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
   rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, noDisk)],
+  afterReboot: ({ device, count }, node) =>
+    count === undefined ? deviceOutlook(device, node) : matchesOutlook(device, count, node, deviceOutlook),
   condition({ device, count }, ports) {
     // No event tells when the last path of a map dies or the first one returns, so a map is checked again and again.
     let hasMap = false;
@@ -64,12 +68,6 @@ export const device = eventKind({
     };
   },
 });
-
-/** udev escapes characters that a device name must not contain: `my\x20data`. */
-export function nameByUdev(label: string): string {
-  const escape = (sign: string) => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`;
-  return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
-}
 
 async function hintOfMissing(files: Ports['files']): Promise<string> {
   const sessions = await iscsiSessions(files).catch(() => []);

@@ -8,7 +8,7 @@ import { simplifyPath } from '../systemd/unit-name.ts';
 import { concealed, realOf } from './concealed.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
-import { noAnswer, unanswered } from './network.ts';
+import { noAnswer, serverOutlook, unanswered } from './network.ts';
 
 const normally = 10_000;
 const example = '`https://nas.example.com:8443/health`';
@@ -81,6 +81,11 @@ export const http = polledKind({
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
   conceal: settings => concealed(settings, { http: serverOnly(settings.http), headers: undefined }),
   rehearsed: given => [`${shown(given.http)} answered`, judge(given, noAnswer), given.tryTimeout ?? normally],
+  afterReboot(settings, node) {
+    const { hostname, port, protocol } = new URL(realOf(settings).http);
+    const usualPort = protocol === 'https:' ? 443 : 80;
+    return serverOutlook({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort }, node);
+  },
   poll: ({ tryTimeout = normally, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {

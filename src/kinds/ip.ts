@@ -4,6 +4,7 @@ import { installHints } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
+import type { RunningNode } from '../reboot/outlook.ts';
 import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
 // One `ip monitor` for all prerequisites about links, addresses and routes. Any line, also one about lost lines (`No
@@ -41,7 +42,7 @@ const watchMonitor = watchedTogether<string>((ports, tell, signal) => void monit
 
 type About = 'network interfaces' | 'routes';
 
-interface IpProblem {
+export interface IpProblem {
   readonly problem: string;
   readonly hint?: string;
 }
@@ -167,6 +168,8 @@ export async function askIp<Row>(
 const addressRow = z.object({
   local: z.optional(z.string()),
   prefixlen: z.optional(z.int()),
+  /** It has a lifetime, as one from DHCP or from a router has. */
+  dynamic: z.optional(z.boolean()),
   /** Duplicate address detection is not over. */
   tentative: z.optional(z.boolean()),
   /** Duplicate address detection found another owner. */
@@ -217,6 +220,13 @@ const askLinks = askedTogether(async (commands: Commands, signal) => {
 /** All links, or why they could not be read. Rejects only on abort. */
 export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof askLinks> {
   return askLinks(commands, signal);
+}
+
+/** Throws if they cannot be read. */
+export async function linksNow(node: RunningNode): Promise<readonly Link[]> {
+  const reading = await node.once('links', () => readLinks(node.ports, node.signal));
+  if ('problem' in reading) throw new Error(reading.problem);
+  return reading.links;
 }
 
 export const localLinks = subject<{ links: Link[] }>('network interfaces', readLinks);

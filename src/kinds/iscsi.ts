@@ -5,10 +5,12 @@
  * RHEL it stays active after a failure.
  */
 import * as z from 'zod/mini';
-import { automaticTargets, iscsiSessions, loginUnits, type IscsiSession } from '../cluster/iscsi.ts';
+import { automaticTargets, iscsiSessions, loginUnits, recordFolders, type IscsiSession } from '../cluster/iscsi.ts';
 import { within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
+import { recordsOf, toLogInAtBoot } from '../reboot/devices.ts';
+import { lost, lostUnlessUnchanged, returns } from '../reboot/outlook.ts';
 import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
@@ -39,6 +41,15 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
   schema: z.strictObject({ iscsi: target }),
   describe: ({ iscsi }) => `iscsi ${iscsi}, logged in by muster`,
   rehearsed: ({ iscsi }) => [`logged in to ${named(iscsi)}`, unmet(`not logged in to ${named(iscsi)}`, seeLogin)],
+  async afterReboot({ iscsi }, node) {
+    const records = await recordsOf(node);
+    const isAny = iscsi === anyTarget;
+    if (records.some(({ name, hosts }) => (isAny ? hosts.length > 0 : isSame(name, iscsi)))) return returns;
+    const reason = isAny ? 'no iSCSI login is automatic' : `open-iscsi has no record of ${iscsi}`;
+    const known = isAny ? records[0]?.name : undefined;
+    const remedy = toLogInAtBoot(known ?? (isAny ? 'TARGET' : iscsi), known !== undefined);
+    return lostUnlessUnchanged(node, lost('login-not-at-boot', reason, remedy), recordFolders);
+  },
   condition({ iscsi }, ports, polling) {
     const initiator = new Initiator(iscsi, ports);
     const look = (): Promise<Observation> =>

@@ -2,6 +2,11 @@
 import * as z from 'zod/mini';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
+import type { Ports } from '../ports.ts';
+import { networkOutlook } from '../reboot/network.ts';
+import { byLastBoot, notKnown, returns, unitFolder, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import type { SavedSettings } from '../reboot/saved-settings.ts';
+import { addressOutlook } from './address-outlook.ts';
 import { eventKind, met, unmet, type Observation } from './condition.ts';
 import {
   addressPattern,
@@ -13,7 +18,20 @@ import {
   scopedIPv6,
   textField,
 } from './fields.ts';
-import { askIp, canonical, familyOf, isUsable, localLinks, readLinks, subject, type Link, type Subject } from './ip.ts';
+import {
+  askIp,
+  canonical,
+  familyOf,
+  isInNetwork,
+  isUsable,
+  linksNow,
+  localLinks,
+  readLinks,
+  subject,
+  type IpProblem,
+  type Link,
+  type Subject,
+} from './ip.ts';
 
 // `link: IFACE`: the network interface has a carrier.
 
@@ -38,6 +56,12 @@ export const link = eventKind({
   schema: z.strictObject({ link: interfaceName }),
   describe: ({ link }) => `link ${link}`,
   rehearsed: ({ link }) => [`${link} is up and has a carrier`, unmet(`${link} has no carrier`, checkCarrier)],
+  async afterReboot({ link }, node) {
+    const name = (await linksNow(node)).find(({ names }) => names.includes(link))?.name;
+    return name === undefined
+      ? notKnown(`${link} does not exist`)
+      : networkOutlook({ name, link: name, isIn: () => true }, node);
+  },
   condition: ({ link }, ports) => localLinks.condition(ports, ({ links }) => judgeLink(link, links)),
 });
 
@@ -78,6 +102,7 @@ export const address = eventKind({
   schema: z.strictObject({ address: localAddress }),
   describe: ({ address }) => `address ${address}`,
   rehearsed: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
+  afterReboot: ({ address }, node) => addressOutlook(address, node),
   condition: ({ address }, ports) => localLinks.condition(ports, ({ links }) => judgeAddress(address, links)),
 });
 
@@ -178,11 +203,45 @@ export const route = eventKind({
   ),
   describe: settings => `route ${routeName(settings)}`,
   rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
+  afterReboot: routeOutlook,
   condition(settings, ports) {
     const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
     return routes.condition(ports, hops => judgeRoute(settings, hops));
   },
 });
+
+async function routeOutlook({ route, via, dev, table }: RouteSettings, node: RunningNode): Promise<Outlook> {
+  const hops = await node.once(`routes ${familyOf(route)}`, () =>
+    readRoutes(familyOf(route), true, node.ports, node.signal),
+  );
+  if ('problem' in hops) return notKnown(hops.problem);
+  const hop = hops.find(one => one.route === route && one.table === table && isOver(one, { via, dev }));
+  const name = `the route ${routeName({ route, via, dev, table })}`;
+  if (hop?.dev === undefined) return notKnown(`${name} does not exist`);
+
+  const { dev: link, protocol } = hop;
+  if (protocol === 'kernel') {
+    // The kernel makes such a route for the network of an address.
+    const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
+    const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
+    return source ? addressOutlook(source.local, node) : returns;
+  }
+  if (!/^(boot|static|dhcp|ra)$/.test(protocol))
+    return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
+  const isLearnt = protocol === 'dhcp' || protocol === 'ra';
+  function isIn({ routes, dynamicFamilies }: SavedSettings): boolean | undefined {
+    if (isLearnt) return dynamicFamilies.includes(familyOf(route));
+    const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
+    // muster does not read which table a saved route is for.
+    return isSaved && table !== 'main' ? undefined : isSaved;
+  }
+  return networkOutlook({ name, link, isIn }, node);
+}
+
+function isOver(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
+  const isOverDev = dev === undefined || hop.dev === dev || hop.devNames?.includes(dev) === true;
+  return isOverDev && (via === undefined || hop.via === via);
+}
 
 /** As `ip` writes it. */
 function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
@@ -191,11 +250,10 @@ function routeName({ route, via, dev, table }: RouteSettings, showsTable = table
 }
 
 function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
-  const { route, via, dev, table } = settings;
+  const { route, table } = settings;
   const everywhere = hops.filter(hop => hop.route === route);
   const here = everywhere.filter(hop => hop.table === table);
-  const isOverDev = (hop: Hop) => dev === undefined || hop.dev === dev || hop.devNames?.includes(dev);
-  const wanted = here.filter(hop => isOverDev(hop) && (via === undefined || hop.via === via));
+  const wanted = here.filter(hop => isOver(hop, settings));
   const usable = wanted.find(hop => leads(hop) && whyDown(hop) === undefined);
   if (usable) return met(`the route ${routeName(usable, false)} exists`);
   const name = `the route ${routeName(settings)}`;
@@ -230,6 +288,8 @@ function insteadOf(prefix: string, here: readonly Hop[], everywhere: readonly Ho
 /** A route, or one way of a multipath route. Its table is `main`, a name of rt_tables, or a number. */
 interface Hop extends RouteSettings {
   readonly type: string;
+  /** Who has set it: `kernel`, `dhcp`, `static`, or `boot` for `ip route add`. */
+  readonly protocol: string;
   /** `linkdown`, `dead`, `onlink`, … */
   readonly flags: readonly string[];
   /** All names of the interface, because `ip route` shows only the first. Read only for prerequisites with `dev`. */
@@ -245,6 +305,7 @@ const hopRow = z.object({
 
 const routeRow = z.extend(hopRow, {
   type: z.optional(z.string()),
+  protocol: z.optional(z.string()),
   dst: z.optional(z.string()),
   table: z.optional(z.union([z.string(), z.number()])),
   nexthops: z.optional(z.array(hopRow)),
@@ -255,28 +316,36 @@ const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
 const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
 
 function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
-  return subject<Hop[]>('routes', async (ports, signal) => {
-    const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
-    const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
-    if ('problem' in rows) return rows;
-    const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
-    return rows.flatMap(row => {
-      const { dst, table = 'main', type = 'unicast', nexthops = [row] } = row;
-      if (dst === undefined) return [];
-      const [address = '', length = addressBits[family]] = dst.split('/');
-      const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
-      return nexthops.map(({ dev, flags = [], ...hop }) => {
-        const via = hop.gateway ?? hop.via?.host;
-        return {
-          route,
-          table: String(table),
-          type,
-          via: via && canonical(via),
-          dev,
-          flags,
-          devNames: names.get(dev ?? ''),
-        };
-      });
+  return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
+}
+
+async function readRoutes(
+  family: 4 | 6,
+  withNames: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Hop[] | IpProblem> {
+  const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
+  const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
+  if ('problem' in rows) return rows;
+  const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
+  return rows.flatMap(row => {
+    const { dst, table = 'main', type = 'unicast', protocol = 'boot', nexthops = [row] } = row;
+    if (dst === undefined) return [];
+    const [address = '', length = addressBits[family]] = dst.split('/');
+    const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
+    return nexthops.map(({ dev, flags = [], ...hop }) => {
+      const via = hop.gateway ?? hop.via?.host;
+      return {
+        route,
+        table: String(table),
+        type,
+        protocol,
+        via: via && canonical(via),
+        dev,
+        flags,
+        devNames: names.get(dev ?? ''),
+      };
     });
   });
 }

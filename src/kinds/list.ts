@@ -1,5 +1,6 @@
 /**
  * All kinds of prerequisites, each exported under its key in the file. A new kind needs one line here.
+ * Its own file says whether its thing is there again after a reboot, with the help of reboot/.
  *
  * `muster plan` can also warn that the program of a kind is missing (findings/programs.ts), or that only the cluster
  * provides what it waits for (findings/circular.ts).
@@ -18,5 +19,6 @@ export { ping, resolve, tcp, unix } from './network.ts';
 export { path } from './path.ts';
 export { peers } from './peers.ts';
 export { resource } from './resource.ts';
+export { sbd } from './sbd.ts';
 export { space } from './space.ts';
 export { unit } from './unit.ts';

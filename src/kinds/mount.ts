@@ -6,8 +6,10 @@
  */
 import * as z from 'zod/mini';
 import { readCib, type Resource } from '../cluster/cib.ts';
+import { readMountTable } from '../cluster/mount-table.ts';
 import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
+import { mountOutlook } from '../reboot/mounts.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath, typed } from '../systemd/unit-name.ts';
 import { lookAt, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/why.ts';
@@ -62,6 +64,7 @@ export const mount = eventKind({
   describe: ({ mount, fstype, options = [], writable }) =>
     ['mount', mount, fstype, ...options, writable && 'writable'].filter(Boolean).join(' '),
   rehearsed: ({ mount }) => [`${mount} is mounted`, unmet(`${mount} is not mounted`)],
+  afterReboot: (settings, node) => mountOutlook(settings, node),
   condition(settings, ports) {
     const { mount, fstype, options = [], writable } = settings;
     const unit = mountUnitName(mount);
@@ -194,24 +197,14 @@ function asWanted(wanted: Settings, mounted: Condition, { files, clock }: Ports)
   };
 }
 
-/** Hosts with many containers have thousands of mounts, each about 200 bytes. */
-const mostRead = 16 * 1024 * 1024;
-
 async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, files: Files): Promise<Observation> {
-  // systemd may see other mounts than this process. Its table decides, but only root can read it.
-  const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(() => undefined);
-  const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
-  // proc_pid_mountinfo(5). Of several mounts at the same place, the last one hides the others.
-  const line = table.split('\n').findLast(text => unescape(text.split(' ')[4] ?? '') === path);
-  const [mount = '', fileSystem = ''] = line?.split(' - ') ?? [];
-  const [fstype, , superOptions = ''] = fileSystem.split(' ');
-  if (!fstype) return unmet(`${path} is mounted, but not in the table of mounts`);
+  const found = (await readMountTable(files)).findLast(mount => mount.path === path);
+  if (!found) return unmet(`${path} is mounted, but not in the table of mounts`);
+  const { type: fstype, options: present } = found;
   if (wanted.fstype !== undefined && !isCalled(wanted.fstype, fstype)) {
     const hint = `mount the right file system there, or correct the prerequisite to \`fstype: ${fstype}\``;
     return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
   }
-  // Options of the mount count, and those of the file system beneath it.
-  const present = `${mount.split(' ')[5] ?? ''},${superOptions}`.split(',');
   if ((wanted.writable || options.includes('rw')) && (present.includes('ro') || present.includes('emergency_ro'))) {
     const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${path}`;
     return unmet(`${path} is mounted read-only`, hint);
@@ -220,11 +213,6 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
   if (missing.length === 0) return met(`${path} is mounted (${fstype})`);
   const hint = `correct its options in /etc/fstab, then: mount -o remount ${path}; to see the present ones: findmnt ${path}`;
   return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
-}
-
-/** Space, tab, newline, backslash and hash come as `\040` and the like. */
-function unescape(text: string): string {
-  return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
 /** Accepts the names of mount(8) and /etc/fstab too, which say `nfs` for version 4 and leave out `fuse.`. */

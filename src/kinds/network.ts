@@ -1,11 +1,14 @@
 /** `tcp`, `unix`, `ping` and `resolve` ask whether the other side answers. Polled, because none has an event. */
 import * as z from 'zod/mini';
+import { knownAddresses } from '../cluster/host-names.ts';
 import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress } from '../lib/ip-address.ts';
+import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import type { NetworkWhy } from '../lib/why.ts';
 import { count } from '../lib/words.ts';
 import type { NameAnswer, NetworkFailure, Ports } from '../ports.ts';
+import { listenerOutlook } from '../reboot/listeners.ts';
+import { returns, type Outlook, type RunningNode } from '../reboot/outlook.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import {
@@ -20,7 +23,7 @@ import {
   tryTimeoutField,
   withRules,
 } from './fields.ts';
-import { canonical } from './ip.ts';
+import { canonical, linksNow } from './ip.ts';
 
 const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
 const nameServers = 'check the name servers in /etc/resolv.conf and the route to them: ip route';
@@ -95,6 +98,7 @@ export const tcp = polledKind({
     unanswered(hostAndPort(tcp), noAnswer, tcp.host),
     tryTimeout,
   ],
+  afterReboot: ({ tcp }, node) => serverOutlook(tcp, node),
   poll: ({ tcp, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {
@@ -103,6 +107,18 @@ export const tcp = polledKind({
     },
   }),
 });
+
+/** A reboot of this node does not change a server on another machine. */
+export async function serverOutlook(
+  { host, port }: { host: string; port: number },
+  node: RunningNode,
+): Promise<Outlook> {
+  const hosts = await node.once('hosts', () => node.ports.files.read('/etc/hosts'));
+  const own = (await linksNow(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
+  const isOwn = (address: string) => isLoopback(address) || own.includes(address);
+  const isHere = host === 'localhost' || knownAddresses(host, hosts ?? '').some(isOwn);
+  return isHere ? listenerOutlook({ port }, node) : returns;
+}
 
 // `unix: PATH`: a connection to a unix socket opens.
 
@@ -126,6 +142,7 @@ export const unix = polledKind({
   schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(connectTimeout) }),
   describe: ({ unix }) => `unix ${unix}`,
   rehearsed: ({ unix }) => [`${unix} is open`, unmet(`${unix}: connection refused`)],
+  afterReboot: ({ unix: path }, node) => listenerOutlook({ path }, node),
   poll: ({ unix: path, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {
@@ -165,6 +182,7 @@ export const ping = polledKind({
   schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
   describe: ({ ping }) => `ping ${ping}`,
   rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
+  afterReboot: () => returns,
   poll: ({ ping, tryTimeout }, ports) => ({
     tryTimeout: tryTimeout ?? echoTimeout,
     look: signal => echo(ports, ping, signal, tryTimeout),
@@ -271,6 +289,7 @@ export const resolve = polledKind({
     unmet(`${settings.resolve}${asked(settings.server)}: the name server does not answer`, nameServers),
     settings.tryTimeout ?? resolveTimeout,
   ],
+  afterReboot: () => returns,
   poll(settings, { network }) {
     const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
     // muster asks only for the wanted family, because some name servers never answer for the other one.

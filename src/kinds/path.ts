@@ -4,12 +4,14 @@ import { lookAgain, timedOut, within, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Files, Ports } from '../ports.ts';
+import { atLeastOf, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import { pathOutlook } from '../reboot/paths.ts';
 import { concealed, realOf } from './concealed.ts';
 import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
 
 /** Each match of a pattern needs its own watch. */
-const mostMatches = 5000;
+export const mostMatches = 5000;
 /** Of a file with `contains`. */
 const mostRead = 1024 * 1024;
 /** How long a disk or network file system may take before muster reports that it does not answer. */
@@ -48,6 +50,11 @@ export const path = eventKind({
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
+  afterReboot({ path, absent, count }, node) {
+    // The running cluster itself may have made it.
+    if (absent) return unlessLost(returns, 'doubtful');
+    return count === undefined ? pathOutlook(path, node) : matchesOutlook(path, count, node, pathOutlook);
+  },
   condition: pathCondition,
 });
 
@@ -146,6 +153,17 @@ export function pathsOf(pattern: string, count: number | undefined, files: Files
       signal.addEventListener('abort', () => follow?.(new Set()), { once: true });
     },
   };
+}
+
+export async function matchesOutlook(
+  pattern: string,
+  count: number,
+  node: RunningNode,
+  outlookOf: (path: string, node: RunningNode) => Promise<Outlook>,
+): Promise<Outlook> {
+  const { matches } = await expand(pattern, node.ports.files);
+  if (matches.length < count) return notKnown(`${pattern} has too few matches`);
+  return atLeastOf(count, await Promise.all(matches.map(path => outlookOf(path, node))));
 }
 
 async function expand(pattern: string, files: Pick<Files, 'list'>): Promise<{ listed: string[]; matches: string[] }> {

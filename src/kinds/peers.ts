@@ -12,6 +12,7 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/words.ts';
 import type { Ports } from '../ports.ts';
+import { returns } from '../reboot/outlook.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { canonical, readLinks, unseen } from './ip.ts';
 import { echo } from './network.ts';
@@ -35,6 +36,8 @@ export const peers = polledKind({
   }),
   describe: ({ peers }) => `peers ${peers}`,
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
+  // A reboot of this node does not change the others.
+  afterReboot: () => returns,
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
     nudges: (again, signal) => watchConf(ports, again, signal),

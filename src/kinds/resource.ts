@@ -5,6 +5,7 @@
 import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
 import { noted } from '../lib/schema.ts';
+import { notKnown } from '../reboot/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
@@ -28,6 +29,7 @@ export const resource = polledKind({
     }),
   }),
   describe: ({ resource, anywhere }) => `resource ${resource}${anywhere ? ' anywhere' : ''}`,
+  afterReboot: ({ resource }) => notKnown(`the cluster decides where ${resource} runs`),
   poll({ resource, anywhere }, ports) {
     // It does not change while pacemaker runs.
     let here: string | undefined;

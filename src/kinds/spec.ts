@@ -12,7 +12,7 @@ export type KindKey = keyof typeof list;
 const order: readonly (readonly KindKey[])[] = [
   ['unit', 'mount', 'device', 'iscsi', 'path', 'space', 'link', 'address', 'route', 'clock'],
   ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
-  ['peers', 'resource', 'corosync-config'],
+  ['peers', 'resource', 'corosync-config', 'sbd'],
   ['all', 'any', 'atLeast', 'not'],
 ];
 

@@ -3,8 +3,11 @@ import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
 import { noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
+import { deviceOutlook } from '../reboot/devices.ts';
+import { mountOutlook } from '../reboot/mounts.ts';
+import { idleUnitOutlook, unitOutlook } from '../reboot/units.ts';
 import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, typed, unitType } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName, pathOfUnit, typed, unitType } from '../systemd/unit-name.ts';
 import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/why.ts';
 import {
   askWhy,
@@ -66,6 +69,11 @@ export const unit = eventKind({
   }),
   describe: ({ unit, state, start }) =>
     `unit ${unit}${state === 'active' ? '' : ` ${state}`}${start === true ? ', started by muster' : ''}`,
+  afterReboot({ unit, state }, node) {
+    if (state === 'inactive') return idleUnitOutlook(unit, node);
+    if (unitType(unit) === 'mount') return mountOutlook({ mount: pathOfUnit(unit) }, node);
+    return unitType(unit) === 'device' ? deviceOutlook(pathOfUnit(unit), node) : unitOutlook(unit, node);
+  },
   condition({ unit, state, start }, ports, { startsAgain }) {
     if (start !== true) return unitCondition(unit, judgeUnit(state), ports);
     const condition = unitCondition(unit, startsAgain ? startedAgain(judgeUnit(state)) : judgeUnit(state), ports);

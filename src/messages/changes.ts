@@ -28,6 +28,11 @@ export const changeMessages = {
     '`muster down` found errors in the prerequisites file and does not wait until they are fixed.',
     'Fix the file. `muster status` then shows the services that only the file names. They still run.',
   ),
+  'would-not-return': notice(
+    'this node would not start its cluster again by itself; the stop continues',
+    '`muster down` has found that the next boot would wait for a prerequisite, hold this node, or start nothing.',
+    'Follow the lines under the message before you reboot. `muster plan` checks it again.',
+  ),
   'scenario-invalid': exitsWith(invalid)(
     '{problems} in the scenario: nothing was rehearsed',
     'The scenario has errors, or names something that is not in the prerequisites file. Each problem is printed above the message.',

@@ -167,6 +167,10 @@ export const findings = {
     'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
     'Disable the unit on all nodes with the command in the finding. This does not stop it.',
   ),
+  'risky-guess': warning(
+    'The `muster init` of 0.1.0 or 0.2.0 wrote this file, and made its guesses required. One missing thing then keeps the whole node down, where pacemaker would lose one resource. It also waits a minute for a spare ring or the clock, which can get the node fenced.',
+    'Add `required: true` to the entries that you want required, and make the others optional. Or replace the file with `muster init --force`, which drops your own entries.',
+  ),
   'saved-text': finding(
     'error for corosync.conf, else a warning',
     'A file looks right in an editor, but its own program misreads it. It may be UTF-16, begin with a byte order mark, or have no-break spaces from a web page. In /etc/default and /etc/sysconfig, a comment behind a value becomes part of the value. corosync does not start with such a file, and systemd ignores settings or mounts.',
@@ -224,6 +228,48 @@ export const findings = {
   unproved: warning(
     'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
     'Fix what the message names. Until then, each start of this node takes longer.',
+  ),
+
+  // These say why this node would not start after a reboot.
+  'corosync-refuses': warning(
+    '`corosync -t` refuses corosync.conf as it is now. A running corosync keeps its old settings, but the next start fails.',
+    'Correct what the message names, until `corosync -t` accepts the file.',
+  ),
+  'login-not-at-boot': warning(
+    'A required disk comes over iSCSI, and nothing logs in to its target at boot. The record of the target is manual, or the login unit is not enabled.',
+    'Run the command in the finding. With the prerequisite `{ iscsi: any }`, muster logs in to all automatic targets by itself.',
+  ),
+  'made-by-hand': warning(
+    'A reboot removes a required file, socket or loop device, and muster knows of nothing that makes it again. No kept boot has had it.',
+    'Create it in an enabled unit or in /etc/tmpfiles.d. If something does that already, the next boot proves it and ends this warning.',
+  ),
+  'mount-not-at-boot': warning(
+    'The next boot would not mount a required file system. /etc/fstab has no line for it, or its line has `noauto`, an automount or a source that does not exist. Any line without `nofail` stops the whole boot if its disk is gone, or needs iSCSI without `_netdev`.',
+    'Correct /etc/fstab. muster mounts a line with `noauto` by itself if the file has its unit with `start: true`.',
+  ),
+  'network-not-saved': warning(
+    'A required address or route is there now, but NetworkManager or networkd manages its interface and does not have it. Or the interface would not come up by itself.',
+    'Add it to the file or the connection in the message.',
+  ),
+  'ring-changed': warning(
+    'The prerequisites file requires a ring address that corosync.conf does not give this node. That happens after a change of the address, and on a clone.',
+    'Remove the entry. muster reads the ring address from corosync.conf at each boot.',
+  ),
+  'unit-at-boot': warning(
+    'A prerequisite needs a unit to be inactive, but systemd starts that unit at boot.',
+    'Run `systemctl disable UNIT`. This does not stop it.',
+  ),
+  'unit-not-at-boot': warning(
+    'A prerequisite needs a unit that is not enabled, and no unit of the boot pulls it in. It may run now because somebody has started it.',
+    'Run `systemctl enable UNIT`, or add `start: true` to the prerequisite.',
+  ),
+  'unmet-now': warning(
+    'A required prerequisite is not met, although the cluster runs. muster stops nothing for that, but the next boot would wait for it without a limit.',
+    'Repair it. If the cluster can do without it, remove it or add `required: false` with a `timeout`.',
+  ),
+  'would-be-held': warning(
+    'The rejoin guard would keep this node out after a reboot too. The node has crashed and was not released, or the guard cannot use its folder.',
+    'Follow the advice in the finding, which usually ends with `muster release`.',
   ),
 
   // These can follow `READY, but`.

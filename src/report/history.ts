@@ -67,6 +67,16 @@ export async function readLastRun(history: History): Promise<Report | undefined>
   return undefined;
 }
 
+/** Of the last boot in which muster.service ran: the run that started the cluster, or else the last one. */
+export async function readLastBootRun(history: History): Promise<Report | undefined> {
+  for (const name of (await list(history)).filter(isRecordName)) {
+    const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
+    // A later `systemctl restart muster` finds what somebody has made by hand since.
+    if (runs.length > 0) return runs.find(({ gateMs }) => gateMs !== null) ?? runs.at(-1);
+  }
+  return undefined;
+}
+
 /** All boots of which something is kept, the newest first. */
 export async function readBoots(history: History): Promise<BootRecord[]> {
   const names = (await list(history)).filter(isRecordName);

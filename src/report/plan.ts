@@ -3,6 +3,7 @@ import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.t
 import { formatDuration } from '../lib/duration.ts';
 import { count } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
 import {
   clean,
   cut,
@@ -17,12 +18,15 @@ import {
   wrapWhole,
   type Style,
 } from './text/layout.ts';
+import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';
 import { bySeverity } from './words/outcome.ts';
 import { inBrackets, isForCorosync } from './words/stage.ts';
 
-export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style): string {
+/** `findings` are those besides the reasons of `nextBoot`. */
+export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
   const page = new Page(style);
+  if (nextBoot) addNextBoot(page, nextBoot);
   const { pause, deadline, prerequisites, services, stopAfterPacemaker } = plan;
   if (pause > 0) page.section('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
   page.section('Wait', ` for all of these, at most ${formatDuration(deadline)} together`);
@@ -41,7 +45,7 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   }
   addLongest(page, plan);
   addFindings(page, findings);
-  if (findings.length === 0) page.add('', 'No findings');
+  if (findings.length === 0) page.add('', nextBoot?.reasons.length ? 'No other findings' : 'No findings');
   return String(page);
 }
 
@@ -163,11 +167,12 @@ function textLines(text: string, firstWidth: number, width: number, style: Style
 }
 
 /** `muster plan --format json`. Keys may be added, never renamed or removed; durations are milliseconds. `ok`: the exit status is 0. */
-export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean) {
+export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean, nextBoot?: NextBoot) {
   const { deadline, prerequisites, services, longest, criticalPath } = plan;
   return {
     schema: 'muster.plan/1',
     ok,
+    nextBoot: nextBoot ?? null,
     deadlineMs: deadline,
     pauseMs: plan.pause,
     stopAfterPacemaker: plan.stopAfterPacemaker,

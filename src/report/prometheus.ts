@@ -34,6 +34,7 @@ const helps = {
   node_health: 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.',
   node_state: 'The first word of muster status.',
   node_obstacle: 'What keeps the running cluster from its work.',
+  node_next_boot: 'What this node would do after a reboot: 1 for that outcome, 0 for all others.',
 };
 
 /** A value of null or NaN is not known, and left out. */

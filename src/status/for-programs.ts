@@ -1,4 +1,5 @@
 /** The status as JSON and as metrics. */
+import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
 import { attentionOf, type Attention } from '../report/words/outcome.ts';
@@ -23,10 +24,12 @@ export interface StatusDocument {
   readonly daemons: readonly LiveDaemon[];
   /** What the daemons say now. */
   readonly cluster: ReportedCluster | null;
+  /** Null unless the cluster runs on this node. */
+  readonly nextBoot: NextBoot | null;
 }
 
 export function statusDocument(view: StatusView): StatusDocument {
-  const { report: run = null, running, obstacles, daemons, bootId, cluster = null } = view;
+  const { report: run = null, running, obstacles, daemons, bootId, cluster = null, nextBoot = null } = view;
   const inProgress = running !== undefined;
   const head = headlineOf(view);
   const { message, why, remedy } = head;
@@ -34,7 +37,7 @@ export function statusDocument(view: StatusView): StatusDocument {
   // Its remedy would start the cluster.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
-  return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster };
+  return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot };
 }
 
 /** The same text for two views between which only time has passed. */
@@ -51,5 +54,10 @@ export function renderStatusMetrics(view: StatusView): string {
     ['node_health', levels.indexOf(level)],
     ['node_state', 1, { state }],
     ...view.obstacles.map(({ code }): Sample => ['node_obstacle', 1, { code }]),
+    ...(view.nextBoot ? nextBootSamples(view.nextBoot) : []),
   ]);
+}
+
+function nextBootSamples({ outcome: own }: NextBoot): Sample[] {
+  return nextBootOutcomes.map(outcome => ['node_next_boot', outcome === own, { outcome }]);
 }

@@ -1,4 +1,5 @@
 /** The level and the line of `muster status --check`. */
+import { isAlarming } from '../reboot/next-boot.ts';
 import { cut, prefixed, present, safeLine } from '../report/text/layout.ts';
 import { describeAttempt, describeCluster } from '../report/words/outcome.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
@@ -43,7 +44,7 @@ function levelOf(view: StatusView, head: Headline): Level {
   if (obstacles.some(({ blocks }) => blocks)) return 'CRITICAL';
 
   if (!healthyStates.has(head.state) || head.isOutOfDate || head.verdict === 'bad') return 'WARNING';
-  if (file.is === 'invalid' || obstacles.length > 0) return 'WARNING';
+  if (file.is === 'invalid' || obstacles.length > 0 || isAlarming(view.nextBoot)) return 'WARNING';
   if (notWorking(view).length > 0 || stillMissing(view).length > 0) return 'WARNING';
   return 'OK';
 }
@@ -58,7 +59,7 @@ function stillMissing({ again }: StatusView): string[] {
 }
 
 function describe(view: StatusView, head: Headline, level: Level): string {
-  const { file, cluster } = view;
+  const { file, cluster, nextBoot } = view;
   const word = firstWordOf(head);
   // After a run that failed, the message only explains the outcome.
   const summary = level === 'CRITICAL' && head.isOfRun && head.why ? head.why : head.message;
@@ -68,6 +69,7 @@ function describe(view: StatusView, head: Headline, level: Level): string {
     head.state === 'working' && prefixed('missing: ', stillMissing(view).join(', ')),
     head.state === 'no-run' && prefixed('not working: ', down.join(', ')),
     file.is === 'invalid' && `the file has ${file.problem}`,
+    isAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
     level === 'OK' && describeCluster(cluster),
   );
   return parts.join('; ');

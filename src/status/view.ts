@@ -1,6 +1,7 @@
 /** What is known of a node when somebody asks how it is. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedCluster } from '../report/report.ts';
 
 export interface StatusView {
@@ -29,6 +30,8 @@ export interface StatusView {
   readonly obstacles: readonly Obstacle[];
   /** Why a service has failed since a run that went well. */
   readonly fall?: { readonly why: string; readonly remedy: string } | undefined;
+  /** Only of a running cluster. */
+  readonly nextBoot?: NextBoot | undefined;
   /** After `pcs cluster disable`. */
   readonly isDisabled?: boolean;
   /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */

@@ -252,7 +252,7 @@ describe('muster down looks at the cluster first', () => {
     const one = node({ daemons: { corosync: up }, cluster: { hangs: true, members: 3, quorum: 2 } });
     const { code, err } = await one.run('down');
     expect([code, one.requests()]).toEqual([0, ['stop corosync']]);
-    expect(err).toMatch(/^pcsd\.service is inactive\npacemaker\.service is inactive\nstopping corosync\.service/);
+    expect(err).toMatch(/\npcsd\.service is inactive\npacemaker\.service is inactive\nstopping corosync\.service/);
   });
 
   test('--dry-run needs no root and no lock, and says what it would stop', async () => {

@@ -20,9 +20,10 @@ describe('muster init', () => {
     const { one, tree } = fresh();
     const { code, out, err } = await one.run('init');
     expect([code, out]).toEqual([0, '']);
-    expect(err).toMatch(/^\/etc\/corosync\/corosync\.conf: nodes n1; ring addresses of this node: 10\.77\.0\.11\n/);
-    expect(err).toMatch(/\nwrote \/etc\/muster\/muster\.yaml; add .* then run: muster plan\n$/);
-    expect(tree.text(configFile)).toContain('  ring0: { address: 10.77.0.11 }\n');
+    expect(err).toMatch(/^\/etc\/corosync\/corosync\.conf: nodes n1; muster reads the ring addresses there/);
+    expect(err).toMatch(/\nwrote \/etc\/muster\/muster\.yaml; add .* then run: muster plan\n/);
+    expect(err).toMatch(/starts without it after 5min\n.*: muster init --force --require-storage\n$/);
+    expect(tree.text(configFile)).toContain('from the configuration of n1');
     expect([one.requests(), one.connections.open]).toEqual([[], 0]);
   });
 
@@ -43,16 +44,21 @@ describe('muster init', () => {
       'muster: file-exists: /etc/muster/muster.yaml already exists and was not changed; to replace it: muster init --force; to compare first: muster init --stdout\n',
     );
     expect((await one.run('init', '--force', '--quiet')).code).toBe(0);
-    expect(tree.text(configFile)).toContain('ring0');
+    expect(tree.text(configFile)).toContain('from the configuration of n1');
   });
 
   test('replaces the starter file of a package or of muster install, as long as nobody has touched it', async () => {
     const untouched = fresh({ file: example });
     const { code, err } = await untouched.one.run('init');
     expect([code, err]).toEqual([0, expect.stringContaining('wrote /etc/muster/muster.yaml')]);
-    expect(untouched.tree.text(configFile)).toContain('ring0');
+    expect(untouched.tree.text(configFile)).toContain('from the configuration of n1');
     const touched = fresh({ file: `${example}# mine\n` });
     expect((await touched.one.run('init')).err).toContain('file-exists');
+  });
+
+  test('--require-storage says so if it found nothing to require', async () => {
+    const { code, err } = await fresh().one.run('init', '--require-storage');
+    expect([code, err]).toEqual([0, expect.stringMatching(/--require-storage had no effect.*\n$/)]);
   });
 
   test('writes another file when that is named', async () => {
@@ -74,7 +80,7 @@ describe('muster init', () => {
     const { code, err } = await one.run('init');
     expect(code).toBe(0);
     expect(err).toMatch(/\nthe unit files of systemd: cannot be read \(systemd cannot be reached/);
-    expect(tree.text(configFile)).toContain('ring0');
+    expect(tree.text(configFile)).toContain('from the configuration of n1');
   });
 
   test('schema prints the JSON Schema', async () => {

@@ -43,7 +43,7 @@ test('prerequisites have the whole deadline after the pause', async () => {
 
 test('plan, status and report name the pause', async () => {
   const one = booted(15, 'running');
-  expect((await one.run('plan')).out).toMatch(/^Pause until 1min after the boot/);
+  expect((await one.run('plan')).out).toMatch(/^Pause until 1min after the boot/m);
   const running = await one.begin('up');
   await one.world.host.clock.advance(20_000);
   expect((await one.run('status')).out).toContain('pause after a crash or fencing (rejoin), 25s left');

@@ -42,6 +42,7 @@ describe('the users of locks beside the resources', () => {
     agent: `ocf:heartbeat:${type}`,
     parameters: new Map(Object.entries(parameters)),
     isCloned: true,
+    isDisabled: false,
   });
   const mounted = {
     ...spool,

@@ -70,6 +70,7 @@ describe('docs/commands.md', () => {
   test('shows what down prints', async () => {
     const active = { initially: 'active' } as const;
     const one = node({
+      units: [{ name: 'muster.service', unitFileState: 'enabled' }],
       daemons: {
         corosync: { ...active, stopTakes: 1000 },
         pacemaker: { ...active, stopTakes: 20_000 },

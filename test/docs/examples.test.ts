@@ -5,6 +5,8 @@ import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/plan.t
 import { readConfig } from '../../src/config/read-config.ts';
 import { leavesOf } from '../../src/kinds/spec.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
+import { nextBootOf } from '../reboot/support/running-node.ts';
+import { fittingNode } from './support/fitting-node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;
 const sites = readdirSync(folder).filter(name => name.endsWith('.yaml') && name !== 'muster.yaml');
@@ -22,6 +24,11 @@ describe('the examples on a node that has what they name', () => {
     const { findings } = JSON.parse(planned.out) as { findings: { code: string; severity: string }[] };
     expect(findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
     expect([planned.code, planned.err]).toEqual([0, '']);
+  });
+
+  it.each(sites)('%s: raises no alarm about the next boot', async name => {
+    const { outcome, reasons, unknown } = await nextBootOf(fittingNode(read(name)));
+    expect({ outcome, reasons, unknown }).toEqual({ outcome: 'starts', reasons: [], unknown: [] });
   });
 
   it.each(sites)('%s: plan shows every prerequisite and every service', async name => {
@@ -42,12 +49,13 @@ function configOf(name: string): Config {
 function siteOf(name: string): CliNode {
   const config = configOf(name);
   const needed = new Set(prerequisiteUnits(config).map(({ unit }) => unit));
+  const started = prerequisiteUnits(config).flatMap(({ unit, state }) => (state === 'inactive' ? [] : unit));
   const services = new Set(config.services.map(({ unit }) => unit));
   const site = node({
     file: read(name),
     units: [
       ...[...needed].map(name => ({ name })),
-      { name: 'sysinit.target', wants: [...needed] },
+      { name: 'multi-user.target', wants: started },
       ...['corosync-qdevice.service', 'batch-agent.service'].filter(unit => services.has(unit)).map(name => ({ name })),
       { name: 'resource-agents-deps.target', after: unitsUnderTheCluster(config) },
       { name: 'muster.service', unitFileState: 'enabled', timeoutStart: shipped },
@@ -59,6 +67,7 @@ function siteOf(name: string): CliNode {
   const waits = config.stack.requireQuorum ? '' : `  wait_for_all: 1\n${device}`;
   const conf = `quorum {\n  provider: corosync_votequorum\n${waits}}\n`;
   files.put('/etc/corosync/corosync.conf', { text: conf });
+  files.put('/etc/iscsi/nodes/iqn.san/10.9.0.1,3260,1/default', { text: 'node.startup = automatic\n' });
   for (const { spec } of config.prerequisites)
     for (const leaf of leavesOf(spec)) if (leaf.kind === 'command') files.put(`/usr/bin/${leaf.settings.command[0]}`);
   for (const program of ['chronyc', 'timedatectl', 'ping', 'crm_attribute', 'iscsiadm'])

@@ -126,6 +126,15 @@ describe('the Ansible role', () => {
     },
   );
 
+  it('neither stops nor reboots a node that would not come back', slow, async () => {
+    const lenient = { muster_reboot: true, muster_check: false };
+    const { n1 = {} } = site({ more: { path: '/nowhere' } }, lenient);
+    const { exitCode, stdout } = await rollOut(lab, { n1 });
+    expect(exitCode).not.toBe(0);
+    expect(stdout).toContain('after a reboot this node would wait for more');
+    expect(await processes()).toEqual(running);
+  });
+
   it(
     'has each node come up by muster at once with muster_reboot, one after the other',
     { timeout: 4 * limit },

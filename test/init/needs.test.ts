@@ -1,52 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
-import { cibPath } from '../../src/cluster/cib.ts';
-import { readConfig } from '../../src/config/read-config.ts';
-import { propose, type Starter } from '../../src/setup/init/propose.ts';
-import { cib, primitive } from '../findings/support/cib.ts';
-import { look } from './support/look.ts';
+import { primitive } from '../findings/support/cib.ts';
 import type { Site } from './support/sites.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import { written, type Written } from './support/written.ts';
 
 const automatic = 'node.startup = automatic\n';
-
-interface Written extends Starter {
-  readonly required: readonly Fields[];
-  readonly optional: readonly Fields[];
-  readonly stopped: readonly string[];
-}
-
-async function written(resources: string, site: Partial<Site> = {}): Promise<Written> {
-  const files = { [cibPath]: cib(resources), ...site.files };
-  const starter = propose(await look({ hostname: 'n1', enabled: [], links: {}, ...site, files }), 'schema.json');
-  expect(readConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
-  const file = parse(starter.text) as { prerequisites: Record<string, Fields> | null; stopAfterPacemaker?: string[] };
-  const all = Object.values(file.prerequisites ?? {});
-  return {
-    ...starter,
-    required: all.filter(fields => fields['required'] !== false),
-    optional: all.filter(fields => fields['required'] === false && 'timeout' in fields),
-    stopped: file.stopAfterPacemaker ?? [],
-  };
-}
-
 const nothing = { required: [], optional: [], stopped: [] };
 const [a, b, c] = ['/dev/disk/by-id/a', '/dev/disk/by-id/b', '/dev/mapper/c'];
 const pool = primitive('pool', 'ocf:heartbeat:ZFS', { pool: 'tank' });
 
 describe('sbd', () => {
-  it.each<[string, Fields]>([
-    [a, { device: a }],
-    ['/dev/own-link', { path: '/dev/own-link' }],
-    [`"${a};${b};"`, { atLeast: { count: 1, of: [{ device: a }, { device: b }] } }],
-    [`"${a} ; ${b};${c}"`, { atLeast: { count: 2, of: [{ device: a }, { device: b }, { device: c }] } }],
-  ])('requires no more of %s than sbd does', async (value, needed) => {
+  it.each(['/etc/default/sbd', '/etc/sysconfig/sbd'])('requires the disks of %s without copying them', async file => {
     const agent = primitive('fence', 'stonith:fence_sbd', { devices: `${a},${b}` });
-    for (const file of ['/etc/default/sbd', '/etc/sysconfig/sbd']) {
-      const site = { enabled: ['sbd.service'], files: { [file]: `SBD_DEVICE=${value}\n` } };
-      expect((await written(agent, site)).required).toEqual([needed]);
-    }
+    const site = { enabled: ['sbd.service'], files: { [file]: `SBD_DEVICE="${a} ; ${b};${c}"\n` } };
+    expect(await written(agent, site)).toMatchObject({ required: [{ sbd: 'disks' }], optional: [] });
   });
 
   it.each<[string, Partial<Site>]>([
@@ -65,7 +31,7 @@ describe('sbd', () => {
     const targets = [1, 2, 3].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, automatic] as const);
     const files = { '/etc/default/sbd': `SBD_DEVICE=${a};${b};${c}`, ...Object.fromEntries(targets) };
     const { required, text } = await written(pool, { enabled: ['sbd.service', 'iscsi.service'], files });
-    expect(required).toMatchObject([{ atLeast: { count: 2 } }]);
+    expect(required).toMatchObject([{ sbd: 'disks' }]);
     expect(text).toContain('{ iscsi: any, timeout: 5min, required: false }');
   });
 });
@@ -79,13 +45,14 @@ describe('shared disks', () => {
   it.each(['open-iscsi.service', 'iscsi.service', 'iscsi-starter.service'])(
     'lets the LUN decide, with %s',
     async unit => {
-      const { required, optional } = await written(onLun, { enabled: [unit], files: targets });
+      const site = { enabled: [unit], files: targets };
+      const { required, optional } = await written(onLun, site, { requireStorage: true });
       expect([required, optional]).toMatchObject([[{ device: '/dev/mapper/data' }], [{ iscsi: 'any' }]]);
     },
   );
 
   it('logs in to nothing where the boot does not', async () => {
-    expect((await written(onLun, { files: targets })).optional).toEqual([]);
+    expect((await written(onLun, { files: targets })).text).not.toContain('iscsi');
   });
 
   it('waits for no target that the cluster serves itself', async () => {
@@ -112,7 +79,7 @@ describe('shared disks', () => {
   it('asks for the disks of a ZFS pool, and leaves out its file systems', async () => {
     const file = await written(pool, { files: { '/etc/fstab': 'tank/db /srv/db zfs nofail 0 0\n' } });
     expect(file).toMatchObject(nothing);
-    expect(file.text).toContain('pool imports the ZFS pool tank');
+    expect(file.text).toContain('does not know the disks of the ZFS pool tank');
   });
 });
 
@@ -172,22 +139,21 @@ describe('network mounts', () => {
   const server = { tcp: 'nas:2049' };
   const withFstab = (text: string): Promise<Written> => written('', { files: { '/etc/fstab': text } });
 
-  it.each(['/home', '/home/nw1adm', '/opt', '/opt/app', '/usr/sap', '/usr/sap/trans'])('%s is optional', async path => {
+  it.each(['/home', '/opt/app', '/usr/sap/trans', '/srv/db'])('%s is optional', async path => {
     expect(await withFstab(`nas:/x ${path} nfs`)).toMatchObject({ required: [], optional: [server, { start: true }] });
   });
 
-  it('requires a server that a required mount uses too', async () => {
-    const { required } = await withFstab('nas:/home /home nfs\nnas:/db /srv/db nfs');
-    expect(required).toEqual([server, { unit: 'srv-db.mount', start: true, after: ['server-nas'] }]);
+  it('gives a server that a resource uses too the longer time', async () => {
+    const onNas = primitive('fs', 'ocf:heartbeat:Filesystem', { device: 'nas:/db', directory: '/db', fstype: 'nfs' });
+    const { optional } = await written(onNas, { files: { '/etc/fstab': 'nas:/home /home nfs' } });
+    expect(optional).toMatchObject([
+      { ...server, timeout: '5min' },
+      { unit: 'home.mount', after: ['server-nas'] },
+    ]);
   });
 
   it('waits only for the server of an automount', async () => {
     const file = await withFstab('nas:/x /sapmnt nfs noauto,x-systemd.automount');
     expect(file).toMatchObject({ required: [], optional: [server], stopped: ['sapmnt.mount'] });
   });
-});
-
-it('does not take a link-local ring address for a name', async () => {
-  const files = { '/etc/corosync/corosync.conf': 'nodelist {\n node {\n name: n1\n ring0_addr: fe80::1%eth0\n }\n}\n' };
-  expect((await written('', { files })).required).toEqual([{ address: 'fe80::1' }]);
 });

@@ -64,31 +64,26 @@ it('waits for no fence device of a cluster that does not fence', async () => {
   expect(starter.text).not.toContain('fence');
 });
 
-it.each<[string, string, readonly string[], Readonly<Record<string, string>>]>([
-  ['unicast', unicast, ['10.77.0.12'], { ring0: '10.77.0.12' }],
-  ['two rings', twoRings, ['10.77.0.11', '10.78.0.11'], { ring0: '10.77.0.11', ring1: '10.78.0.11' }],
-  ['multicast', multicast(), ['10.9.0.4', '10.77.0.14'], { ring0: '10.77.0.14' }],
-  ['a quorum device', withDevice, ['10.77.0.11'], { ring0: '10.77.0.11', 'qdevice-host': '10.9.0.5:5403' }],
-])('finds the rings of corosync 2: %s', async (_, conf, addresses, expected) => {
+it.each<[string, string, Readonly<Record<string, string>>]>([
+  ['unicast', unicast, {}],
+  ['two rings', twoRings, {}],
+  ['multicast', multicast(), {}],
+  ['a quorum device', withDevice, { 'qdevice-host': '10.9.0.5:5403' }],
+])('copies no ring address from a corosync.conf with %s', async (_, conf, expected) => {
   const files = { '/etc/corosync/corosync.conf': conf };
-  const site = {
-    hostname: 'hana',
-    files,
-    enabled: ['corosync.service', 'pacemaker.service'],
-    links: { eth0: addresses },
-  };
+  const site = { hostname: 'hana', files, enabled: [], links: { eth0: ['10.77.0.11', '10.78.0.11'] } };
   const { prerequisites } = parse(propose(await look(site), byHand.schema).text) as {
-    prerequisites: Record<string, { address?: string; tcp?: string }>;
+    prerequisites: Record<string, { tcp?: string }> | null;
   };
-  const found = Object.entries(prerequisites).filter(([name]) => /^(?:ring|qdevice)/.test(name));
-  expect(Object.fromEntries(found.map(([name, { address, tcp }]) => [name, address ?? tcp]))).toEqual(expected);
+  const found = Object.entries(prerequisites ?? {}).map(([name, { tcp }]) => [name, tcp]);
+  expect(Object.fromEntries(found)).toEqual(expected);
 });
 
 it('takes a node with all the daemons and without corosync.conf for one whose cluster is to be set up', async () => {
   const site = sites['remote-node-without-key']!;
   const all = [...site.enabled, ...(site.disabled ?? [])];
   const { text } = propose(await look({ ...site, enabled: [], disabled: all }), byHand.schema);
-  expect(text).toContain('services:\n  - corosync\n  - pacemaker\n  - pcsd\n');
+  expect(text).not.toMatch(/remote|services:/);
 });
 
 it('names a disk as udev does that the cluster knows by a label with a blank', async () => {
@@ -112,7 +107,7 @@ it('waits for no server at an address that the cluster itself brings up', async 
   const { text } = propose(await look({ ...site, files }), byHand.schema);
   expect(text).toContain('tcp: "nas.example.com:2049"');
   expect(text).not.toMatch(/(?:tcp|mount): .*(?:10\.0\.0\.100|srv\/export)/);
-  expect(text).toContain('/srv/export is left out, because its server is an address of the cluster.');
+  expect(text).toContain('/srv/export is left out, because its server is part of this cluster.');
 });
 
 describe('on a node that lets itself be seen only in part', () => {
@@ -122,17 +117,22 @@ describe('on a node that lets itself be seen only in part', () => {
     createVirtualCommands(createVirtualClock(), ([program]) => (program === 'systemctl' ? answer : { stdout: '[]' }));
 
   it('says what it could not see, and writes the rest', async () => {
-    const evidence = await look(site, { systemd: { unitFiles: denied }, commands: systemctlSays({ exitCode: 1 }) });
+    const evidence = await look(site, {
+      systemd: { unitFiles: denied, list: denied },
+      commands: systemctlSays({ exitCode: 1 }),
+    });
     const { text, taken } = propose(evidence, byHand.schema);
     expect(taken).toContain('the unit files of systemd: cannot be read (EACCES: permission denied)');
-    expect(text).toContain('address: 10.77.0.11');
-    expect(text).toContain('- pcsd');
+    expect(text).toContain('link: eth0');
     expect(text).toContain('# This file may be incomplete: the unit files of systemd: cannot be read');
   });
 
   it('reads the unit files from the disk if systemd does not answer', async () => {
     const stdout = 'corosync.service  enabled  enabled\nsbd.service       enabled  enabled\n';
-    const { unitFiles } = await look(site, { systemd: { unitFiles: denied }, commands: systemctlSays({ stdout }) });
+    const { unitFiles } = await look(site, {
+      systemd: { unitFiles: denied, list: denied },
+      commands: systemctlSays({ stdout }),
+    });
     expect(unitFiles).toEqual(['corosync.service', 'sbd.service'].map(name => ({ name, state: 'enabled' })));
   });
 
@@ -159,8 +159,8 @@ it('finds the disk of each volume of DRBD behind settings that are called alike'
     await look({ ...site, files: { ...site.files, '/etc/drbd.d/r0.res': text } }),
     byHand.schema,
   );
-  expect(proposed.text).toContain('drbd-r0: { device: /dev/vg_left/r0-0 }');
-  expect(proposed.text).toContain('drbd-r0-2: { device: /dev/vg_left/r0-1 }');
+  expect(proposed.text).toContain('drbd-r0: { device: /dev/vg_left/r0-0,');
+  expect(proposed.text).toContain('drbd-r0-2: { device: /dev/vg_left/r0-1,');
 });
 
 it.each<[string, string, boolean]>([
@@ -201,16 +201,13 @@ it('pings a fence device that speaks SNMP', async () => {
 
 it.each([
   [['corosync.service', 'pve-cluster.service'], ['corosync']],
-  [
-    ['corosync.service', 'pacemaker.service'],
-    ['corosync', 'pacemaker'],
-  ],
-  // The cluster is not installed yet.
-  [[], ['corosync', 'pacemaker']],
+  // muster works out the default at each boot.
+  [['corosync.service', 'pacemaker.service'], undefined],
+  [[], undefined],
 ])('on a node with %j, the services are %j', async (enabled, services) => {
   const site = { ...sites['plain-address']!, enabled, disabled: [] };
   const { text } = propose(await look(site), byHand.schema);
-  expect(parse(text)).toMatchObject({ services });
+  expect((parse(text) as { services?: unknown }).services).toEqual(services);
   expect(readConfig([{ file: 'muster.yaml', text }]).diagnostics).toBeUndefined();
 });
 

@@ -3,6 +3,7 @@ import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
 import type { Ports } from '../../src/ports.ts';
 import type { Systemd } from '../../src/systemd/systemd.ts';
+import { createVirtualClock } from '../simulation/clock.ts';
 import { stopOrder } from './support/lines.ts';
 import { distribution, installed as withMuster, machine } from './support/machine.ts';
 
@@ -21,7 +22,8 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
       entry: (path: string) =>
         Promise.resolve({ ...trusted, type: node.tree.content.has(path) ? ('file' as const) : ('directory' as const) }),
     },
-    commands: { run: () => Promise.resolve({ exitCode: 0 }) },
+    commands: { run: () => Promise.resolve({ exitCode: 0, stdout: '' }) },
+    clock: createVirtualClock(),
   } as unknown as Ports;
   const context: CliContext = {
     console: {
@@ -63,7 +65,9 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
   };
 }
 
-const fromTheNextBoot = 'from the next boot on, muster starts the cluster; after that boot, see: muster report\n';
+const fromTheNextBoot = expect.stringMatching(
+  /^from the next boot on, muster starts the cluster; after that boot, see: muster report\nAfter a reboot this node starts/,
+) as string;
 
 test('install and uninstall print one line a step on stdout, under a lock', async () => {
   const { run, node, released } = commandLine();

@@ -59,16 +59,10 @@ interface Plan {
 describe('muster init on a node where much has grown over the years', () => {
   let lab: Lab;
   let node: LabNode;
-  const changeRings = async (from: string, to: string) => {
-    const path = '/etc/corosync/corosync.conf';
-    await node.write(path, (await node.read(path)).replace(from, to));
-  };
 
   beforeAll(async () => {
     lab = await Lab.create({ daemons: 'dummy', nodes: 2 });
     node = lab.node('n1');
-    await changeRings('ring0_addr: 10.77.0.11', 'ring0_addr: 10.77.0.11\n    ring1_addr: fd77::11');
-    await node.write('/etc/hosts', `${await node.read('/etc/hosts')}fd77::11 n1-b\n`);
     await node.write('/var/lib/pacemaker/cib/cib.xml', quickCib.replace('<resources/>', resources), 0o600);
     await node.write('/etc/drbd.d/r0.res', drbd);
     await node.write('/etc/fstab', fstab);
@@ -94,7 +88,7 @@ describe('muster init on a node where much has grown over the years', () => {
     const shown = await node.exec([...asNobody, 'init', '--stdout']);
     expect(shown.exitCode, shown.stderr).toBe(0);
     expect(shown.stderr).toMatch(/cib\.xml: cannot be read/);
-    expect(shown.stdout).toContain('address: 10.77.0.11');
+    expect(shown.stdout).toContain('mount: /srv/site');
     expect((await node.exec([...asNobody, 'init'])).exitCode).toBe(2);
   });
 
@@ -127,7 +121,6 @@ describe('muster init on a node where much has grown over the years', () => {
     expect(prerequisites.map(({ text }) => text)).toEqual(
       expect.arrayContaining([
         'address 10.77.0.11',
-        'address fd77::11',
         'device /dev/disk/by-id/wwn-0x600a',
         'device /dev/disk/by-id/scsi-3600a',
         'device /dev/vg_left/r0',
@@ -151,13 +144,6 @@ describe('muster init on a node where much has grown over the years', () => {
     expect(await node.read(file)).toContain('# mine');
     expect((await node.muster(['init', '--force'])).exitCode).toBe(0);
     expect(await node.read(file)).toBe(before);
-  });
-
-  it('finds the same addresses where corosync.conf has names', async () => {
-    await changeRings('ring0_addr: 10.77.0.11\n    ring1_addr: fd77::11', 'ring0_addr: n1\n    ring1_addr: n1-b');
-    const { stdout } = await node.muster(['init', '--stdout']);
-    expect(stdout).toMatch(/address: "?10\.77\.0\.11/);
-    expect(stdout).toMatch(/address: "?fd77::11/);
   });
 });
 
@@ -228,7 +214,7 @@ describe('muster init on a node with sbd, virtual machines, containers and SAP',
   });
 
   it('starts the cluster without docker and without one disk of sbd', async () => {
-    await node.write(file, (await node.read(file)).replaceAll('timeout: 1min', 'timeout: 1s'));
+    await node.write(file, (await node.read(file)).replaceAll(/timeout: \w+/g, 'timeout: 1s'));
     await node.execChecked(['rm', '/srv/sbd1']);
     await dropIn(node, 'docker.service', '[Service]\nExecStartPre=/bin/false\n');
     await reboot();

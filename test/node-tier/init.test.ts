@@ -49,13 +49,13 @@ describe('a node that was set up by hand gets its file from muster init', () => 
   it('says what it took from where, and writes the file', async () => {
     const { exitCode, stdout, stderr } = await node.muster(['init']);
     expect([exitCode, stdout], stderr).toEqual([0, '']);
-    expect(stderr).toContain('ring addresses of this node: 10.77.0.11');
-    expect(stderr).toContain('cib.xml: 2 resources; to wait for: host0');
+    expect(stderr).toContain('muster reads the ring addresses there');
+    expect(stderr).toContain('cib.xml: networks to wait for: host0');
     expect(stderr).toContain('/etc/fstab: /srv/site');
     expect(stderr).toContain('wait.conf: a sleep (/bin/sleep 1)');
     expect(stderr).toContain('store.conf: store.service');
     const text = await node.read(file);
-    expect(text).toContain('ring0: { address: 10.77.0.11 }');
+    expect(text).not.toMatch(/10\.77\.0\.11|services:/);
     expect(text).not.toMatch(/\{.*(10\.77\.0\.100|\/srv\/scratch)/);
   });
 
@@ -70,11 +70,21 @@ describe('a node that was set up by hand gets its file from muster init', () => 
     expect(exitCode, stdout + stderr).toBe(0);
     const { prerequisites, findings } = JSON.parse(stdout) as Plan;
     expect(prerequisites.map(({ text }) => text)).toEqual(
-      expect.arrayContaining(['address 10.77.0.11', 'link host0', 'mount /srv/site', 'unit store.service']),
+      expect.arrayContaining(['link host0', 'mount /srv/site', 'unit store.service']),
     );
     expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
     expect(findings.map(({ code }) => code)).not.toContain('circular');
     expect(findings.map(({ code }) => code)).not.toContain('stop-order');
+  });
+
+  it('names the required guesses in the file of an earlier init', async () => {
+    const head = '# What n1 needs before its cluster starts, as found by `muster init`.\nversion: 1\n';
+    await node.write('/etc/earlier.yaml', `${head}prerequisites:\n  # ring0_addr:\n  ring0: { address: 10.77.0.11 }\n`);
+    const { exitCode, stdout } = await node.muster(['plan', '--config', '/etc/earlier.yaml', '--format', 'json']);
+    expect([exitCode, (JSON.parse(stdout) as Plan).findings.map(({ code }) => code)]).toEqual([
+      0,
+      expect.arrayContaining(['risky-guess']),
+    ]);
   });
 
   it('brings the cluster up with it', { timeout: 200_000 }, async () => {

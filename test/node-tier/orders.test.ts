@@ -51,10 +51,9 @@ describe('orders to a run that waits', () => {
     expect(await clusterWasNeverStarted(node)).toBe(true);
   });
 
-  it('SIGHUP at boot with a mended file ends the wait for what is no longer in it', async () => {
+  it('a mended file ends the wait for what is no longer in it, without any signal', async () => {
     await node.write('/etc/muster/muster.yaml', held.replace(/^ {2}san: .*\n/m, ''));
-    await node.execChecked(hangUp);
-    await poll('it is read', 10_000, async () =>
+    await poll('it is read', 60_000, async () =>
       (await node.journal('muster.service')).includes('removed: san') ? true : undefined,
     );
     await node.write('/run/go', '');

@@ -154,6 +154,7 @@ const samples: Readonly<Record<Exclude<keyof typeof kinds, 'resource'>, string>>
   command: '{ command: [san-check, lun0], exit: [0, 1], contains: "^paths" }',
   peers: '{ peers: 3 }',
   'corosync-config': '{ corosync-config: valid }',
+  sbd: '{ sbd: disks }',
   all: '{ all: [{ link: eth2 }, { unit: a }, { device: "/dev/*/mpath*", count: 60 }] }',
   any: '{ any: [{ tcp: "10.9.0.1:1" }, { not: { path: /b } }] }',
   atLeast: '{ atLeast: { count: 2, of: [{ link: eth2 }, { link: eth3 }, { route: 10.9.0.0/24 }] } }',
@@ -163,7 +164,8 @@ const samples: Readonly<Record<Exclude<keyof typeof kinds, 'resource'>, string>>
 describe('every kind can be rehearsed', () => {
   const cases = Object.entries(samples).flatMap(([kind, sample]) => [
     [`a scripted ${kind}`, sample, {}] as const,
-    [`a real ${kind}`, sample, { cast: forged }] as const,
+    // The virtual node has no enabled sbd.
+    ...(kind === 'sbd' ? [] : [[`a real ${kind}`, sample, { cast: forged }] as const]),
   ]);
   test.each(cases)('%s is met when the scenario says so, and not before', async (_, sample, options) => {
     const file = `version: 1\nimplicit: false\nprerequisites:\n  it: ${sample}\n`;

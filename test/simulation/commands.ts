@@ -138,7 +138,13 @@ export interface VirtualLink {
   readonly alternativeNames?: readonly string[];
   readonly addresses?: readonly (
     | string
-    | { readonly local: string; readonly prefixlen?: number; readonly tentative?: true; readonly dadfailed?: true }
+    | {
+        readonly local: string;
+        readonly prefixlen?: number;
+        readonly dynamic?: true;
+        readonly tentative?: true;
+        readonly dadfailed?: true;
+      }
   )[];
 }
 

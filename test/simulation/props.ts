@@ -80,6 +80,8 @@ export function propOf(spec: ConditionSpec, stage: Props): Prop {
     case 'dbus':
       return met => systemd.names.set(spec.settings.dbus, met);
     // A resource of the cluster is only ever part of what a service is ready by: there it comes with the service.
+    case 'sbd':
+      throw new Error('the virtual node has no enabled sbd');
     case 'resource':
       return met => setResource(spec.settings, met, stage);
     case 'clock':

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Obstacle } from '../../src/messages/findings.ts';
+import type { NextBoot } from '../../src/reboot/next-boot.ts';
 import type { Report } from '../../src/report/report.ts';
 import { checkLine, healthOf, type Level } from '../../src/status/health.ts';
 import type { NodeState } from '../../src/status/node-state.ts';
@@ -36,9 +37,15 @@ function obstacle(blocks: boolean): Obstacle {
   return { code: 'peer-silent', severity: 'warning', message: 'n2 is away', remedy: '', effect: 'it waits', blocks };
 }
 
+function nextBoot(outcome: NextBoot['outcome']): NextBoot {
+  return { outcome, summary: '', reasons: [], unknown: [] };
+}
+
 const cases: Readonly<Record<Level, readonly [title: string, state: NodeState, changes: Partial<StatusView>][]>> = {
   OK: [
     ['after a good run', 'ready', {}],
+    ['the next boot is not known', 'ready', { nextBoot: nextBoot('unknown') }],
+    ['the cluster is disabled', 'ready', { nextBoot: nextBoot('disabled') }],
     ['every service works without a run', 'no-run', { report: undefined }],
     ['every service works after a failed run', 'working', { report: failed }],
   ],
@@ -51,6 +58,8 @@ const cases: Readonly<Record<Level, readonly [title: string, state: NodeState, c
     ['the file is invalid', 'ready', { file: { is: 'invalid', problem: '1 problem' } }],
     ['an obstacle lets resources start', 'ready', { obstacles: [obstacle(false)] }],
     ['a prerequisite is still missing', 'working', { report: failed, again: stillUnmet }],
+    ['the next boot would wait', 'ready', { nextBoot: nextBoot('waits') }],
+    ['the next boot would be held', 'ready', { nextBoot: nextBoot('stays-down') }],
     ['only the last run is known', 'ready', { daemons: [] }],
     [
       'an optional service is down',

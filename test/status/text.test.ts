@@ -25,7 +25,8 @@ describe('the status', () => {
         san    4s of 2min           10.9.0.1:3260: connection refused
         clock  4s of 30s, optional  not synchronised
         to do:   srv-data.mount is inactive and nothing starts it:
-                 systemctl start srv-data.mount
+                 systemctl start srv-data.mount; to start without them:
+                 muster skip data san
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending

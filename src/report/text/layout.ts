@@ -174,7 +174,7 @@ export class Page {
 const [tied, inCommand] = ['\ue000', '\ue001'];
 const programs = [
   String.raw`muster|systemctl|journalctl|coredumpctl|timedatectl|systemd-\S+|udevadm|dmesg`,
-  String.raw`pcs|crm\w*|corosync(?:-\S+)?|stonith_admin|pacemakerd|sbd|chronyc|ntpq`,
+  String.raw`pcs|nmcli|iscsiadm|crm\w*|corosync(?:-\S+)?|stonith_admin|pacemakerd|sbd|chronyc|ntpq`,
   String.raw`ls|df|du|mv|cp|rm|install(?= -)|groupadd|mkdir|touch|chmod|chown|sed|grep|find|ldd|man|iconv|ps|pgrep|pkill|kill|fuser|vmstat|getent|ip|ss|nc|ping|mount|findmnt`,
 ].join('|');
 /** From a colon to the next semicolon that is not in quotes. */

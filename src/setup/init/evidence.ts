@@ -1,16 +1,18 @@
-/** What `muster init` reads of a node, and the form of what it proposes. */
-import { cibPath, readCib, type Cib } from '../../cluster/cib.ts';
+/** What `muster init` reads of a node. */
+import { cibPath, readCib, type Cib, type Resource } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
+import { deviceOf, fstabPath, readFstab, serversOf, type Server } from '../../cluster/fstab.ts';
+import { resolvedAddresses } from '../../cluster/host-names.ts';
 import { automaticTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
+import { pacemaker } from '../../cluster/units.ts';
 import { clusterProvides, drbdFolder, type Provided } from '../../findings/cluster-provides.ts';
 import { collect } from '../../findings/node-facts.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
-import { messageOf } from '../../lib/words.ts';
+import { messageOf, shortList } from '../../lib/words.ts';
 import type { Ports } from '../../ports.ts';
 import { daemonSettings, type DaemonSettings } from '../../systemd/environment-file.ts';
-import type { UnitFile } from '../../systemd/systemd.ts';
-import { mountUnitName } from '../../systemd/unit-name.ts';
+import { isUp, type UnitFile } from '../../systemd/systemd.ts';
 
 type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 
@@ -27,9 +29,14 @@ export interface Evidence {
   readonly drbd: readonly string[];
   /** Those that this node logs in to at boot. */
   readonly iscsiTargets: readonly IscsiTarget[];
-  readonly hasMultipathConf: boolean;
-  /** Other settings of multipath, a map that is there now, or one that multipath remembers. */
-  readonly hasMultipathTraces: boolean;
+  /** multipath has settings, a map that is there now, or one that it remembers. */
+  readonly usesMultipath: boolean;
+  /** The disks of each volume group that the cluster activates, if LVM names them. */
+  readonly physicalVolumes: ReadonlyMap<string, readonly string[]>;
+  /** Devices of resources that are not there although the cluster runs on this node. */
+  readonly missingDevices: ReadonlySet<string>;
+  /** The addresses of each server of a mount, a resource or a target. None if its name does not resolve. */
+  readonly resolved: ReadonlyMap<string, readonly string[]>;
   readonly sbd: DaemonSettings;
   readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
   /** Undefined if neither systemd nor systemctl has answered. */
@@ -47,10 +54,14 @@ const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'r
 /** Not /run: that is gone at the next boot. Resource agents write there what they start themselves. */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 
-type EvidencePorts = Pick<Ports, 'files' | 'commands'> & { readonly systemd: Pick<Ports['systemd'], 'unitFiles'> };
+interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
+  readonly systemd: Pick<Ports['systemd'], 'unitFiles' | 'list'>;
+  readonly network: Pick<Ports['network'], 'resolve'>;
+}
 
 /** Unreadable parts are reported and skipped. */
-export async function gather({ files, commands, systemd }: EvidencePorts, signal: AbortSignal): Promise<Evidence> {
+export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<Evidence> {
+  const { files, commands } = ports;
   const unseen: string[] = [];
   const misread: string[] = [];
   const attempt = <Value>(what: string, look: Promise<Value>) =>
@@ -78,20 +89,90 @@ export async function gather({ files, commands, systemd }: EvidencePorts, signal
     hasAuthkey: await isThere(authkeyPath),
     hosts: (await read('/etc/hosts')) ?? '',
     cib: await attempt(cibPath, readCib(files)),
-    fstab: (await read('/etc/fstab')) ?? '',
+    fstab: (await read(fstabPath)) ?? '',
     drbd: (await readAll(drbdFolder, '.res')).map(({ text }) => text),
     iscsiTargets: (await attempt('the records of iSCSI targets', automaticTargets(files))) ?? [],
     sbd: await daemonSettings('sbd', { read }),
-    hasMultipathConf: await isThere('/etc/multipath.conf'),
-    hasMultipathTraces:
+    usesMultipath:
+      (await isThere('/etc/multipath.conf')) ||
       /^\//m.test((await read('/etc/multipath/wwids')) ?? '') ||
       (await readAll('/etc/multipath/conf.d', '.conf')).length > 0 ||
       (await list('/dev/disk/by-id')).some(name => name.startsWith('dm-uuid-mpath-')),
     dropIns: await dropIns,
-    unitFiles: await attempt('the unit files of systemd', unitFilesOf({ files, commands, systemd }, signal)),
+    unitFiles: await attempt('the unit files of systemd', unitFilesOf(ports, signal)),
     ownAddresses: 'links' in reading ? reading.links.flatMap(({ addresses }) => addresses) : [],
   };
-  return { ...found, provided: clusterProvides(found.cib, found.drbd), unseen, misread };
+  const resources = found.cib?.resources ?? [];
+  const [resolved, physicalVolumes = new Map(), missingDevices] = await Promise.all([
+    resolveServers(found, ports, signal),
+    attempt('the disks of the volume groups', physicalVolumesOf(resources, ports, signal)),
+    missingDevicesOf(resources, ports),
+  ]);
+  const unresolved = [...resolved].flatMap(([name, addresses]) => (addresses.length === 0 ? name : []));
+  if (unresolved.length > 0)
+    unseen.push(
+      `${shortList(unresolved)}: no address found, so muster cannot tell whether this cluster serves that name`,
+    );
+  const provided = clusterProvides(found.cib, found.drbd);
+  return { ...found, provided, resolved, physicalVolumes, missingDevices, unseen, misread };
+}
+
+async function resolveServers(
+  { fstab, cib, iscsiTargets, hosts }: Pick<Evidence, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
+  { network }: EvidencePorts,
+  signal: AbortSignal,
+): Promise<Evidence['resolved']> {
+  const ofResources = (cib?.resources ?? []).flatMap(({ agent, parameters }) => {
+    const value = (name: string) => parameters.get(name) ?? '';
+    if (agent.endsWith(':Filesystem')) return serversOf({ source: value('device'), type: value('fstype') });
+    return agent.endsWith(':iscsi') && value('portal') ? portalOf(value('portal')) : [];
+  });
+  const servers = [...readFstab(fstab).flatMap(serversOf), ...ofResources].map(({ host }) => host);
+  const names = [...new Set([...servers, ...iscsiTargets.flatMap(target => target.hosts)])];
+  const resolve = async (name: string) => [name, await resolvedAddresses(name, hosts, network, signal)] as const;
+  return new Map(await Promise.all(names.map(resolve)));
+}
+
+/** The setting `portal` of the agent iscsi. */
+export function portalOf(text: string): Server {
+  // The last group of a bare IPv6 address is no port.
+  const [, six, name, port = '3260'] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text) ?? [];
+  return { host: six ?? name ?? text, port };
+}
+
+/** Leaves out a group unless udev has a link for each of its disks, because a boot could not wait for the others. */
+async function physicalVolumesOf(
+  resources: readonly Resource[],
+  { commands, files }: EvidencePorts,
+  signal: AbortSignal,
+): Promise<Evidence['physicalVolumes']> {
+  if (!resources.some(({ agent }) => /:LVM(-activate)?$/.test(agent))) return new Map();
+  // With these options LVM takes no locks, and shows the groups that are active on other nodes too.
+  const argv = ['pvs', '--readonly', '--foreign', '--shared', '--noheadings', '--options=vg_name,pv_uuid'];
+  const { stdout, stderr, exitCode, spawnError } = await commands.run(argv, { timeout: 30_000, signal });
+  if (exitCode !== 0) throw new Error(`pvs: ${spawnError ?? (stderr.trim().split('\n')[0] || 'no answer')}`);
+
+  const links = new Set(await files.list('/dev/disk/by-id'));
+  const rows = [...stdout.matchAll(/^ *(\S+) +(\S+) *$/gm)].map(([, group = '', id = '']) => ({
+    group,
+    link: `lvm-pv-uuid-${id}`,
+  }));
+  const complete = [...Map.groupBy(rows, ({ group }) => group)].filter(([, disks]) =>
+    disks.every(({ link }) => links.has(link)),
+  );
+  return new Map(complete.map(([group, disks]) => [group, disks.map(({ link }) => `/dev/disk/by-id/${link}`)]));
+}
+
+/** Empty unless the cluster runs, because a missing disk may otherwise just be late. */
+async function missingDevicesOf(
+  resources: readonly Resource[],
+  { systemd, files }: EvidencePorts,
+): Promise<Set<string>> {
+  const [state] = await systemd.list([pacemaker]).catch(() => []);
+  if (!isUp(state)) return new Set();
+  const paths = resources.flatMap(({ parameters }) => [...parameters.values()].flatMap(value => deviceOf(value) ?? []));
+  const isMissing = async (path: string) => (await files.type(path).catch(() => 'unreadable')) === undefined;
+  return new Set(await collect([...new Set(paths)], async path => ((await isMissing(path)) ? [path] : [])));
 }
 
 /** A busy systemd may not answer in time, and in a chroot there is none. With --root=, systemctl reads only files. */
@@ -107,10 +188,6 @@ async function unitFilesOf(
     if (exitCode !== 0) throw error;
     return [...stdout.matchAll(/^(\S+) +(\S+)/gm)].map(([, name = '', state = '']) => ({ name, state }));
   }
-}
-
-export function hostAndPort(host: string, port: string): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 /** Whether nothing but another unit starts it: it is disabled, or has nothing to be enabled by (`static`). */
@@ -138,55 +215,4 @@ export function isRemoteNode(evidence: Evidence): boolean {
   if (evidence.corosyncConf !== undefined || evidence.unitFiles === undefined) return false;
   if (!exists(evidence, 'pacemaker_remote.service')) return false;
   return isEnabled(evidence, 'pacemaker_remote.service') || !exists(evidence, 'corosync.service');
-}
-
-/** A list is one of alternatives, or of names. */
-export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
-
-/** A prerequisite for the file. */
-export interface Proposal {
-  /** Made unique when all are put together. */
-  readonly name: string;
-  /** As in the file: the kind first. */
-  readonly fields: Readonly<Record<string, Value>>;
-  /** What has to be there first, as `keyOf` has it: the names are known only when all are put together. */
-  readonly after?: readonly string[];
-  /** Where it comes from, for the comment above it. */
-  readonly why: string;
-}
-
-/** One section of the file. */
-export interface Part {
-  readonly heading: string;
-  readonly proposals: readonly Proposal[];
-  /** Units that muster does not wait for, but that must outlast the resources at shutdown. */
-  readonly stopAfterPacemaker?: readonly string[];
-  /** What the administrator has to know or decide: comments in the file. */
-  readonly remarks?: readonly string[];
-  /** What was taken from where, one line each. */
-  readonly taken: readonly string[];
-}
-
-/** What a proposal waits for, in one line. */
-export function thingOf({ fields }: Proposal): string {
-  const texts = (of: Value): string[] => (typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)]);
-  return 'iscsi' in fields ? 'iSCSI' : texts(Object.values(fields)[0] ?? '').join(' or ');
-}
-
-/** For a guess, which must not keep the node down. */
-export function optional(proposal: Proposal): Proposal {
-  return { ...proposal, fields: { ...proposal.fields, timeout: '1min', required: false } };
-}
-
-/** The same for two proposals that wait for the same thing: a mount point and its unit are one. */
-export function keyOf(proposal: Proposal): string {
-  const [kind = ''] = Object.keys(proposal.fields);
-  const thing = thingOf(proposal);
-  return kind === 'mount' ? `unit ${mountUnitName(thing) ?? thing}` : `${kind} ${thing}`;
-}
-
-/** A name of a prerequisite out of any text: `/srv/data` is `srv-data`. */
-export function nameFrom(text: string, otherwise: string): string {
-  const name = text.replaceAll(/[^A-Za-z0-9_.]+/g, '-').replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '');
-  return name.slice(0, 48) || otherwise;
 }

@@ -1,45 +1,32 @@
-/** The rings and the fence devices. */
-import { cibPath, type Resource } from '../../cluster/cib.ts';
-import { bindNetworks, clusterNodes, confSections, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
-import { addressesInHosts, isFencingOn } from '../../findings/cluster.ts';
+/** The quorum device, the networks of resources, and the fence devices. A node can work without any of them. */
+import { cibPath, isFencingOn, type Resource } from '../../cluster/cib.ts';
+import { clusterNodes, confSections, usualConf } from '../../cluster/corosync-conf.ts';
+import { deviceOf } from '../../cluster/fstab.ts';
+import { knownAddresses } from '../../cluster/host-names.ts';
+import { drbdSection } from '../../findings/cluster-provides.ts';
 import { isInNetwork } from '../../kinds/ip.ts';
-import { canonicalAddress, isLoopback } from '../../lib/ip-address.ts';
-import {
-  authkeyPath,
-  hostAndPort,
-  nameFrom,
-  optional,
-  thingOf,
-  type Evidence,
-  type Part,
-  type Proposal,
-} from './evidence.ts';
+import { canonicalAddress } from '../../lib/ip-address.ts';
+import { shortList } from '../../lib/words.ts';
+import { authkeyPath, type Evidence } from './evidence.ts';
+import { briefLimit, deviceProposal, hostAndPort, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
+import { sbdDisks } from './sbd.ts';
 
-/** What corosync.conf says of this node: its ring addresses, and the host of the quorum device. */
-export function ringPart(evidence: Evidence): Part {
-  const { corosyncConf: conf, hostname, hosts } = evidence;
-  const heading = 'The ring addresses. corosync sees no other node until one of them is there.';
-  if (conf === undefined) {
-    const remark = `${usualConf} does not exist yet. Set up the cluster, then write a prerequisite for each ring address.`;
-    return { heading, proposals: [], remarks: [remark], taken: [`${usualConf}: missing`] };
-  }
-  const nodes = clusterNodes(conf).map(({ name }) => name);
-  const written = ringAddresses(evidence, conf);
-  const rings = written.flatMap((text, number) => {
-    const address = literal(text, hosts);
-    if (address === undefined) return [];
-    const byNetwork = `the address of this node in the network of ring ${number} (bindnetaddr in corosync.conf)`;
-    const why = nodes.length > 0 ? `ring${number}_addr of this node in corosync.conf` : byNetwork;
-    const ring = { name: `ring${number}`, fields: { address }, why };
-    // One ring is enough for corosync: the others are worth a minute.
-    return number === 0 ? ring : optional(ring);
-  });
-  const named = written.filter(text => literal(text, hosts) === undefined);
-  const remarks = named.map(name => `The ring address ${name} is a name. muster waits until it resolves.`);
-  if (written.length === 0)
-    remarks.push(`${usualConf} has no node named ${hostname}. Write the ring address of this node yourself.`);
-  const taken = `${usualConf}: nodes ${nodes.join(', ') || 'none'}; ring addresses of this node: ${rings.map(thingOf).join(', ') || 'none'}`;
-  return { heading, proposals: [...rings, ...quorumDevice(conf)], remarks, taken: [taken] };
+const qnetdPort = '5403';
+
+/** The file gets no ring address, because muster reads those from corosync.conf at each boot. */
+export function quorumPart(evidence: Evidence): Part {
+  const { corosyncConf: conf } = evidence;
+  const heading = 'The quorum device.';
+  if (conf === undefined) return { heading, proposals: [], taken: [`${usualConf}: missing`] };
+  const nodes = shortList(clusterNodes(conf).map(({ name }) => name)) || 'none';
+  const taken = [`${usualConf}: nodes ${nodes}; muster reads the ring addresses there at each boot`];
+
+  const device = confSections(conf).find(({ path }) => path === 'quorum.device.net')?.values;
+  const host = device?.get('host');
+  if (host === undefined) return { heading, proposals: [], taken };
+  const fields = { tcp: hostAndPort(host, device?.get('port') ?? qnetdPort) };
+  const proposal = { name: 'qdevice-host', fields, limit: briefLimit(evidence), why: 'its host in corosync.conf' };
+  return { heading, proposals: [proposal], taken };
 }
 
 /** A remote node has no ring: members of the cluster connect to it. */
@@ -55,32 +42,56 @@ export function remotePart({ hasAuthkey }: Evidence): Part {
   };
 }
 
-function ringAddresses({ hostname, ownAddresses }: Evidence, conf: string): readonly string[] {
-  const nodes = clusterNodes(conf);
-  const here = (address: string | undefined) => ownAddresses.find(({ local }) => local === address);
-  // Without a nodelist, corosync 2 takes the address in the network of each `bindnetaddr`.
-  const inNetwork = (network: string) => here(network) ?? ownAddresses.find(own => isInNetwork(own, network));
-  if (nodes.length === 0) return bindNetworks(conf).flatMap(network => inNetwork(network)?.local ?? []);
-  // By the node's name, as corosync does; else by an address that is here now.
-  const byName = nodeNamed(hostname, nodes)?.addresses ?? [];
-  if (byName.length > 0) return byName;
-  return nodes.find(({ addresses }) => addresses.some(each => here(canonicalAddress(each))))?.addresses ?? [];
+/** Such a network often carries a spare ring too, so the wait is brief. */
+export function interfacePart(evidence: Evidence): Part {
+  const heading =
+    'The networks of resources. The wait is short, because the other nodes may fence a node that is late.';
+  const resources = (evidence.cib?.resources ?? []).filter(({ isDisabled }) => !isDisabled);
+  const proposals = resources.flatMap(resource => networkOf(resource, evidence));
+  const found = shortList([...new Set(proposals.map(thingOf))]);
+  return { heading, proposals, taken: found ? [`${cibPath}: networks to wait for: ${found}`] : [] };
 }
 
-function literal(text: string, hosts: string): string | undefined {
-  const known = () => addressesInHosts(text, hosts).flatMap(each => canonicalAddress(each) ?? []);
-  // The number of an interface may change with the next boot, so the address is taken without its `%…`.
-  return canonicalAddress(text.replace(/%.*/, '')) ?? known().find(each => !isLoopback(each));
+function networkOf({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
+  const limit = briefLimit(evidence);
+  if (agent.endsWith(':drbd')) {
+    const resource = parameters.get('drbd_resource') ?? '';
+    const address = replicationAddressOf(resource, evidence);
+    const why = `the replication address of DRBD's ${resource}`;
+    return address
+      ? [{ name: nameFrom(`replication-${resource}`, 'replication'), fields: { address }, limit, why }]
+      : [];
+  }
+  if (!/:IPaddr2?$/.test(agent)) return [];
+
+  const [link = ''] = (parameters.get('nic') ?? '').split(':');
+  if (link === 'lo' || evidence.provided.some(({ links }) => links.includes(link))) return [];
+  if (link !== '')
+    return [{ name: nameFrom(`link-${link}`, 'link'), fields: { link }, limit, why: `the interface of ${id}` }];
+
+  const address = ownAddressBeside(parameters.get('ip') ?? '', evidence);
+  const why = `the address of this node by which ${id} finds its interface`;
+  return address ? [{ name: nameFrom(`address-${address}`, 'address'), fields: { address }, limit, why }] : [];
 }
 
-const qnetdPort = '5403';
+function replicationAddressOf(resource: string, { drbd, hostname }: Evidence): string | undefined {
+  const own = drbdSection([drbdSection(drbd, 'resource', resource)], 'on', hostname);
+  return canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
+}
 
-function quorumDevice(conf: string): Proposal[] {
-  const device = confSections(conf).find(({ path }) => path === 'quorum.device.net')?.values;
-  const host = device?.get('host');
-  if (host === undefined) return [];
-  const tcp = hostAndPort(host, device?.get('port') ?? qnetdPort);
-  return [optional({ name: 'qdevice-host', fields: { tcp }, why: 'the host of the quorum device in corosync.conf' })];
+/** The fixed address of this node in the network of a floating one. Undefined if corosync.conf has it already. */
+function ownAddressBeside(
+  ip: string,
+  { ownAddresses, provided, corosyncConf = '', hosts }: Evidence,
+): string | undefined {
+  const floating = canonicalAddress(ip);
+  if (floating === undefined) return undefined;
+  const fixed = ownAddresses.filter(
+    ({ local, dynamic }) => !dynamic && !provided.some(({ addresses }) => addresses.includes(local)),
+  );
+  const address = fixed.find(own => isInNetwork(own, floating))?.local;
+  const rings = clusterNodes(corosyncConf).flatMap(({ addresses }) => addresses);
+  return rings.some(ring => knownAddresses(ring, hosts).includes(address ?? '')) ? undefined : address;
 }
 
 /** As the agents of fence-agents call it, old names last. */
@@ -89,14 +100,26 @@ const addressNames = ['ip', 'ipaddr', 'ipaddress', 'host', 'hostname'];
 const withoutTcp =
   /fence_(ipmilan|idrac|ilo3|ilo4|ilo5|imm|ipmilanplus|\w+_snmp|ifmib|cisco_mds|ibmblade|intelmodular|emerson|ipdu|lindypdu)$/;
 
-/** The addresses of the fence devices in the CIB. A cluster that cannot fence does not recover. */
-export function fencingPart({ cib, hostname }: Evidence): Part {
-  const heading =
-    'The fence devices. A node that cannot reach them cannot fence, so muster waits a minute for them, and then starts anyway.';
-  const devices = cib && isFencingOn(cib) ? cib.resources.filter(({ agent }) => agent.startsWith('stonith:')) : [];
-  const proposals = devices.filter(device => !isOfThisNode(device, hostname)).flatMap(reach);
-  const found = proposals.map(thingOf).join(', ');
+/** The addresses and disks of the fence devices in the CIB. A cluster that cannot fence does not recover. */
+export function fencingPart(evidence: Evidence): Part {
+  const { cib, hostname } = evidence;
+  const heading = 'The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.';
+  const resources = cib && isFencingOn(cib) ? cib.resources : [];
+  const devices = resources.filter(({ agent, isDisabled }) => agent.startsWith('stonith:') && !isDisabled);
+  const reached = devices.filter(device => !isOfThisNode(device, hostname)).flatMap(device => reach(device, evidence));
+  const proposals = [...reached, ...devices.flatMap(device => disksOf(device, evidence))];
+  const found = shortList(proposals.map(thingOf));
   return { heading, proposals, taken: found ? [`${cibPath}: fence devices at ${found}`] : [] };
+}
+
+function disksOf({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
+  if (!/:(fence_(sbd|scsi|mpath)|external\/sbd)$/.test(agent)) return [];
+  const listed = (parameters.get('devices') ?? parameters.get('sbd_device') ?? '').split(/[\s,;]+/);
+  // Only the settings of sbd itself say which disks this node cannot start without.
+  const paths = listed.filter(path => deviceOf(path) === path && !sbdDisks(evidence).includes(path));
+  return paths.map(path =>
+    deviceProposal(path, { limit: briefLimit(evidence), why: `a disk of the fence device ${id}` }),
+  );
 }
 
 /** No node fences itself. */
@@ -106,12 +129,12 @@ function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
   return hosts.length > 0 && hosts.every(host => host === hostname);
 }
 
-function reach({ id, agent, parameters }: Resource): Proposal[] {
+function reach({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
   const host = addressNames.map(name => parameters.get(name)).find(Boolean) ?? '';
   // An address or a name, and nothing else: some agents take a whole URL, or several.
   if (canonicalAddress(host) === undefined && !/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(host)) return [];
   const port = parameters.get('ipport') ?? '';
   const fields = /^\d+$/.test(port) && !withoutTcp.test(agent) ? { tcp: hostAndPort(host, port) } : { ping: host };
   const name = nameFrom(`fence-${id.replace(/^(fence|stonith|st)[-_]/, '')}`, 'fence');
-  return [optional({ name, fields, why: `the address of the fence device ${id}` })];
+  return [{ name, fields, limit: briefLimit(evidence), why: `the address of the fence device ${id}` }];
 }

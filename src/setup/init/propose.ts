@@ -1,46 +1,64 @@
 /** From what the node shows to the text of its file. Pure. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
-import { printable } from '../../lib/terminal-text.ts';
-import {
-  exists,
-  isRemoteNode,
-  keyOf,
-  thingOf,
-  type Evidence,
-  type Part,
-  type Proposal,
-  type Value,
-} from './evidence.ts';
-import { fencingPart, remotePart, ringPart } from './network.ts';
-import { fstabPart, sbdPart, storagePart } from './storage.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { exists, isRemoteNode, type Evidence } from './evidence.ts';
+import { fstabPart } from './mounts.ts';
+import { fencingPart, interfacePart, quorumPart, remotePart } from './network.ts';
+import { keyOf, limits, thingOf, type Part, type Proposal, type Value } from './proposal.ts';
+import { render } from './render.ts';
+import { sbdPart } from './sbd.ts';
+import { shortened } from './shorten.ts';
+import { storagePart } from './storage.ts';
 import { daemonPart, dropInPart, timePart } from './units.ts';
 
 export interface Starter {
   readonly text: string;
   /** What was taken from where, and what could not be looked at: one line each. */
   readonly taken: readonly string[];
+  /** What happens if the storage stays away, and how to choose the other way. */
+  readonly choice: readonly string[];
 }
 
-export function propose(evidence: Evidence, schemaPath: string): Starter {
+export function propose(evidence: Evidence, schemaPath: string, { requireStorage = false } = {}): Starter {
   const daemons = daemonPart(evidence);
-  const parts = merged([
-    isRemoteNode(evidence) ? remotePart(evidence) : ringPart(evidence),
+  const storage = storagePart(evidence, requireStorage);
+  const found = [
+    isRemoteNode(evidence) ? remotePart(evidence) : quorumPart(evidence),
     sbdPart(evidence),
-    storagePart(evidence),
+    storage,
+    interfacePart(evidence),
     fencingPart(evidence),
     fstabPart(evidence),
     daemons,
     dropInPart(evidence, daemons.stopAfterPacemaker ?? []),
     timePart(evidence),
-  ]);
-  const text = render(parts, evidence, schemaPath);
-  return { text, taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen, ...evidence.misread] };
+  ];
+  const parts = merged(found.map(shortened));
+  return {
+    text: render({ parts, services: unusualServices(evidence), schemaPath }, evidence),
+    taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen, ...evidence.misread],
+    choice: choiceOf(storage, requireStorage),
+  };
 }
 
-/** The same thing seen twice is waited for once; two things of one name get a number. */
+function choiceOf({ proposals }: Part, requireStorage: boolean): string[] {
+  if (!requireStorage) {
+    return [
+      `if the storage of a resource stays away, the cluster starts without it after ${formatDuration(limits.storage)}`,
+      'to keep this node down until it is there: muster init --force --require-storage',
+    ];
+  }
+  if (proposals.some(({ limit }) => limit === limits.required))
+    return ['the storage of the resources is required, so one missing disk or server keeps this node down'];
+  return ['--require-storage had no effect, because muster found no disk or server that it is sure of'];
+}
+
+/** The same thing seen twice is waited for once, with the longer limit. Two things of one name get a number. */
 function merged(parts: readonly Part[]): Part[] {
-  const all = parts.flatMap(({ proposals }) => proposals);
-  const required = new Set(all.filter(({ fields }) => fields['required'] !== false).map(keyOf));
+  const alike = Map.groupBy(
+    parts.flatMap(({ proposals }) => proposals),
+    keyOf,
+  );
   const nameByKey = new Map<string, string>();
   const names = new Set(['corosync-config']);
   const named = (proposal: Proposal): Proposal[] => {
@@ -53,86 +71,23 @@ function merged(parts: readonly Part[]): Part[] {
     return [{ ...proposal, name }];
   };
   const settled = (proposal: Proposal): Proposal => {
-    // A guess in one part does not make optional what another part requires.
-    const dropped = required.has(keyOf(proposal)) ? ['required', 'timeout'] : [];
-    const fields = Object.fromEntries(Object.entries(proposal.fields).filter(([key]) => !dropped.includes(key)));
+    const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(one => one.limit));
     const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
-    return { ...proposal, fields: after.length > 0 ? { ...fields, after } : fields };
+    return { ...proposal, limit, fields: after.length > 0 ? { ...proposal.fields, after } : proposal.fields };
   };
   const unique = parts.map(part => ({ ...part, proposals: part.proposals.flatMap(named) }));
   return unique.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
 }
 
-function services(evidence: Evidence): string[] {
-  const pcsd = exists(evidence, 'pcsd.service') ? ['pcsd'] : [];
+/** Undefined on a usual member, because a copy of the default would become wrong with the first change of the node. */
+function unusualServices(evidence: Evidence): Value[] | undefined {
+  const pcsd = exists(evidence, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
   if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];
-  const qdevice = quorumOptions(evidence.corosyncConf ?? '').hasDevice && exists(evidence, 'corosync-qdevice.service');
+
   // Some platforms use corosync with a resource manager of their own.
   const isCorosyncAlone = exists(evidence, 'corosync.service') && !exists(evidence, 'pacemaker.service');
-  return ['corosync', ...(qdevice ? ['corosync-qdevice'] : []), ...(isCorosyncAlone ? [] : ['pacemaker']), ...pcsd];
-}
-
-/** The file as text, with a comment for each thing that says where it comes from. */
-function render(parts: readonly Part[], evidence: Evidence, schemaPath: string): string {
-  const list = (items: readonly string[]) => [...new Set(items)].map(item => `  - ${word(item)}\n`).join('');
-  const stopLater = list(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker));
-  const gaps = evidence.unseen.map(line => `#\n${comment(`This file may be incomplete: ${line}.`)}\n`);
-  const stopOrder = `
-# Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
-stopAfterPacemaker:
-${stopLater}`;
-  return `# yaml-language-server: $schema=${schemaPath}
-#
-${comment(`What ${evidence.hostname || 'this node'} needs before its cluster starts, as found by \`muster init\`.`)}
-#
-${comment('Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.')}
-${gaps.join('')}
-version: 1
-
-# For all prerequisites together. After that, muster keeps trying at boot, but \`muster up\` by hand ends.
-deadline: 10min
-
-prerequisites:
-${parts.flatMap(section).join('\n\n')}
-${stopLater && stopOrder}
-# muster starts these in this order.
-services:
-${list(services(evidence))}`;
-}
-
-function section({ heading, proposals, remarks = [] }: Part): string[] {
-  const note = (text: string) => comment(text, '  ');
-  const capital = (text: string) => text.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
-  const entry = ({ name, fields, why }: Proposal) => [
-    note(`${capital(why)}:`),
-    `  ${word(name)}: ${inOneLine(fields)}`,
-  ];
-  const lines = [...proposals.flatMap(entry), ...remarks.map(note)];
-  return lines.length > 0 ? [[note(heading), ...lines].join('\n')] : [];
-}
-
-function inOneLine(value: Value): string {
-  if (typeof value !== 'object') return word(value);
-  if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
-  const pairs = Object.entries(value).map(([key, each]) => `${key}: ${inOneLine(each)}`);
-  return `{ ${pairs.join(', ')} }`;
-}
-
-/** Plain where YAML takes a word for nothing but text, else in double quotes, which mean the same as in JSON. */
-function word(value: string | number | boolean): string {
-  if (typeof value !== 'string') return String(value);
-  const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);
-  const isAddress = /^\d+(\.\d+){3}$/.test(value) || /^\d+(ms|s|min|h)$/.test(value);
-  return plain || isAddress ? value : JSON.stringify(value);
-}
-
-function comment(text: string, indent = ''): string {
-  const width = 116 - indent.length;
-  const lines: string[] = [];
-  for (const next of printable(text).replaceAll('\ufffd', '?').split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + next.length < width) lines[lines.length - 1] = `${last} ${next}`;
-    else lines.push(`${indent}# ${next}`);
-  }
-  return lines.join('\n');
+  if (!isCorosyncAlone) return undefined;
+  const hasDevice =
+    quorumOptions(evidence.corosyncConf ?? '').hasDevice && exists(evidence, 'corosync-qdevice.service');
+  return ['corosync', ...(hasDevice ? ['corosync-qdevice'] : []), ...pcsd];
 }

@@ -1,12 +1,15 @@
 /** The units that the cluster needs: those of drop-ins, of resources and of the time daemon. */
 import { generatedDropIn } from '../../boot/units.ts';
 import { cibPath, type Resource } from '../../cluster/cib.ts';
+import { readFstab, type Mount } from '../../cluster/fstab.ts';
+import { timeDaemons } from '../../cluster/units.ts';
 import { isBelow } from '../../findings/cluster-provides.ts';
 import { isSleep } from '../../findings/delays.ts';
-import { completeUnitName, isUnitName, simplifyPath, unitType } from '../../systemd/unit-name.ts';
+import { completeUnitName, isUnitName, pathOfUnit, simplifyPath, unitType } from '../../systemd/unit-name.ts';
 import { isWrittenByMuster } from '../files.ts';
-import { exists, isEnabled, isIdle, nameFrom, optional, type Evidence, type Part } from './evidence.ts';
-import { readFstab, whyLeftOut, type Mount } from './storage.ts';
+import { exists, isEnabled, isIdle, type Evidence } from './evidence.ts';
+import { leftOutTest } from './mounts.ts';
+import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal } from './proposal.ts';
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
@@ -33,13 +36,7 @@ export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Par
   // After= starts nothing.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
   const wanted = named.filter(each => !idle.includes(each));
-  const proposals = [...new Map(wanted.map(({ unit, path }) => [unit, `named in ${path}`]))].map(([unit, why]) => {
-    const mount = mounts.find(each => each.unit === unit)?.path;
-    if (mount !== undefined) return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, why };
-    // It was started by the daemon's own start, which now comes after it.
-    const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
-    return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, why };
-  });
+  const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, evidence, mounts));
   const remarks = before.map(({ path, unit, value }) =>
     isSleep(words(value))
       ? `${path} lets ${unit} sleep (${value}). What did it wait for? Name that here, then remove the line there.`
@@ -56,6 +53,19 @@ export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Par
   return { heading: 'What your drop-ins have waited for until now.', proposals, remarks, taken };
 }
 
+function proposalFor(unit: string, why: string, evidence: Evidence, mounts: readonly Mount[]): Proposal {
+  if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.service, why });
+  const mount = mounts.find(each => each.unit === unit)?.path;
+  if (mount !== undefined)
+    return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.service, why };
+
+  // It was started by the daemon's own start, which now comes after it.
+  const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
+  const isOfClock = timeDaemons.includes(unit) || /^(chrony-wait|ntp(sec)?-wait|systemd-time-wait-sync)\./.test(unit);
+  const limit = isOfClock ? briefLimit(evidence) : limits.service;
+  return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, why };
+}
+
 /** The units that a setting names. */
 function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
   if (!ordering.has(key)) return [];
@@ -68,7 +78,11 @@ function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[
 function isPrerequisite(name: string, evidence: Evidence, mounts: readonly Mount[]): boolean {
   if (!isUnitName(name) || ofTheCluster.test(name)) return false;
   const mount = mounts.find(({ unit }) => unit === name);
-  if (mount) return whyLeftOut(mount) === undefined && !evidence.provided.some(each => isBelow(mount.path, each));
+  if (mount) return leftOutTest(evidence)(mount) === undefined;
+  if (unitType(name) === 'device') {
+    const path = pathOfUnit(name);
+    return path.startsWith('/dev/') && !evidence.provided.some(each => isBelow(path, each));
+  }
   const isThere = exists(evidence, name.replace(/@.*\./, '@.'));
   const isResource = evidence.provided.some(({ units }) => units.includes(name));
   return ['service', 'socket', 'path'].includes(unitType(name) ?? '') && isThere && !isResource;
@@ -102,7 +116,12 @@ export function daemonPart(evidence: Evidence): Part {
   const unstarted = resources.map(daemonsOf).filter(any => !any.some(unit => isStarted(unit) || isResource(unit)));
   return {
     heading: "The daemons that the cluster's resources use.",
-    proposals: awaited.map(unit => optional({ name: 'docker', fields: { unit }, why: 'enabled on this node' })),
+    proposals: awaited.map(unit => ({
+      name: 'docker',
+      fields: { unit },
+      limit: limits.service,
+      why: 'enabled on this node',
+    })),
     stopAfterPacemaker: units.filter(unit => !awaited.includes(unit)),
     remarks: [...new Set(unstarted.flatMap(([unit]) => unit ?? []))].map(
       unit => `${unit} is left out, because it is not enabled. Enable it if its resources may run on this node.`,
@@ -127,16 +146,15 @@ function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
   return [...units, 'saphostagent.service', 'sapinit.service'];
 }
 
-const timeDaemons = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'.split(' ');
-
 /** Certificates and logs are worth little while the clock is wrong, but a cluster is worth more. */
 export function timePart(evidence: Evidence): Part {
   const heading = 'The clock.';
-  const unit = timeDaemons.map(name => `${name}.service`).find(name => isEnabled(evidence, name));
+  const unit = timeDaemons.find(name => isEnabled(evidence, name));
   const none = evidence.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
   if (unit === undefined) return { heading, proposals: [], taken: [`time daemon: ${none}`] };
   const why = 'enabled on this node; a cluster with a wrong clock is better than none';
-  const daemon = optional({ name: 'time-daemon', fields: { unit }, why });
-  const clock = optional({ name: 'clock', fields: { clock: 'synchronised' }, why: 'it must agree with its servers' });
+  const limit = briefLimit(evidence);
+  const daemon = { name: 'time-daemon', fields: { unit }, limit, why };
+  const clock = { name: 'clock', fields: { clock: 'synchronised' }, limit, why: 'it must agree with its servers' };
   return { heading, proposals: [daemon, clock], taken: [`time daemon: ${unit}`] };
 }

@@ -184,12 +184,17 @@ function wholeDisk(files: Files, tree: MemoryTree, own: (path: string) => Files)
     remove: path => at(path, tree).remove(path),
     read: async (path, limit) => (await orNothing(at(path, files).read(path, limit))) ?? tree.text(path),
     type: path => orNothing(files.type(path)),
-    entry: path => orNothing(at(path, files).entry(path)),
+    entry: path => orNothing(at(path, files).entry(isUnitFile(path) ? '/' : path)),
     list: path => orNothing(at(path, files).list(path)),
     space: path => files.space(path),
     watch: (path, changed, signal) => at(path, files).watch(path, changed, signal),
     watchMounts: (changed, signal) => files.watchMounts(changed, signal),
   };
+}
+
+/** The virtual systemd has its units in memory, and only names their files. */
+function isUnitFile(path: string): boolean {
+  return /^\/usr\/lib\/systemd\/system\/[^/]+$/.test(path);
 }
 
 /** A program that nobody has told of is not installed. */

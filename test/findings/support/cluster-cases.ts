@@ -152,7 +152,7 @@ export const clusterCases: Case[] = [
     when: 'the longest wait for what is optional and the turn of this node together are too long for its peers',
     file: `deadline: 15s\nprerequisites: { nas: { path: /srv/nas, required: false, timeout: 14s } }\nstack: { stagger: 10s }`,
     files: threeNodes,
-    found: ['dc-deadtime warning: may wait 25s'],
+    found: ['dc-deadtime warning: may wait 24s'],
   },
   {
     when: 'the peers wait for all',

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=/usr/local/lib/muster/schema.json
 #
-# What alpha.example.com needs before its cluster starts, as found by `muster init`.
+# `muster init` wrote this file from the configuration of alpha.example.com.
 #
-# Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster
-# plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.
+# Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan`
+# says whether this node would start after a reboot. muster waits for the ring address by itself.
 
 version: 1
 
@@ -11,28 +11,27 @@ version: 1
 deadline: 10min
 
 prerequisites:
-  # The ring addresses. corosync sees no other node until one of them is there.
-  # ring0_addr of this node in corosync.conf:
-  ring0: { address: 10.77.0.11 }
-  # ring1_addr of this node in corosync.conf:
-  ring1: { address: 10.78.0.11, timeout: 1min, required: false }
-
-  # What the cluster's resources need, without what a resource provides itself.
+  # The storage of the cluster's resources, without what a resource provides itself. After 5min the cluster starts
+  # without it. To wait without a limit, remove timeout and required.
   # A login that muster repeats while it waits, with a scan for LUNs:
   iscsi: { iscsi: any, timeout: 5min, required: false }
   # Enabled on this node:
-  multipathd: { unit: multipathd.service }
+  multipathd: { unit: multipathd.service, timeout: 2min, required: false }
+  # muster does not know the disks of the volume group vg-db (pvs lists them). Name them here, such as lun: {
+  # device: /dev/disk/by-id/... }.
+
+  # The networks of resources. The wait is short, because the other nodes may fence a node that is late.
   # The interface of db-ip:
-  link-eth0: { link: eth0, timeout: 1min, required: false }
-  # A device of the fence agent sbd:
-  wwn-0x600140500000sbd1: { device: /dev/disk/by-id/wwn-0x600140500000sbd1, timeout: 1min, required: false }
-  # A device of the fence agent sbd:
-  wwn-0x600140500000sbd2: { device: /dev/disk/by-id/wwn-0x600140500000sbd2, timeout: 1min, required: false }
-  # db-vg activates the volume group vg-db. Name its disks here (pvs lists them), such as lun: { device:
-  # /dev/disk/by-id/... }.
+  link-eth0: { link: eth0, timeout: 10s, required: false }
+
+  # The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.
+  # A disk of the fence device sbd:
+  wwn-0x600140500000sbd1: { device: /dev/disk/by-id/wwn-0x600140500000sbd1, timeout: 10s, required: false }
+  # A disk of the fence device sbd:
+  wwn-0x600140500000sbd2: { device: /dev/disk/by-id/wwn-0x600140500000sbd2, timeout: 10s, required: false }
 
   # File systems of /etc/fstab that the cluster does not mount itself.
-  # /srv/db is left out, because the cluster resource db-fs provides it.
+  # /srv/db is left out, because a resource of the cluster provides it.
 
   # What your drop-ins have waited for until now.
   # /etc/systemd/system/corosync.service.d/wait.conf lets corosync.service sleep (/bin/sleep 30). What did it wait
@@ -42,12 +41,6 @@ prerequisites:
 
   # The clock.
   # Enabled on this node; a cluster with a wrong clock is better than none:
-  time-daemon: { unit: chrony.service, timeout: 1min, required: false }
+  time-daemon: { unit: chrony.service, timeout: 10s, required: false }
   # It must agree with its servers:
-  clock: { clock: synchronised, timeout: 1min, required: false }
-
-# muster starts these in this order.
-services:
-  - corosync
-  - pacemaker
-  - pcsd
+  clock: { clock: synchronised, timeout: 10s, required: false }

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=/usr/local/lib/muster/schema.json
 #
-# What web1 needs before its cluster starts, as found by `muster init`.
+# `muster init` wrote this file from the configuration of web1.
 #
-# Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster
-# plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.
+# Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan`
+# says whether this node would start after a reboot. muster waits for the ring address by itself.
 
 version: 1
 
@@ -11,15 +11,6 @@ version: 1
 deadline: 10min
 
 prerequisites:
-  # The ring addresses. corosync sees no other node until one of them is there.
-  # ring0_addr of this node in corosync.conf:
-  ring0: { address: 192.0.2.11 }
-
-  # What the cluster's resources need, without what a resource provides itself.
+  # The networks of resources. The wait is short, because the other nodes may fence a node that is late.
   # The interface of vip:
-  link-eth0: { link: eth0, timeout: 1min, required: false }
-
-# muster starts these in this order.
-services:
-  - corosync
-  - pacemaker
+  link-eth0: { link: eth0, timeout: 10s, required: false }

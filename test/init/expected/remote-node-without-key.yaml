@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=/usr/local/lib/muster/schema.json
 #
-# What far needs before its cluster starts, as found by `muster init`.
+# `muster init` wrote this file from the configuration of far.
 #
-# Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster
-# plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.
+# Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan`
+# says whether this node would start after a reboot. muster waits for the ring address by itself.
 
 version: 1
 
@@ -19,4 +19,4 @@ prerequisites:
 # muster starts these in this order.
 services:
   - pacemaker_remote
-  - pcsd
+  - { unit: pcsd, required: false }

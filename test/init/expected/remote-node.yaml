@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=/usr/local/lib/muster/schema.json
 #
-# What far needs before its cluster starts, as found by `muster init`.
+# `muster init` wrote this file from the configuration of far.
 #
-# Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster
-# plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.
+# Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan`
+# says whether this node would start after a reboot. muster waits for the ring address by itself.
 
 version: 1
 
@@ -17,11 +17,11 @@ prerequisites:
 
   # The clock.
   # Enabled on this node; a cluster with a wrong clock is better than none:
-  time-daemon: { unit: chrony.service, timeout: 1min, required: false }
+  time-daemon: { unit: chrony.service, timeout: 10s, required: false }
   # It must agree with its servers:
-  clock: { clock: synchronised, timeout: 1min, required: false }
+  clock: { clock: synchronised, timeout: 10s, required: false }
 
 # muster starts these in this order.
 services:
   - pacemaker_remote
-  - pcsd
+  - { unit: pcsd, required: false }

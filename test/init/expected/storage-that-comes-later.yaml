@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=/usr/local/lib/muster/schema.json
 #
-# What gamma needs before its cluster starts, as found by `muster init`.
+# `muster init` wrote this file from the configuration of gamma.
 #
-# Check this file, because only you know what matters here. `muster check` tests each prerequisite now, `muster
-# plan` shows the start order and any problems, and `muster up --dry-run` waits as at boot.
+# Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan`
+# says whether this node would start after a reboot. muster waits for the ring address by itself.
 
 version: 1
 
@@ -11,13 +11,10 @@ version: 1
 deadline: 10min
 
 prerequisites:
-  # The ring addresses. corosync sees no other node until one of them is there.
-  # ring0_addr of this node in corosync.conf:
-  ring0: { address: 10.77.0.13 }
-
-  # What the cluster's resources need, without what a resource provides itself.
+  # The storage of the cluster's resources, without what a resource provides itself. After 5min the cluster starts
+  # without it. To wait without a limit, remove timeout and required.
   # The server of web:
-  server-nas: { tcp: "nas:2049" }
+  server-nas: { tcp: "nas:2049", timeout: 5min, required: false }
 
   # File systems of /etc/fstab that the cluster does not mount itself.
   # /srv/home is left out, because systemd mounts it at the first access.
@@ -25,16 +22,10 @@ prerequisites:
 
   # What your drop-ins have waited for until now.
   # Named in /etc/systemd/system/pacemaker.service.d/site.conf:
-  site-mounts: { unit: site-mounts.service, start: true }
+  site-mounts: { unit: site-mounts.service, start: true, timeout: 2min, required: false }
   # /etc/systemd/system/pacemaker.service.d/site.conf names libvirtd.service, which is not enabled. If something
   # starts it at boot, name it here.
 
 # Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
 stopAfterPacemaker:
   - srv-home.mount
-
-# muster starts these in this order.
-services:
-  - corosync
-  - pacemaker
-  - pcsd

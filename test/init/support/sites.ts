@@ -5,6 +5,12 @@ export interface Site {
   readonly files: Readonly<Record<string, string>>;
   readonly enabled: readonly string[];
   readonly disabled?: readonly string[];
+  /** The cluster runs on it. Devices exist only if they are among the files. */
+  readonly isUp?: boolean;
+  /** What `pvs` prints. */
+  readonly pvs?: string;
+  /** What the name server knows. Without this, every name is that of another machine. */
+  readonly names?: Readonly<Record<string, readonly string[]>>;
   /** Addresses by interface. */
   readonly links: Readonly<Record<string, readonly string[]>>;
 }

@@ -30,6 +30,7 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
     since: 246,
     without: 'systemd sends SIGTERM when the time is up, and muster starts again',
   },
+  ActivationPolicy: { since: 248, without: 'nothing is missing, because muster only reads it in files of networkd' },
   OnSuccess: { since: 249, without: 'nothing is missing, because docs/install.md only advises against it' },
   Upholds: { since: 249, without: 'nothing is missing, because docs/design.md only says why muster does not use it' },
 };
@@ -46,8 +47,8 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   `),
   systemctl: words(`
     cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
-    list-unit-files mask reboot reenable rescue reset-failed restart show start status stop try-restart unmask
-    -p -s --after --before --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
+    list-sockets list-unit-files mask reboot reenable rescue reset-failed restart set-default show start status stop try-restart unmask
+    -p -s --after --all --before --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version
   `),
   'systemd-analyze': words('security verify'),

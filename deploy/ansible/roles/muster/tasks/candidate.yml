@@ -29,7 +29,7 @@
         muster_wrong: >-
           {{ (muster_planned.stdout | from_json).findings
           | selectattr('severity', 'in', ['error', 'warning'] if muster_strict | bool else ['error'])
-          | rejectattr('code', 'in', muster_mended) }}
+          | rejectattr('code', 'in', muster_mended + muster_accepted) }}
 
     - name: Require that all required prerequisites are met now
       ansible.builtin.command:

@@ -15,6 +15,25 @@
   vars:
     muster_changes: '{{ [muster_deb, muster_rpm, muster_named, muster_file, muster_installed] }}'
   block:
+    - name: Ask whether the node would start its cluster after a reboot
+      ansible.builtin.command:
+        argv: ['{{ muster_command }}', plan, --format, json]
+      register: muster_forecast
+      changed_when: false
+      failed_when: muster_forecast.rc not in [0, 1] or muster_forecast.stdout == ''
+
+    # Versions before 0.3.0 give no answer.
+    - name: Refuse to reboot a node that would not come back
+      ansible.builtin.assert:
+        quiet: true
+        that: muster_next_boot.outcome | default('unknown') in ['starts', 'unknown']
+        fail_msg: >-
+          after a reboot {{ muster_next_boot.summary | default('') }}:
+          {{ muster_next_boot.reasons | default([]) | map(attribute='message') | join('; ') }}.
+          The node was neither stopped nor rebooted; see: muster plan
+      vars:
+        muster_next_boot: '{{ (muster_forecast.stdout | from_json).nextBoot | default({}, true) }}'
+
     # It refuses where the stop would cost the cluster its quorum, or leave resources unseen: then nothing is stopped.
     - name: Stop the cluster on this node, unless that would harm
       ansible.builtin.command:

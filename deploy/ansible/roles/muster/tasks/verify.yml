@@ -1,7 +1,20 @@
-- name: Require that nothing is wrong with the node any more
+- name: Look for what is still wrong with the node
   ansible.builtin.command:
-    argv: "{{ [muster_command, 'plan'] + (['--strict'] if muster_strict | bool else []) }}"
+    argv: ['{{ muster_command }}', plan, --format, json]
+  register: muster_verified
   changed_when: false
+  failed_when: muster_verified.rc not in [0, 1] or muster_verified.stdout == ''
+
+- name: Require that nothing is wrong with the node any more
+  ansible.builtin.assert:
+    quiet: true
+    that: muster_wrong | length == 0
+    fail_msg: "{{ muster_wrong | map(attribute='message') | join('; ') }}; see: muster plan"
+  vars:
+    muster_wrong: >-
+      {{ (muster_verified.stdout | from_json).findings
+      | selectattr('severity', 'in', ['error', 'warning'] if muster_strict | bool else ['error'])
+      | rejectattr('code', 'in', muster_accepted) }}
 
 - name: Require that the boot unit and its gate are enabled
   ansible.builtin.command: # noqa: command-instead-of-module

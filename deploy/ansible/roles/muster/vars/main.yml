@@ -10,3 +10,7 @@ muster_mended:
   - guard-missing
   - not-at-boot
   - stop-order
+# `muster_check` decides about a prerequisite that is not met now, and a held node is down on purpose. Both still prevent a reboot.
+muster_accepted:
+  - unmet-now
+  - would-be-held

@@ -1,0 +1,39 @@
+/** The addresses behind a host name. */
+import type { Milliseconds } from '../lib/duration.ts';
+import { canonicalAddress } from '../lib/ip-address.ts';
+import type { Network } from '../ports.ts';
+
+/** `hosts` is the text of /etc/hosts, in which letter case does not matter. */
+export function addressesInHosts(name: string, hosts: string): string[] {
+  const wanted = name.toLowerCase();
+  // Most lines of a long file are about other hosts.
+  const lines = hosts
+    .toLowerCase()
+    .split('\n')
+    .filter(line => line.includes(wanted));
+  const rows = lines.map(line => line.replace(/#.*/, '').trim().split(/\s+/));
+  return rows.flatMap(([address = '', ...names]) => (names.includes(wanted) ? address : []));
+}
+
+/** The address itself, or those of a name in /etc/hosts, in their canonical form. */
+export function knownAddresses(host: string, hosts: string): string[] {
+  // The number of an interface may change with the next boot, so an address is taken without its `%…`.
+  const literal = canonicalAddress(host.replace(/%.*/, ''));
+  if (literal !== undefined) return [literal];
+  return addressesInHosts(host, hosts).flatMap(address => canonicalAddress(address) ?? []);
+}
+
+const resolveTimeout: Milliseconds = 5000;
+
+/** The same, but asks the name server for any other name. Empty if it does not resolve. */
+export async function resolvedAddresses(
+  host: string,
+  hosts: string,
+  network: Pick<Network, 'resolve'>,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const known = knownAddresses(host, hosts);
+  if (known.length > 0) return known;
+  const answer = await network.resolve({ name: host, type: undefined, server: undefined }, resolveTimeout, signal);
+  return 'answers' in answer ? answer.answers.flatMap(address => canonicalAddress(address) ?? []) : [];
+}

@@ -1,0 +1,84 @@
+/** The outlook of each prerequisite for the next boot: the answer of its kind, corrected by what is there now. */
+import type { Config, Prerequisite } from '../config/config.ts';
+import { prerequisiteUnits } from '../config/plan.ts';
+import type { PartSpec } from '../kinds/condition.ts';
+import { conditionOf, describeSpec, kindOf, leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { millisecondsOf } from '../lib/iso-time.ts';
+import { lastChangeOf } from '../reboot/changes.ts';
+import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import type { Report } from '../report/report.ts';
+
+export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough' | 'isClusterUp' | 'unit'> {
+  readonly config: Config;
+  /** The last run of muster.service that is kept. */
+  readonly lastBootRun: () => Promise<Report | undefined>;
+}
+
+/** After a longer wait, somebody may have helped by hand. */
+const unattended: Milliseconds = 120_000;
+
+/** Returns the node as each prerequisite sees it. They share all questions. */
+export function runningNodeFor({ config, lastBootRun, ...situation }: Situation): (of?: Prerequisite) => RunningNode {
+  const answers = new Map<string, Promise<unknown>>();
+  function once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer> {
+    if (!answers.has(key)) answers.set(key, ask());
+    return answers.get(key) as Promise<Answer>;
+  }
+
+  async function lastBoot(
+    of: Prerequisite | undefined,
+    dependsOn: readonly string[],
+  ): ReturnType<RunningNode['lastBoot']> {
+    const run = await once('last boot', lastBootRun);
+    const text = of && describeSpec(of.spec);
+    const then = run?.prerequisites.find(one => one.text === text);
+    if (run === undefined || then === undefined) return 'never';
+    if (then.state !== 'met') return 'missed';
+    if (run.attempt !== null || then.waitedMs > unattended) return 'late';
+    const changes = dependsOn.map(path => once(`change of ${path}`, () => lastChangeOf(path, situation.ports.files)));
+    return Math.max(0, ...(await Promise.all(changes))) > millisecondsOf(run.startedAt) ? 'changed' : 'met';
+  }
+
+  const started = prerequisiteUnits(config).filter(one => one.started);
+  const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
+  const shared = {
+    ...situation,
+    once,
+    startedByMuster: new Set(started.map(({ unit }) => unit)),
+    iscsiLogins: new Set(
+      leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
+    ),
+  };
+  return of => ({
+    ...shared,
+    name: of?.name ?? '',
+    toRemove: of?.implicit === false ? `remove ${of.name} from the prerequisites` : '',
+    lastBoot: dependsOn => lastBoot(of, dependsOn),
+  });
+}
+
+export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Promise<Outlook> {
+  async function ofPart(part: PartSpec): Promise<Outlook> {
+    const own = part as ConditionSpec;
+    const isCombined = partsOf(own).length > 0 && own.kind !== 'not';
+    if (!node.isThorough && !isCombined && leavesOf(own).some(({ kind }) => kind === 'command'))
+      return notKnown('only muster plan and muster check run its command');
+
+    const outlook = await kindOf(part).afterReboot(part.settings, node, ofPart);
+    if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined) return outlook;
+
+    const { status, reason, hint } = await conditionOf(own, polling, node.ports).look(node.signal);
+    if (status === 'met') return outlook;
+    // Without a running cluster, it may just be late. An image is built without its storage.
+    if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
+    const remedy = orRemove(hint ?? `repair that, and check it: muster check ${node.name}`, node);
+    return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
+  }
+
+  const outlook = await ofPart(spec);
+  const fared = outlook.is === 'returns' ? await node.lastBoot([]) : undefined;
+  // What a boot should provide may fail at each boot, until somebody helps.
+  if (fared === 'late') return notKnown('the last boot waited for minutes, so somebody may have helped it');
+  return fared === 'missed' ? notKnown('the last boot did not get it') : outlook;
+}

@@ -1,0 +1,54 @@
+/** Whether an address of this node is there again after a boot. */
+import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { knownAddresses } from '../cluster/host-names.ts';
+import { networkOutlook, savedSettingsOf } from '../reboot/network.ts';
+import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import type { SavedSettings } from '../reboot/saved-settings.ts';
+import { familyOf, linksNow, type Link } from './ip.ts';
+
+export async function addressOutlook(written: string, node: RunningNode): Promise<Outlook> {
+  const [address = ''] = written.split('%');
+  const links = await linksNow(node);
+  const link = links.find(({ addresses }) => addresses.some(({ local }) => local === address));
+  if (link)
+    return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
+
+  // Somebody may have removed it by hand, or prepared it for the next boot.
+  for (const { name } of links) {
+    if (!(await savedSettingsOf(name, node))?.addresses.includes(address)) continue;
+    return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
+  }
+  return (await contradiction(address, node)) ?? notKnown(`${address} is on no interface`);
+}
+
+function isSaved(address: string, link: Link, { addresses, dynamicFamilies }: SavedSettings): boolean | undefined {
+  if (addresses.includes(address) || address.startsWith('fe80:')) return true;
+  const family = familyOf(address);
+  if (!dynamicFamilies.includes(family)) return false;
+  const leased = link.addresses.filter(({ local, dynamic }) => dynamic && familyOf(local) === family);
+  // A lease without an end, as on Azure, looks like a fixed address.
+  if (leased.length === 0 && family === 4) return undefined;
+  return leased.some(({ local }) => local === address);
+}
+
+/** Reports a copy of a ring address that corosync.conf does not give this node, as after a move, a restore or a clone. */
+async function contradiction(address: string, node: RunningNode): Promise<Lost | undefined> {
+  const { files } = node.ports;
+  const [conf = '', hosts = '', hostname = ''] = await Promise.all([
+    readCorosyncConf(files),
+    files.read('/etc/hosts'),
+    files.read('/proc/sys/kernel/hostname'),
+  ]);
+  const nodes = clusterNodes(conf);
+  const own = nodeNamed(hostname.trim(), nodes);
+  const owner = nodes.find(({ addresses }) => addresses.some(ring => knownAddresses(ring, hosts).includes(address)));
+  if (own === undefined || owner === own || (owner === undefined && !/^ring\d*$/.test(node.name))) return undefined;
+
+  const there = owner ? `gives it to ${owner.name}` : `has ${own.addresses.join(' and ')} for this node`;
+  const reason = `the prerequisites file has the ring address ${address}, but corosync.conf ${there}`;
+  return lost(
+    'ring-changed',
+    reason,
+    `remove ${node.name} from the prerequisites, because muster waits for the ring address by itself`,
+  );
+}

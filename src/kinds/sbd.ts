@@ -1,0 +1,73 @@
+/**
+ * `sbd: disks`: as many disks of SBD_DEVICE are there as sbd needs. Polled.
+ *
+ * Each check reads the settings of sbd again. A copy of them would keep the node down after a disk was replaced.
+ */
+import * as z from 'zod/mini';
+import { sbdDisksOf } from '../cluster/sbd.ts';
+import { sbds } from '../cluster/units.ts';
+import { count } from '../lib/words.ts';
+import type { Ports } from '../ports.ts';
+import { atLeastOf } from '../reboot/outlook.ts';
+import { daemonSettings } from '../systemd/environment-file.ts';
+import {
+  asUnknown,
+  met,
+  pollingCondition,
+  unmet,
+  withHint,
+  type Kind,
+  type Observation,
+  type PartSpec,
+} from './condition.ts';
+
+export const sbd: Kind<{ readonly sbd: 'disks' }> = {
+  key: 'sbd',
+  metWhen:
+    'the disks that sbd needs are there: the only one of `SBD_DEVICE`, one of two, or two of three; or sbd is not enabled',
+  polled: true,
+  schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
+  describe: () => 'sbd disks',
+  rehearsed: () => ['sbd has its disks', unmet('sbd lacks its disks')],
+  async afterReboot(_settings, node, outlookOf) {
+    const disks = await disksOf(node.ports);
+    return atLeastOf(neededOf(disks.length), await Promise.all(disks.map(outlookOf)));
+  },
+  condition(_settings, ports, polling, conditionOf) {
+    async function observe(signal: AbortSignal): Promise<Observation> {
+      const disks = await disksOf(ports);
+      return judge(await Promise.all(disks.map(disk => conditionOf(disk).look(signal))));
+    }
+    const look = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
+    return pollingCondition({ look, tryTimeout: 15_000 }, polling, ports);
+  },
+};
+
+/** Empty if sbd does not run on this node, or runs with a watchdog alone. */
+async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
+  const [units, { values }] = await Promise.all([
+    Promise.all(sbds.map(unit => systemd.unit(unit))),
+    daemonSettings('sbd', files),
+  ]);
+  if (!units.some(({ unitFileState }) => unitFileState.startsWith('enabled'))) return [];
+  // sbd also opens links made by hand and single paths of a multipath map, for which systemd never has a device.
+  const hasDeviceUnit = /^\/dev\/(disk\/by-id|mapper)\/./;
+  return sbdDisksOf(values).map(path =>
+    hasDeviceUnit.test(path)
+      ? { kind: 'device', settings: { device: path } }
+      : { kind: 'path', settings: { path, absent: false } },
+  );
+}
+
+function neededOf(disks: number): number {
+  return Math.ceil(disks / 2);
+}
+
+function judge(disks: readonly Observation[]): Observation {
+  if (disks.length === 0) return met('sbd uses no disk on this node');
+  const missing = disks.filter(({ status }) => status !== 'met');
+  const share = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
+  const reason = [share, ...missing.map(disk => disk.reason)].join('; ');
+  if (disks.length - missing.length >= neededOf(disks.length)) return met(reason);
+  return { ...unmet(reason), ...withHint(missing[0]?.hint) };
+}

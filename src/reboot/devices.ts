@@ -1,0 +1,105 @@
+/** Whether a block device is there again after a boot. */
+import { basename } from 'node:path';
+import { iscsiRecords, iscsiSessions, loginStarters, recordFolders, type IscsiTarget } from '../cluster/iscsi.ts';
+import {
+  atLeastOf,
+  byLastBoot,
+  lost,
+  lostUnlessSeen,
+  lostUnlessUnchanged,
+  notKnown,
+  returns,
+  unitFolder,
+  type Outlook,
+  type RunningNode,
+} from './outlook.ts';
+import { startsAtBoot } from './units.ts';
+
+/** Whatever builds or attaches a device at boot has its settings in one of these. */
+const settings = [
+  unitFolder,
+  '/etc/crypttab',
+  '/etc/lvm/lvm.conf',
+  '/etc/mdadm',
+  '/etc/mdadm.conf',
+  '/etc/nvme',
+  '/etc/ceph/rbdmap',
+];
+
+export async function deviceOutlook(path: string, node: RunningNode): Promise<Outlook> {
+  const real = await node.ports.files.realPath(path);
+  if (real === undefined) return notKnown(`${path} does not exist`);
+  return kernelDeviceOutlook(basename(real), path, node);
+}
+
+/** `name` is the kernel's, such as `dm-3`. It is `path` itself, or lies under it. */
+async function kernelDeviceOutlook(name: string, path: string, node: RunningNode): Promise<Outlook> {
+  const { files } = node.ports;
+  const place = (await files.realPath(`/sys/class/block/${name}`)) ?? '';
+  const session = /\/session(\d+)\//.exec(place)?.[1];
+  if (session !== undefined) {
+    const sessions = await node.once('iSCSI sessions', () => iscsiSessions(files));
+    return loginOutlook(sessions.find(({ id }) => id === session)?.target ?? '', node);
+  }
+  if (place !== '' && !place.includes('/virtual/')) return returns;
+  if (name.startsWith('loop')) {
+    const loss = lost(
+      'made-by-hand',
+      `${path} is a loop device, which a reboot removes`,
+      'set it up in a unit that starts at boot',
+    );
+    return lostUnlessSeen(node, loss, [unitFolder]);
+  }
+
+  const slaves = (await files.list(`/sys/class/block/${name}/slaves`)) ?? [];
+  const below = await Promise.all(slaves.map(slave => kernelDeviceOutlook(slave, path, node)));
+  const uuid = (await files.read(`/sys/class/block/${name}/dm/uuid`)) ?? '';
+  const base = atLeastOf(uuid.startsWith('mpath-') ? 1 : below.length, below);
+  if (base.is !== 'returns') return base;
+  if (/^(part\d+-)?mpath-/.test(uuid) && (await startsAtBoot('multipathd.service', node))) return returns;
+  return byLastBoot(node, `muster cannot tell what sets up ${path} at boot`, settings);
+}
+
+export async function isOnIscsi(path: string, { ports: { files } }: RunningNode): Promise<boolean> {
+  const names = new Set([basename((await files.realPath(path)) ?? '')]);
+  // The loop also visits the devices that it adds.
+  for (const name of names) {
+    if (/\/session\d+\//.test((await files.realPath(`/sys/class/block/${name}`)) ?? '')) return true;
+    for (const slave of (await files.list(`/sys/class/block/${name}/slaves`)) ?? []) names.add(slave);
+  }
+  return false;
+}
+
+export function recordsOf(node: RunningNode): Promise<IscsiTarget[]> {
+  return node.once('iSCSI records', () => iscsiRecords(node.ports.files));
+}
+
+/** Whether the boot logs in to a target that this node uses now. */
+async function loginOutlook(target: string, node: RunningNode): Promise<Outlook> {
+  const record = (await recordsOf(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
+  const isAutomatic = record !== undefined && record.hosts.length > 0;
+  if (record && node.iscsiLogins.has(target.toLowerCase())) return returns;
+  if (isAutomatic && node.iscsiLogins.has('any')) return returns;
+
+  const starts = await Promise.all(loginStarters.map(unit => startsAtBoot(unit, node)));
+  if (isAutomatic && starts.includes(true)) return returns;
+  if (isAutomatic) {
+    const reason = `no unit of the boot logs in to ${target}`;
+    return lostUnlessUnchanged(
+      node,
+      lost('login-not-at-boot', reason, 'let muster log in, with this prerequisite: { iscsi: any }'),
+      [unitFolder],
+    );
+  }
+
+  // The firmware or an adapter logs in without a record.
+  if (record === undefined) return byLastBoot(node, `open-iscsi has no record of ${target}`, recordFolders);
+  const loss = lost('login-not-at-boot', `the iSCSI login to ${target} is not automatic`, toLogInAtBoot(target, true));
+  return lostUnlessUnchanged(node, loss, recordFolders);
+}
+
+export function toLogInAtBoot(target: string, hasRecord: boolean): string {
+  const automatic = `make the login automatic: iscsiadm -m node -T ${target} -o update -n node.startup -v automatic`;
+  // Without `-o new`, a discovery would rewrite the records that exist.
+  return hasRecord ? automatic : `discover it: iscsiadm -m discovery -t sendtargets -p PORTAL -o new; ${automatic}`;
+}

@@ -1,0 +1,179 @@
+/** Whether a boot mounts a file system. /etc/fstab decides, because systemd knows only the one of its last reload. */
+import { deviceOf, fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../cluster/fstab.ts';
+import { readMountTable, type Mounted } from '../cluster/mount-table.ts';
+import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import { mountUnitName } from '../systemd/unit-name.ts';
+import { deviceOutlook, isOnIscsi } from './devices.ts';
+import {
+  byLastBoot,
+  lost,
+  lostUnlessSeen,
+  notKnown,
+  orRemove,
+  returns,
+  unitFolder,
+  unlessLost,
+  type Lost,
+  type Outlook,
+  type RunningNode,
+} from './outlook.ts';
+import { serviceStartingAt, startsAtBoot, unitOutlook, whyUnusable } from './units.ts';
+
+export interface WantedMount {
+  readonly mount: string;
+  readonly writable?: boolean | undefined;
+}
+
+/** The kernel or systemd itself mounts these. */
+const ofEveryBoot = /^\/(usr|(proc|sys|dev)(\/.*)?|run(\/lock)?)?$/;
+/** They pull in the lines of fstab. */
+const fstabTargets = ['local-fs.target', 'remote-fs.target'];
+/** systemd knows by these types that a device needs the network. */
+const ofNetwork = /^(gfs2?|ocfs2|lustre)$/;
+/** Programs of their own mount these, without fstab. */
+const mountedByDaemons = /^(zfs|gpfs|beegfs|acfs|vxfs|autofs|fuse(\..*)?)$/;
+
+export async function mountOutlook(wanted: WantedMount, node: RunningNode): Promise<Outlook> {
+  const { mount: path } = wanted;
+  if (ofEveryBoot.test(path)) return returns;
+  const unit = await node.unit(mountUnitName(path) ?? '');
+  if (unit.loadState === 'masked') return (await whyUnusable(unit, node)) ?? returns;
+
+  const line = (await fstabOf(node)).find(each => each.path === path);
+  const origin = await originOf(unit, node);
+  if (origin === 'unit' && (line === undefined || unit.fragmentPath.startsWith(unitFolder)))
+    return unitOutlook(unit.name, node);
+  return line ? lineOutlook(line, wanted, unit, node) : withoutLine(path, unit, origin, node);
+}
+
+export function mountTable(node: RunningNode): Promise<Mounted[]> {
+  return node.once('mount table', () => readMountTable(node.ports.files));
+}
+
+type Origin = 'unit' | 'fstab' | 'none';
+
+async function originOf({ fragmentPath }: UnitFacts, { ports }: RunningNode): Promise<Origin> {
+  if (fragmentPath === '') return 'none';
+  if (!fragmentPath.startsWith('/run/systemd/generator')) return 'unit';
+  return (await ports.files.read(fragmentPath))?.includes('systemd-fstab-generator') === false ? 'unit' : 'fstab';
+}
+
+async function lineOutlook(line: Mount, wanted: WantedMount, unit: UnitFacts, node: RunningNode): Promise<Outlook> {
+  const { path, options } = line;
+  const correct = `correct its line in ${fstabPath}`;
+  if (wanted.writable && options.findLast(option => option === 'ro' || option === 'rw') === 'ro')
+    return lost('mount-not-at-boot', `${path} must be writable, but it has ro in ${fstabPath}`, correct);
+
+  const isAsked = (!isNoauto(line) && !isAutomount(line)) || (await startsAtBoot(unit.name, node, fstabTargets));
+  if (!isAsked && isAutomount(line)) {
+    const reason = `systemd mounts ${path} only at the first access`;
+    const remedy = `let muster mount it, with this prerequisite: { unit: ${unit.name}, start: true }`;
+    return unlessLost(await lostUnlessSeen(node, lost('mount-not-at-boot', reason, remedy), [fstabPath]), 'doubtful');
+  }
+  if (!isAsked) {
+    const loss = lost(
+      'mount-not-at-boot',
+      `${path} has noauto in ${fstabPath}, and no unit of the boot mounts it`,
+      `remove noauto from its line`,
+    );
+    return (await isMountedByService(unit, node)) ? byLastBoot(node, loss.reason, [fstabPath, unitFolder]) : loss;
+  }
+
+  const source = await sourceOutlook(line, node);
+  if (source.is !== 'returns' || isUp(unit) || unit.activeState === 'failed') return source;
+  return unlessLost(
+    unit.activeExitAt > 0 ? returns : notKnown(`${path} has not been mounted in this boot`),
+    'harmless',
+  );
+}
+
+/** A script may mount it with `mount PATH`, which then runs while its service starts. */
+async function isMountedByService(unit: UnitFacts, node: RunningNode): Promise<boolean> {
+  if (!isUp(unit) || isMountedBySystemd(unit)) return false;
+  return (await serviceStartingAt(unit.activeEnterAt, node)) !== undefined;
+}
+
+/** A unit that only follows the kernel's table becomes active without a time of starting. */
+function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts): boolean {
+  return activeEnterAt > inactiveExitAt;
+}
+
+async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
+  const { path, source, options } = line;
+  const now = (await mountTable(node)).findLast(mount => mount.path === path && mount.type !== 'autofs');
+  if (now && !fits(now, line)) {
+    const reason = `${path} is mounted from ${now.source} as ${now.type}, but ${fstabPath} has ${source} as ${line.type}`;
+    return byLastBoot(node, reason, [fstabPath]);
+  }
+
+  const device = deviceOf(source);
+  const needed = device ?? (options.includes('bind') || options.includes('rbind') ? source : undefined);
+  if (needed === undefined) return returns;
+  if ((await node.ports.files.type(needed)) !== undefined) return device ? deviceOutlook(device, node) : returns;
+  const reason = `${fstabPath} mounts ${path} from ${source}, which does not exist`;
+  // An image is built without its storage.
+  return node.isClusterUp || isUp(await node.unit(line.unit ?? ''))
+    ? lost('mount-not-at-boot', reason, 'correct its line')
+    : notKnown(reason);
+}
+
+/** A device has many names, so only its type is compared. */
+function fits(now: Mounted, line: Mount): boolean {
+  if (serversOf(line).length > 0) return now.source.replace(/\/+$/, '') === line.source.replace(/\/+$/, '');
+  return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(now.type);
+}
+
+/** The first line of fstab that would end the boot in emergency mode, whether the file names it or not. */
+export async function whyEmergency(node: RunningNode): Promise<Lost | undefined> {
+  // Without udev, as in a container or where an image is built, systemd waits for no device.
+  if (!node.isClusterUp || (await node.ports.files.type('/run/udev/control')) === undefined) return undefined;
+  const isVital = (line: Mount) =>
+    !isNoauto(line) &&
+    !isAutomount(line) &&
+    !ofNetwork.test(line.type) &&
+    !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option));
+  const remedy = (option: string) => `add ${option} to its line in ${fstabPath}`;
+  for (const { path, source } of (await fstabOf(node)).filter(line => !ofEveryBoot.test(line.path) && isVital(line))) {
+    const device = deviceOf(source);
+    if (device === undefined) continue;
+    const stops = `the boot would end in emergency mode, because ${fstabPath} mounts ${path} from ${source}`;
+    if ((await node.ports.files.type(device)) === undefined)
+      return lost(
+        'mount-not-at-boot',
+        `${stops}, which does not exist`,
+        `correct or remove that line, or ${remedy('nofail')}`,
+      );
+    // The initramfs may have logged in, which this boot proves unless the line is newer.
+    if (
+      (await isOnIscsi(device, node)) &&
+      !wasMountedEarly(await node.unit(mountUnitName(path) ?? ''), await node.unit('local-fs.target'))
+    )
+      return lost('mount-not-at-boot', `${stops}, which needs iSCSI`, remedy('_netdev'));
+  }
+  return undefined;
+}
+
+function wasMountedEarly(mount: UnitFacts, localFileSystems: UnitFacts): boolean {
+  return mount.activeEnterAt > 0 && mount.activeEnterAt <= localFileSystems.activeEnterAt;
+}
+
+function fstabOf(node: RunningNode): Promise<Mount[]> {
+  return node.once('fstab', async () => readFstab((await node.ports.files.read(fstabPath)) ?? ''));
+}
+
+async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: RunningNode): Promise<Outlook> {
+  const reason = `${path} has no line in ${fstabPath} and no mount unit`;
+  const loss = lost('mount-not-at-boot', reason, orRemove(`add its line to ${fstabPath}`, node));
+  // systemd has mounted it by a line that is gone now.
+  if (origin === 'fstab' || (isUp(unit) && isMountedBySystemd(unit))) return loss;
+
+  const table = await mountTable(node);
+  const types = table.filter(
+    mount => mount.path === path || (mount.type === 'autofs' && path.startsWith(`${mount.path}/`)),
+  );
+  const hasOtherSource =
+    types.some(({ type }) => mountedByDaemons.test(type)) || (await isMountedByService(unit, node));
+  const dependsOn = [fstabPath, unitFolder];
+  // What is not mounted now may have a daemon that is down, too.
+  return hasOtherSource || !isUp(unit) ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
+}

@@ -1,0 +1,75 @@
+/** Whether a file is there again after a boot. */
+import { dirname } from 'node:path';
+import { deviceOutlook } from './devices.ts';
+import { mountOutlook, mountTable } from './mounts.ts';
+import {
+  byLastBoot,
+  lost,
+  lostUnlessSeen,
+  orRemove,
+  returns,
+  unitFolder,
+  type Outlook,
+  type RunningNode,
+} from './outlook.ts';
+import { serviceStartingAt } from './units.ts';
+
+const ownTmpfiles = '/etc/tmpfiles.d';
+const makers = [unitFolder, ownTmpfiles];
+
+export async function pathOutlook(given: string, node: RunningNode): Promise<Outlook> {
+  const { files } = node.ports;
+  const path = (await files.realPath(given)) ?? given;
+  if (/^\/dev\//.test(path) && (await files.type(path)) === 'block') return deviceOutlook(given, node);
+  if (/^\/(proc|sys|dev(?!\/shm))\//.test(path))
+    return byLastBoot(node, `the kernel makes ${given}`, ['/etc/modules-load.d', '/etc/modules']);
+
+  const holders = (await mountTable(node)).filter(mount => `${path}/`.startsWith(`${mount.path}/`));
+  const holder = holders.sort((one, other) => one.path.length - other.path.length).at(-1);
+  if (holder && path !== holder.path && /^(tmpfs|ramfs)$/.test(holder.type))
+    return volatileOutlook(path, holder.path, node);
+  if (path.startsWith('/tmp/') && (await tmpfilesLines(node)).some(line => line.type === 'D' && line.path === '/tmp'))
+    return volatileOutlook(path, '/tmp', node);
+  return holder ? mountOutlook({ mount: holder.path }, node) : returns;
+}
+
+/** A boot empties `folder`, so something has to make the path again. */
+async function volatileOutlook(path: string, folder: string, node: RunningNode): Promise<Outlook> {
+  const { files, clock } = node.ports;
+  const made = (await tmpfilesLines(node)).filter(({ type }) => /^[fFdDvqQpLcbC]$/.test(type)).map(line => line.path);
+  if (made.includes(path)) return returns;
+
+  const entry = await files.entry(path);
+  const doubt = `a reboot empties ${folder}, and muster cannot tell what makes ${path} again`;
+  if (entry === undefined || (await hasOwner(path, folder, made, node))) return byLastBoot(node, doubt, makers);
+
+  // File times come from a clock that lags by up to one tick.
+  const madeAt = clock.now() - (clock.wallTime().getTime() - entry.changedAt) + 20;
+  if ((await serviceStartingAt(madeAt, node)) !== undefined) return byLastBoot(node, doubt, makers);
+  const reason = `a reboot empties ${folder}, and muster knows of nothing that makes ${path} again`;
+  const remedy = orRemove(`create it in a unit that starts at boot, or with a line in ${ownTmpfiles}`, node);
+  return lostUnlessSeen(node, lost('made-by-hand', reason, remedy), makers);
+}
+
+/** A folder that tmpfiles makes, or that is named after a service, belongs to a daemon that may write there at any time. */
+async function hasOwner(path: string, folder: string, made: readonly string[], node: RunningNode): Promise<boolean> {
+  if (dirname(path) !== folder && made.includes(dirname(path))) return true;
+  const name = /^[\w-]+/.exec(path.slice(folder.length + 1))?.[0];
+  return name !== undefined && (await node.unit(`${name}.service`)).unitFileState === 'enabled';
+}
+
+interface TmpfilesLine {
+  readonly type: string;
+  readonly path: string;
+}
+
+function tmpfilesLines(node: RunningNode): Promise<TmpfilesLine[]> {
+  return node.once('tmpfiles', async () => {
+    const argv = ['systemd-tmpfiles', '--cat-config'];
+    const { stdout } = await node.ports.commands.run(argv, { timeout: 10_000, signal: node.signal });
+    return [...stdout.matchAll(/^[ \t]*([A-Za-z])\S*[ \t]+"?([/%][^\s"]*)/gm)].map(([, type = '', path = '']) => ({
+      type,
+      path: path.replace(/^(%t|\/var\/run)(?=\/)/, '/run').replace(/\/+$/, ''),
+    }));
+  });
+}

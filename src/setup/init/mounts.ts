@@ -1,0 +1,75 @@
+/** The mounts of /etc/fstab that the cluster may need. */
+import { fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../../cluster/fstab.ts';
+import { isBelow, type Provided } from '../../findings/cluster-provides.ts';
+import { shortList } from '../../lib/words.ts';
+import type { Evidence } from './evidence.ts';
+import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';
+import { keyOf, limits, nameFrom, serverProposal, type Part, type Proposal } from './proposal.ts';
+import { leftOutRemarks } from './shorten.ts';
+
+/** No cluster needs them, or systemd does not get as far as muster without them. */
+const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
+/** They may hold what the cluster runs. systemd waits for them too, unless they are on the network or `nofail`. */
+const ofPrograms = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
+const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs', 'cgroup', 'cgroup2', 'debugfs']);
+
+const onAccess = 'systemd mounts it at the first access';
+
+export function fstabPart(evidence: Evidence): Part {
+  const whyLeftOut = leftOutTest(evidence);
+  const mounts = readFstab(evidence.fstab).filter(one => one.unit && !virtual.has(one.type) && !isThereBefore(one));
+  const judged = mounts.map(mount => ({ mount, because: whyLeftOut(mount) }));
+  const wanted = judged.filter(({ because }) => because === undefined).map(({ mount }) => mount);
+  const automounts = judged.filter(({ because }) => because === onAccess).map(({ mount }) => mount);
+  const fromServers = automounts.filter(mount => serversOf(mount).length > 0);
+  const leftOut = judged.flatMap(({ mount, because }) => (because ? [{ thing: mount.path, because }] : []));
+  return {
+    heading: 'File systems of /etc/fstab that the cluster does not mount itself.',
+    // The first access to an automount fails if its server is not there yet.
+    proposals: [...wanted.flatMap(mountProposals), ...fromServers.flatMap(serverProposals)],
+    stopAfterPacemaker: fromServers.flatMap(({ unit }) => unit ?? []),
+    remarks: leftOutRemarks(leftOut),
+    taken: [`${fstabPath}: ${shortList(wanted.map(({ path }) => path)) || 'nothing that the cluster needs'}`],
+  };
+}
+
+/** Makes the test for a mount that is not there by the time that the cluster is to start. It returns the reason. */
+export function leftOutTest(evidence: Evidence): (mount: Mount) => string | undefined {
+  const isOfCluster = clusterHostTest(evidence);
+  return mount => {
+    if (evidence.provided.some(each => isBelow(mount.path, each) || isInPool(mount, each)))
+      return 'a resource of the cluster provides it';
+    if (serversOf(mount).some(({ host }) => isOfCluster(host)) || servesThatType(mount, evidence))
+      return servedByCluster;
+    if (isAutomount(mount)) return onAccess;
+    if (isNoauto(mount)) return 'it is noauto in fstab';
+    if (/^(gfs2|ocfs2)$/.test(mount.type)) return `${mount.type} may need the lock manager of the cluster (dlm)`;
+    return undefined;
+  };
+}
+
+function isThereBefore(mount: Mount): boolean {
+  const { path, options } = mount;
+  const isLate = serversOf(mount).length > 0 || options.includes('_netdev') || options.includes('nofail');
+  return ofTheSystem.test(path) || (ofPrograms.test(path) && !isLate);
+}
+
+function isInPool({ type, source }: Mount, { by }: Provided): boolean {
+  return type === 'zfs' && by.agent.endsWith(':ZFS') && source.split('/')[0] === by.parameters.get('pool');
+}
+
+function mountProposals(mount: Mount): Proposal[] {
+  const { path, options, unit = '' } = mount;
+  const noted = options.filter(option => ['_netdev', 'nofail'].includes(option));
+  const why = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;
+  const name = nameFrom(path.slice(1), 'mount');
+  const servers = serverProposals(mount);
+  if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.service, why }];
+  // systemd tries the mount only once, so muster starts it again after the server is there.
+  return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, why }];
+}
+
+function serverProposals(mount: Mount): Proposal[] {
+  const rest = { limit: limits.service, why: `the server of ${mount.path}` };
+  return serversOf(mount).flatMap(({ host, port }) => (port === undefined ? [] : serverProposal(host, port, rest)));
+}

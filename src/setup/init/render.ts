@@ -1,0 +1,77 @@
+/** The text of the file, with a comment for each entry that says where it comes from. */
+import { writeDuration } from '../../lib/duration.ts';
+import { printable } from '../../lib/terminal-text.ts';
+import type { Evidence } from './evidence.ts';
+import { limits, type Part, type Proposal, type Value } from './proposal.ts';
+
+export interface Content {
+  readonly parts: readonly Part[];
+  /** Undefined where the default is right, which muster works out at each boot. */
+  readonly services: readonly Value[] | undefined;
+  readonly schemaPath: string;
+}
+
+export function render({ parts, services, schemaPath }: Content, { hostname, unseen }: Evidence): string {
+  const stopLater = [...new Set(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker))];
+  const head = [
+    `yaml-language-server: $schema=${schemaPath}`,
+    `\`muster init\` wrote this file from the configuration of ${hostname || 'this node'}.`,
+    'Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan` says whether this node would start after a reboot. muster waits for the ring address by itself.',
+    ...unseen.map(line => `This file may be incomplete: ${line}.`),
+  ];
+  const blocks = [
+    head.map(text => comment(text)).join('\n#\n'),
+    'version: 1',
+    '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.\ndeadline: 10min',
+    `prerequisites:\n${parts.flatMap(section).join('\n\n')}`.trimEnd(),
+    ...list(
+      'Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',
+      'stopAfterPacemaker',
+      stopLater,
+    ),
+    ...list('muster starts these in this order.', 'services', services ?? []),
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}
+
+function list(remark: string, key: string, items: readonly Value[]): string[] {
+  if (items.length === 0) return [];
+  return [[comment(remark), `${key}:`, ...items.map(item => `  - ${inOneLine(item)}`)].join('\n')];
+}
+
+function section({ heading, proposals, remarks = [] }: Part): string[] {
+  const lines = [...proposals.flatMap(entry), ...remarks.map(remark => comment(remark, '  '))];
+  return lines.length > 0 ? [[comment(heading, '  '), ...lines].join('\n')] : [];
+}
+
+function entry({ name, fields, limit, why }: Proposal): string[] {
+  const sentence = why.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
+  const all = limit === limits.required ? fields : { ...fields, timeout: writeDuration(limit), required: false };
+  return [comment(`${sentence}:`, '  '), `  ${word(name)}: ${inOneLine(all)}`];
+}
+
+function inOneLine(value: Value): string {
+  if (typeof value !== 'object') return word(value);
+  if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
+  const pairs = Object.entries(value).map(([key, each]) => `${key}: ${inOneLine(each)}`);
+  return `{ ${pairs.join(', ')} }`;
+}
+
+/** Plain where YAML takes a word for nothing but text, else in double quotes, which mean the same as in JSON. */
+function word(value: string | number | boolean): string {
+  if (typeof value !== 'string') return String(value);
+  const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);
+  const isAddress = /^\d+(\.\d+){3}$/.test(value) || /^\d+(ms|s|min|h)$/.test(value);
+  return plain || isAddress ? value : JSON.stringify(value);
+}
+
+function comment(text: string, indent = ''): string {
+  const width = 116 - indent.length;
+  const lines: string[] = [];
+  for (const next of printable(text).replaceAll('\ufffd', '?').split(' ')) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + next.length < width) lines[lines.length - 1] = `${last} ${next}`;
+    else lines.push(`${indent}# ${next}`);
+  }
+  return lines.join('\n');
+}

@@ -1,0 +1,77 @@
+/** Keeps the file short for a cluster with hundreds of file systems. */
+import { mostMatches } from '../../kinds/path.ts';
+import { count, joinNames, mostNamed } from '../../lib/words.ts';
+import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
+
+/** Of one section. */
+const mostEntries = 12;
+
+export interface LeftOut {
+  readonly thing: string;
+  /** Follows `left out, because`. It speaks of each thing as `it`. */
+  readonly because: string;
+}
+
+/** One remark for each reason. */
+export function leftOutRemarks(all: readonly LeftOut[]): string[] {
+  return Array.from(
+    Map.groupBy(all, ({ because }) => because),
+    ([because, alike]) => {
+      const things = [...new Set(alike.map(({ thing }) => thing))];
+      const subject = things.length === 1 ? things.join() : `Each of ${joinNames(things, mostNamed)}`;
+      return `${subject} is left out, because ${because}.`;
+    },
+  );
+}
+
+/** Many devices become patterns with a count. Of many other things, only the first ones stay. */
+export function shortened(part: Part): Part {
+  const unique = withoutRepeats(part.proposals);
+  if (unique.length <= mostEntries) return { ...part, proposals: unique };
+
+  const devices = unique.filter(({ fields }) => 'device' in fields);
+  const others = unique.filter(({ fields }) => !('device' in fields));
+  const all = [...patternsOf(devices), ...others];
+  const kept = all.filter(({ limit }, place) => place < mostEntries || limit === limits.required);
+  const because = 'this file has to stay short; add it if the cluster needs it';
+  const dropped = all.filter(one => !kept.includes(one)).map(one => ({ thing: thingOf(one), because }));
+  return { ...part, proposals: kept, remarks: [...(part.remarks ?? []), ...leftOutRemarks(dropped)] };
+}
+
+/** A thing that is proposed twice gets the longer limit. */
+function withoutRepeats(proposals: readonly Proposal[]): Proposal[] {
+  const alike = [...Map.groupBy(proposals, keyOf).values()];
+  return alike.map(same => same.reduce((one, other) => (other.limit > one.limit ? other : one)));
+}
+
+function patternsOf(devices: readonly Proposal[]): Proposal[] {
+  const groups = Map.groupBy(devices, one => `${one.limit} ${familyOf(thingOf(one))}`);
+  return [...groups.values()].flatMap(group => {
+    const [first] = group;
+    if (first === undefined || group.length === 1) return group;
+    const device = patternFor(group.map(thingOf));
+    const fields = { device, count: Math.min(group.length, mostMatches) };
+    const why = `${count(group.length, 'device')}, such as ${first.why}`;
+    return [{ name: nameFrom(device.replace(/^\/dev\/(disk\/)?/, ''), 'disks'), fields, limit: first.limit, why }];
+  });
+}
+
+/** The paths of one family have the same depth, so one pattern fits them all. */
+function familyOf(path: string): string {
+  const folder = /^\/dev\/(disk\/[^/]+|mapper)\//.exec(path)?.[1] ?? '';
+  return `${folder} ${path.split('/').length}`;
+}
+
+/** `/dev/mapper/lun1` and `/dev/mapper/lun2` give `/dev/mapper/lun*`. */
+function patternFor(paths: readonly string[]): string {
+  const split = paths.map(path => path.split('/'));
+  const partAt = (depth: number): string => {
+    const names = split.map(parts => parts[depth] ?? '').sort();
+    const [first = '', last = ''] = [names[0], names.at(-1)];
+    if (first === last) return first;
+    let length = 0;
+    while (first[length] === last[length]) length += 1;
+    return `${first.slice(0, length)}*`;
+  };
+  return (split[0] ?? []).map((_, depth) => partAt(depth)).join('/');
+}

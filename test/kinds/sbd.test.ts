@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { node } from '../cli/support/node.ts';
+
+const disk = (name: string): string => `/dev/disk/by-id/${name}`;
+
+it.each<[string, string, string, readonly string[], string]>([
+  ['its only disk', 'enabled', 'a', ['a'], 'met: sbd has 1 of its 1 disk'],
+  ['its only disk is late', 'enabled', 'a', [], `unmet: sbd has 0 of its 1 disk; ${disk('a')} does not exist`],
+  ['one of two', 'enabled', 'a b', ['b'], `met: sbd has 1 of its 2 disks; ${disk('a')} does not exist`],
+  ['two of three', 'enabled', 'a b c', ['a', 'c'], `met: sbd has 2 of its 3 disks; ${disk('b')} does not exist`],
+  [
+    'one of three',
+    'enabled',
+    'a b c',
+    ['a'],
+    `unmet: sbd has 1 of its 3 disks; ${disk('b')} does not exist; ${disk('c')} does not exist`,
+  ],
+  ['a watchdog alone', 'enabled', '', [], 'met: sbd uses no disk on this node'],
+  ['sbd was disabled', 'disabled', 'a', [], 'met: sbd uses no disk on this node'],
+])('%s', async (_, unitFileState, named, present, expected) => {
+  const one = node({
+    file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
+    units: [{ name: 'sbd.service', unitFileState }],
+  });
+  const { files } = one.world.host;
+  files.put('/etc/default/sbd', { text: `SBD_DEVICE="${named.split(' ').filter(Boolean).map(disk).join(';')}"\n` });
+  for (const name of present) files.put(disk(name), { type: 'block' });
+  const { out } = await one.run('check', 'disks', '--format', 'json');
+  const [seen] = (JSON.parse(out) as { prerequisites: { status: string; reason: string }[] }).prerequisites;
+  expect(`${seen?.status}: ${seen?.reason}`).toBe(expected);
+});
+
+it('opens a link that somebody has made, which has no device unit', async () => {
+  const one = node({
+    file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
+    units: [{ name: 'sbd.service', unitFileState: 'enabled' }],
+  });
+  one.world.host.files.put('/etc/sysconfig/sbd', { text: 'SBD_DEVICE=/dev/own-link\n' });
+  expect((await one.run('check', 'disks')).code).toBe(1);
+  one.world.host.files.put('/dev/own-link', { type: 'block' });
+  expect((await one.run('check', 'disks')).code).toBe(0);
+});

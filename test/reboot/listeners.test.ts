@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import { answerOf, up, type Setup } from './support/running-node.ts';
+
+const usual: Setup = { it: 'tcp: "127.0.0.1:5432"' };
+const ss = 'ss --no-header --listening --numeric --processes';
+
+function behindPort(group: string): Setup {
+  const stdout = 'LISTEN 0 244 127.0.0.1:5432 0.0.0.0:* users:(("postgres",pid=70,fd=6))\n';
+  return { commands: { [ss]: { stdout } }, files: { '/proc/70/cgroup': `0::${group}\n` } };
+}
+
+const ofSocketUnit: Setup = {
+  it: 'unix: /var/run/api.sock',
+  commands: {
+    [ss]: { stdout: 'u_str LISTEN 0 4096 /run/api.sock 81 * 0 users:(("api",pid=70,fd=3),("systemd",pid=1,fd=40))\n' },
+    'systemctl list-sockets': {
+      stdout: '/run/other.socket other.socket other.service\n/run/api.sock api.socket api.service\n',
+    },
+  },
+};
+const disabled = { ...up, unitFileState: 'disabled' };
+
+it.each<[string, string, Setup]>([
+  ['an enabled service', 'starts', { ...behindPort('/system.slice/db.service'), enabled: ['db.service'] }],
+  [
+    'a disabled service',
+    'unit-not-at-boot',
+    { ...behindPort('/system.slice/db.service/payload'), units: { 'db.service': disabled } },
+  ],
+  ['a program in a shell', 'made-by-hand', behindPort('/user.slice/user-0.slice/session-3.scope')],
+  ['a container', 'unknown', behindPort('/system.slice/docker-0af1.scope')],
+  [
+    'the proxy of an enabled docker',
+    'unknown',
+    { ...behindPort('/system.slice/docker.service'), enabled: ['docker.service'] },
+  ],
+  ['the kernel', 'unknown', {}],
+  [
+    'a service at localhost',
+    'starts',
+    { ...behindPort('/system.slice/db.service'), enabled: ['db.service'], it: 'tcp: "localhost:5432"' },
+  ],
+  ['an enabled socket', 'starts', { ...ofSocketUnit, enabled: ['api.socket'] }],
+  ['a disabled socket', 'unit-not-at-boot', { ...ofSocketUnit, units: { 'api.socket': disabled } }],
+  ['another machine', 'starts', { it: 'tcp: "nas:2049"' }],
+  ['another machine that is gone', 'unmet-now', { it: 'tcp: "nas:2049"', silent: ['nas:2049'], isQuick: true }],
+])('%s: %s', async (_, answer, setup) => {
+  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});

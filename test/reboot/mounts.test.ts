@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest';
+import { answerOf, up, type Setup } from './support/running-node.ts';
+
+const mounted = { ...up, subState: 'mounted', unitFileState: '' };
+const usual: Setup = { it: 'mount: /data', units: { 'data.mount': mounted } };
+
+function withLine(line: string, { type = 'xfs', source = '/dev/sdb' } = {}): Setup {
+  const table = `1 0 8:1 / /data rw - ${type} ${source} rw\n`;
+  const realPaths = { '/sys/class/block/sdb': '/sys/devices/pci0000:00/block/sdb' };
+  return { files: { '/etc/fstab': line, '/proc/1/mountinfo': table, '/dev/sdb': '' }, realPaths };
+}
+
+function besideGoneDisk(options: string): Setup {
+  const setup = withLine(`/dev/sdb /data xfs defaults\nUUID=0af1 /old xfs ${options}`);
+  return { ...setup, files: { ...setup.files, '/run/udev/control': '' } };
+}
+
+const usualLine = withLine('/dev/sdb /data xfs defaults');
+const noauto = withLine('/dev/sdb /data xfs noauto');
+const unit = (changes: object): Setup => ({ units: { 'data.mount': { ...mounted, ...changes } } });
+const mountScript: Setup = {
+  enabled: ['mounter.service'],
+  commands: {
+    'systemctl show': {
+      stdout: 'Id=mounter.service\nInactiveExitTimestampMonotonic=4000\nActiveEnterTimestampMonotonic=6000\n',
+    },
+  },
+  ...unit({ inactiveExitAt: 5, activeEnterAt: 5 }),
+};
+
+it.each<[string, string, Setup]>([
+  ['in fstab', 'starts', usualLine],
+  ['in fstab, and asked for as a unit', 'starts', { ...usualLine, it: 'unit: data.mount' }],
+  ['in fstab, and unmounted', 'starts', { ...usualLine, ...unit({ activeState: 'inactive', activeExitAt: 9 }) }],
+  ['in fstab, and failed', 'unmet-now', { ...usualLine, ...unit({ activeState: 'failed' }) }],
+  ['from a disk that does not exist', 'mount-not-at-boot', withLine('UUID=0af1 /data xfs defaults')],
+  [
+    'read-only, but needed writable',
+    'mount-not-at-boot',
+    { ...withLine('/dev/sdb /data xfs ro'), it: 'mount: /data, writable: true' },
+  ],
+  [
+    'from another server than now',
+    'unknown',
+    withLine('new:/x /data nfs defaults', { type: 'nfs4', source: 'old:/x' }),
+  ],
+  ['as another type than now', 'unknown', withLine('/dev/sdb /data ext4 defaults')],
+  ['another line has a disk that is gone', 'mount-not-at-boot', besideGoneDisk('defaults')],
+  ['the same with nofail', 'starts', besideGoneDisk('nofail')],
+  ['noauto', 'mount-not-at-boot', noauto],
+  [
+    'noauto, without a reload',
+    'mount-not-at-boot',
+    { ...noauto, enabled: ['local-fs.target'], ...unit({ requiredBy: ['local-fs.target'] }) },
+  ],
+  [
+    'noauto, but a service needs it',
+    'starts',
+    { ...noauto, enabled: ['db.service'], ...unit({ requiredBy: ['db.service'] }) },
+  ],
+  ['noauto, but muster starts it', 'starts', { ...noauto, it: 'unit: data.mount, start: true' }],
+  ['noauto, and a script may mount it', 'unknown', { ...noauto, ...mountScript }],
+  ['an automount', 'mount-not-at-boot', withLine('/dev/sdb /data xfs x-systemd.automount')],
+  ['by hand', 'mount-not-at-boot', withLine('')],
+  ['without a line, but there in the last boot', 'starts', { ...withLine(''), lastBoot: 'met' }],
+  [
+    'by a line that is gone',
+    'mount-not-at-boot',
+    { ...withLine(''), lastBoot: 'met', ...unit({ inactiveExitAt: 1, activeEnterAt: 2 }) },
+  ],
+  ['by a script', 'unknown', { ...withLine(''), ...mountScript }],
+  ['by ZFS', 'unknown', withLine('', { type: 'zfs', source: 'tank/data' })],
+  ['masked', 'unit-masked', { ...usualLine, ...unit({ loadState: 'masked' }) }],
+  [
+    'by a unit of its own that is not enabled',
+    'unit-not-at-boot',
+    {
+      files: { '/etc/systemd/system/data.mount': '' },
+      ...unit({ fragmentPath: '/etc/systemd/system/data.mount', unitFileState: 'disabled' }),
+    },
+  ],
+])('%s: %s', async (_, answer, setup) => {
+  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});

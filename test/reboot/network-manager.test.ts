@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { answerOf, type Setup } from './support/running-node.ts';
+
+const uuid = '368cc32b-1c8b-45ce-a1ff-7fcc027bcb47';
+const keyfile = '/etc/NetworkManager/system-connections/lan: one.nmconnection';
+const nmcli = 'nmcli --terse --escape no --fields';
+
+/** In the form that NetworkManager 1.42 prints. */
+const profile = {
+  'connection.id': 'lan: one',
+  'connection.autoconnect': 'yes',
+  'ipv4.method': 'manual',
+  'ipv4.addresses': '10.88.0.11/24, 10.88.0.13/24',
+  'ipv4.gateway': '10.88.0.1',
+  'ipv4.routes': '10.89.0.0/24 10.88.0.1 100, 10.90.0.0/24',
+  'ipv6.method': 'manual',
+  'ipv6.addresses': 'fd00::11/64',
+  'ipv6.gateway': '',
+  'ipv6.routes': '',
+};
+const onDisk = '[ipv4]\naddress1=10.88.0.11/24,10.88.0.1\naddress2=10.88.0.13/24\n';
+
+function managed(changes: Partial<typeof profile> = {}, file = keyfile): Setup {
+  const lines = Object.entries({ ...profile, ...changes }).map(([key, value]) => `${key}:${value}\n`);
+  return {
+    it: 'address: 10.88.0.13',
+    enabled: ['NetworkManager.service'],
+    links: { br5: ['10.88.0.11', '10.88.0.12', '10.88.0.13', 'fd00::11'] },
+    files: { [file]: onDisk },
+    commands: {
+      [`${nmcli} UUID,DEVICE,FILENAME`]: { stdout: `${uuid}:br5:${file}\n` },
+      [`${nmcli} connection,ipv4,ipv6 connection show uuid ${uuid}`]: { stdout: lines.join('') },
+    },
+  };
+}
+
+const inMemory = '/run/NetworkManager/system-connections/br5.nmconnection';
+const route = (dst: string, gateway: string): Setup => ({
+  it: `route: ${dst}, via: ${gateway}`,
+  routes: [{ dst, gateway, dev: 'br5', protocol: 'static' }],
+});
+
+it.each<[string, string, Setup]>([
+  ['a saved address', 'starts', {}],
+  ['a saved IPv6 address', 'starts', { it: 'address: "fd00::11"' }],
+  ['an address by hand', 'network-not-saved', { it: 'address: 10.88.0.12' }],
+  ['a saved route', 'starts', route('10.89.0.0/24', '10.88.0.1')],
+  ['a saved gateway', 'starts', route('default', '10.88.0.1')],
+  ['a route by hand', 'network-not-saved', route('10.91.0.0/24', '10.88.0.1')],
+  ['a connection that does not start by itself', 'network-not-saved', managed({ 'connection.autoconnect': 'no' })],
+  ['a connection in memory', 'unknown', managed({}, inMemory)],
+  ['an interface that another program has set up', 'unknown', managed({ 'connection.autoconnect': 'no' }, inMemory)],
+  ['a file that was deleted without a reload', 'unknown', { files: {} }],
+  ['a file that was edited without a reload', 'unknown', { files: { [keyfile]: onDisk.replace('0.13', '0.14') } }],
+  ['an ifcfg file that was switched off', 'unknown', { files: { [keyfile]: `${onDisk}ONBOOT="no"\n` } }],
+  ['an nmcli that fails', 'unknown', { commands: { nmcli: { exitCode: 8 } } }],
+])('%s: %s', async (_, answer, setup) => {
+  expect(await answerOf({ ...managed(), ...setup })).toBe(answer);
+});

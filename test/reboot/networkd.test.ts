@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { answerOf, type Setup } from './support/running-node.ts';
+
+const own = '/etc/systemd/network/20-lan.network';
+const usual: Setup = {
+  it: 'address: 10.88.0.11',
+  enabled: ['systemd-networkd.service'],
+  links: { eth1: [{ local: '10.88.0.11', prefixlen: 24 }] },
+};
+
+function managed(text: string, more: Readonly<Record<string, string>> = {}, file = own): Setup {
+  const state = { '/sys/class/net/eth1/ifindex': '3\n', '/run/systemd/netif/links/3': `NETWORK_FILE=${file}\n` };
+  return {
+    files: { ...state, '/sys/class/net/eth1/device/uevent': '', [file]: `[Match]\nName=eth1\n${text}`, ...more },
+  };
+}
+
+const saved = '[Network]\nAddress=10.88.0.11/24\n';
+const route = (dst: string, protocol = 'boot'): Setup => ({
+  it: `route: ${dst}`,
+  routes: [{ dst, dev: 'eth1', protocol }],
+});
+const leased: Setup = { links: { eth1: [{ local: '10.88.0.11', dynamic: true }] } };
+
+it.each<[string, string, Setup]>([
+  ['a saved address', 'starts', managed(saved)],
+  ['in a section of its own, with Windows line ends', 'starts', managed('[Address]\r\nAddress = 10.88.0.11/24\r\n')],
+  ['in a drop-in', 'starts', managed('', { [`${own}.d/more.conf`]: saved })],
+  ['cleared by a drop-in', 'network-not-saved', managed(saved, { [`${own}.d/less.conf`]: '[Network]\nAddress=\n' })],
+  ['only in a comment', 'network-not-saved', managed('[Network]\n#Address=10.88.0.11/24\n')],
+  ['not saved, but there in the last boot', 'starts', { ...managed(''), lastBoot: 'met' }],
+  ['removed since the last boot', 'network-not-saved', { ...managed(''), lastBoot: 'met', changed: [own] }],
+  ['saved, and deleted by hand', 'unknown', { ...managed(saved), links: { eth1: [] } }],
+  ['from DHCP', 'starts', { ...managed('[Network]\nDHCP=ipv4\n'), ...leased }],
+  ['from a lease without an end', 'unknown', managed('[Network]\nDHCP=ipv4\n')],
+  [
+    'a saved gateway that is another one',
+    'network-not-saved',
+    {
+      ...managed('[Network]\nGateway=10.88.0.254\n'),
+      it: 'route: default, via: 10.88.0.1',
+      routes: [{ dst: 'default', dev: 'eth1', gateway: '10.88.0.1' }],
+    },
+  ],
+  ['from a dhclient by hand', 'network-not-saved', { ...managed(''), ...leased }],
+  ['on an interface that stays down', 'network-not-saved', managed(`${saved}[Link]\nActivationPolicy=manual\n`)],
+  ['networkd is not enabled', 'unknown', { ...managed(saved), enabled: [] }],
+  ['written by netplan', 'unknown', managed(saved, {}, '/run/systemd/network/10-netplan-eth1.network')],
+  ['another manager', 'unknown', {}],
+  ['another manager, and there in the last boot', 'starts', { lastBoot: 'met' }],
+  ['another manager, whose file has changed', 'unknown', { lastBoot: 'met', changed: ['/etc/network/interfaces'] }],
+  ['a managed link', 'starts', { ...managed(''), it: 'link: eth1' }],
+  [
+    'a saved route',
+    'starts',
+    { ...managed('[Route]\nDestination=10.89.0.0/24\n'), ...route('10.89.0.0/24', 'static') },
+  ],
+  ['a route by hand', 'network-not-saved', { ...managed(saved), ...route('10.89.0.0/24') }],
+  ['a saved gateway', 'starts', { ...managed('[Network]\nGateway=10.88.0.1\n'), ...route('default', 'static') }],
+  ['a gateway from DHCP', 'starts', { ...managed('[Network]\nDHCP=yes\n'), ...route('default', 'dhcp') }],
+  ['the route of a saved address', 'starts', { ...managed(saved), ...route('10.88.0.0/24', 'kernel') }],
+  ['a route of a routing daemon', 'unknown', { ...managed(saved), ...route('10.89.0.0/24', 'bird') }],
+])('%s: %s', async (_, answer, setup) => {
+  expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});

@@ -1,0 +1,125 @@
+/** A running node that stands still, for questions about its next boot. */
+import { createRejoinGuard } from '../../../src/engine/guard.ts';
+import { forecastNextBoot } from '../../../src/findings/next-boot.ts';
+import { describeSpec } from '../../../src/kinds/spec.ts';
+import type { FileType, Files, Ports } from '../../../src/ports.ts';
+import type { NextBoot } from '../../../src/reboot/next-boot.ts';
+import { noFiles } from '../../../src/rehearsal/script.ts';
+import type { Report } from '../../../src/report/report.ts';
+import { fakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';
+import { config as configOf } from '../../findings/support/node.ts';
+import { goodBoot } from '../../report/support/runs.ts';
+import { reportOf } from '../../report/support/stream.ts';
+import type { ScriptedAnswer, VirtualLink, VirtualRoute } from '../../simulation/commands.ts';
+import { createVirtualHost } from '../../simulation/host.ts';
+import { createVirtualSystemd } from '../../simulation/systemd.ts';
+
+export interface Setup {
+  /** The fields of the prerequisite `it`, or else the rest of a whole file. */
+  readonly it?: string;
+  readonly file?: string;
+  readonly units?: Readonly<Record<string, FakeUnit>>;
+  /** These are active, and linked into multi-user.target. */
+  readonly enabled?: readonly string[];
+  /** A path below /dev is a block device. */
+  readonly files?: Readonly<Record<string, string>>;
+  readonly realPaths?: Readonly<Record<string, string>>;
+  /** Paths that have changed since the last boot and since corosync's start. */
+  readonly changed?: readonly string[];
+  /** By the beginning of the command line. Any other command prints nothing. */
+  readonly commands?: Readonly<Record<string, ScriptedAnswer>>;
+  readonly links?: Readonly<Record<string, VirtualLink['addresses']>>;
+  readonly routes?: readonly (VirtualRoute & { readonly protocol?: string })[];
+  /** Servers and sockets that do not answer. */
+  readonly silent?: readonly string[];
+  readonly lastBoot?: 'met' | 'late' | 'skipped';
+  readonly isDown?: boolean;
+  readonly isQuick?: boolean;
+}
+
+export const up: FakeUnit = { activeState: 'active', subState: 'running' };
+
+/** Its ring is the loopback address, so that only the prerequisites of a test decide. */
+const usualFiles = {
+  '/proc/sys/kernel/hostname': 'n1\n',
+  '/etc/corosync/corosync.conf': 'nodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}\n',
+};
+
+export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly calls: readonly string[] }> {
+  const { commands = {}, links = {}, silent = [], lastBoot, isQuick = false } = setup;
+  const config = configOf(setup.file ?? `prerequisites: { it: { ${setup.it ?? 'path: /'} } }`);
+  const answerOf = (argv: readonly string[]): ScriptedAnswer =>
+    Object.entries(commands).find(([start]) => argv.join(' ').startsWith(start))?.[1] ?? {};
+  const host = createVirtualHost({ otherCommands: answerOf });
+  for (const [name, addresses = []] of Object.entries({ lo: ['127.0.0.1'], ...links }))
+    host.links.set(name, { up: true, carrier: true, addresses });
+  host.links.setRoutes(4, setup.routes ?? []);
+
+  const connect: Ports['network']['connect'] = (target, timeout, signal) => {
+    const name = 'path' in target ? target.path : `${target.host}:${target.port}`;
+    host.network.set(name, silent.includes(name) ? 'silent' : 'open');
+    return host.network.connect(target, timeout, signal);
+  };
+  const resolve = () => Promise.resolve({ answers: ['198.51.100.1'] });
+  const still = fakeSystemd(unitsOf(setup));
+  const systemd = { ...createVirtualSystemd(host.clock), ...still, details: still.unit as Ports['systemd']['details'] };
+  const ports = { ...host, systemd, files: filesOf(setup), network: { ...host.network, connect, resolve } };
+
+  const template = reportOf(goodBoot());
+  const prerequisites = config.prerequisites.map(({ spec }) => ({
+    ...template.prerequisites[0]!,
+    text: describeSpec(spec),
+    state: lastBoot === 'skipped' ? ('skipped' as const) : ('met' as const),
+    waitedMs: lastBoot === 'late' ? 500_000 : 100,
+  }));
+  const run: Report | undefined = lastBoot && { ...template, prerequisites };
+  const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
+  const question = { config, ports, guard, isThorough: !isQuick, lastBootRun: () => Promise.resolve(run) };
+  const nextBoot = await host.clock.run(forecastNextBoot({ ...question, signal: new AbortController().signal }));
+  return { ...nextBoot, calls: host.commands.calls };
+}
+
+/** The code of the first reason, or else the outcome. */
+export async function answerOf(setup: Setup): Promise<string> {
+  const { reasons, outcome } = await nextBootOf(setup);
+  return reasons[0]?.code ?? outcome;
+}
+
+function unitsOf({ units = {}, enabled = [], isDown }: Setup): Record<string, FakeUnit> {
+  const all: Record<string, FakeUnit> = {
+    'multi-user.target': { ...up, wants: enabled },
+    'muster.service': { unitFileState: 'enabled' },
+    'corosync.service': isDown ? {} : up,
+    'pacemaker.service': isDown ? {} : up,
+    ...Object.fromEntries(enabled.map(name => [name, { ...up, unitFileState: 'enabled' }])),
+  };
+  for (const [name, changes] of Object.entries(units)) all[name] = { ...all[name], ...changes };
+  return all;
+}
+
+function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [] }: Setup): Files {
+  const links = enabled.map(name => [`/etc/systemd/system/multi-user.target.wants/${name}`, ''] as const);
+  const all = new Map(Object.entries({ ...usualFiles, ...Object.fromEntries(links), ...files }));
+  for (const path of changed) if (!all.has(path)) all.set(path, '');
+  const below = (folder: string): string[] => {
+    const start = folder === '/' ? '/' : `${folder}/`;
+    const paths = [...all.keys()].filter(path => path.startsWith(start));
+    return [...new Set(paths.map(path => path.slice(start.length).split('/')[0] ?? ''))];
+  };
+  const typeOf = (path: string): FileType | undefined => {
+    if (all.has(path)) return path.startsWith('/dev/') ? 'block' : 'file';
+    return below(path).length > 0 ? 'directory' : undefined;
+  };
+  return {
+    ...noFiles,
+    read: path => Promise.resolve(all.get(path)),
+    type: path => Promise.resolve(typeOf(path)),
+    list: path => Promise.resolve(typeOf(path) === 'directory' ? below(path) : undefined),
+    realPath: path => Promise.resolve(realPaths[path] ?? (typeOf(path) && path)),
+    entry(path) {
+      const type = typeOf(path);
+      const changedAt = changed.includes(path) ? Number.MAX_SAFE_INTEGER : 0;
+      return Promise.resolve(type && { type, owner: 0, mode: 0o644, target: undefined, modifiedAt: 0, changedAt });
+    },
+  };
+}
