@@ -3,24 +3,22 @@ import { node } from '../cli/support/node.ts';
 
 const disk = (name: string): string => `/dev/disk/by-id/${name}`;
 
-it.each<[string, string, string, readonly string[], string]>([
-  ['its only disk', 'enabled', 'a', ['a'], 'met: sbd has 1 of its 1 disk'],
-  ['its only disk is late', 'enabled', 'a', [], `unmet: sbd has 0 of its 1 disk; ${disk('a')} does not exist`],
-  ['one of two', 'enabled', 'a b', ['b'], `met: sbd has 1 of its 2 disks; ${disk('a')} does not exist`],
-  ['two of three', 'enabled', 'a b c', ['a', 'c'], `met: sbd has 2 of its 3 disks; ${disk('b')} does not exist`],
+it.each<[string, string, readonly string[], string]>([
+  ['its only disk', 'a', ['a'], 'met: sbd has 1 of its 1 disk'],
+  ['its only disk is late', 'a', [], `unmet: sbd has 0 of its 1 disk; ${disk('a')} does not exist`],
+  ['one of two', 'a b', ['b'], `met: sbd has 1 of its 2 disks; ${disk('a')} does not exist`],
+  ['two of three', 'a b c', ['a', 'c'], `met: sbd has 2 of its 3 disks; ${disk('b')} does not exist`],
   [
     'one of three',
-    'enabled',
     'a b c',
     ['a'],
     `unmet: sbd has 1 of its 3 disks; ${disk('b')} does not exist; ${disk('c')} does not exist`,
   ],
-  ['a watchdog alone', 'enabled', '', [], 'met: sbd uses no disk on this node'],
-  ['sbd was disabled', 'disabled', 'a', [], 'met: sbd uses no disk on this node'],
-])('%s', async (_, unitFileState, named, present, expected) => {
+  ['a watchdog alone', '', [], 'met: sbd uses no disk on this node'],
+])('%s', async (_, named, present, expected) => {
   const one = node({
     file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
-    units: [{ name: 'sbd.service', unitFileState }],
+    units: [{ name: 'sbd.service', unitFileState: 'enabled' }],
   });
   const { files } = one.world.host;
   files.put('/etc/default/sbd', { text: `SBD_DEVICE="${named.split(' ').filter(Boolean).map(disk).join(';')}"\n` });
@@ -39,4 +37,10 @@ it('opens a link that somebody has made, which has no device unit', async () => 
   expect((await one.run('check', 'disks')).code).toBe(1);
   one.world.host.files.put('/dev/own-link', { type: 'block' });
   expect((await one.run('check', 'disks')).code).toBe(0);
+});
+
+it('needs no disk once sbd is disabled', async () => {
+  const one = node({ file: 'version: 1\nprerequisites: { disks: { sbd: disks } }', units: [{ name: 'sbd.service' }] });
+  one.world.host.files.put('/etc/default/sbd', { text: `SBD_DEVICE=${disk('gone')}\n` });
+  expect(await one.run('check', 'disks')).toMatchObject({ code: 0, out: expect.stringContaining('sbd uses no disk') });
 });
