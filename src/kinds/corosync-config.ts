@@ -309,6 +309,7 @@ async function whyRefused(node: RunningNode): Promise<Outlook | undefined> {
   const text = (await ports.files.read(path)) ?? '';
   const { status, reason, hint = '', isUnproved, lacks } = await testConfig({ path, text }, ports, brief, signal);
   if (status === 'met' || (lacks !== undefined && (await isMadeBySystemd(lacks, ports, signal)))) return undefined;
+  if (status === 'broken') return lost('program-missing', reason, hint);
   // Without a running cluster, the network may be down too, as it is where an image is built.
   const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
   return isUnproved || (needsNetwork && !node.isClusterUp) ? notKnown(reason) : lost('corosync-refuses', reason, hint);

@@ -24,7 +24,8 @@ const cases: readonly Case[] = [
     title: 'is masked',
     prepare: node => mask(node, 'storage.service'),
     reason: 'prerequisite storage is broken: storage.service is masked',
-    advice: /systemctl unmask storage\.service; muster\.service keeps trying by itself until it works$/,
+    advice:
+      /systemctl unmask storage\.service; .*: muster skip storage; muster\.service keeps trying by itself until it works$/,
   },
   {
     name: 'n2',

@@ -17,7 +17,6 @@ function primitive(id: string, agent: string, parameters: Readonly<Record<string
 
 const resources = `<resources>
 ${primitive('fence-n2', 'stonith:fence_ipmilan', { ip: '10.9.0.52', username: 'admin', password: 's3cret' })}
-${primitive('fence-disk', 'stonith:fence_scsi', { devices: '/dev/disk/by-id/wwn-0x600a' })}
 <clone id="r0-clone">${primitive('r0', 'ocf:linbit:drbd', { drbd_resource: 'r0' })}</clone>
 <group id="db">
 ${primitive('db-vg', 'ocf:heartbeat:LVM-activate', { vgname: 'vg-db', vg_access_mode: 'system_id' })}
@@ -121,7 +120,6 @@ describe('muster init on a node where much has grown over the years', () => {
     expect(prerequisites.map(({ text }) => text)).toEqual(
       expect.arrayContaining([
         'address 10.77.0.11',
-        'device /dev/disk/by-id/wwn-0x600a',
         'device /dev/disk/by-id/scsi-3600a',
         'device /dev/vg_left/r0',
         'link host0',

@@ -66,7 +66,7 @@ describe('a boot whose deadline passes', () => {
     const reason = 'prerequisite san was not met within the deadline of 20s: 127.0.0.1:3260: connection refused';
     expect(report.reason).toBe(reason);
     expect(report.advice).toMatch(
-      /nothing listens on that port yet; to check it now: muster check san; muster\.service keeps trying by itself until it works$/,
+      /nothing listens on that port yet; to check it now: muster check san; to start without it: muster skip san; muster\.service keeps trying by itself until it works$/,
     );
     const states = report.prerequisites.map(({ name, state }) => [name, state]);
     expect(states).toEqual([

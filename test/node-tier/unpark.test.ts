@@ -92,13 +92,16 @@ describe.concurrent('the fallback', () => {
     await deploy(node, { config: waitsForData });
     await node.boot();
     await untilParked(node);
+    let killed = 0;
     for (let crash = 1; crash <= 5; crash += 1) {
       const { mainPid } = await poll('this attempt has given two signs', 60_000, async () => {
         const [facts, sign] = await Promise.all([node.unit('muster.service'), node.read('/run/muster/life')]);
-        return facts.mainPid > 0 && sign === `alive 2 ${facts.invocationId}\n` && facts;
+        // For a moment, systemd still shows the attempt that was killed.
+        return ![0, killed].includes(facts.mainPid) && sign === `alive 2 ${facts.invocationId}\n` && facts;
       });
       expect(await everStarted(node, ...daemons)).toEqual([]);
       await node.execChecked(['sh', '-c', `kill -s KILL ${mainPid}`]);
+      killed = mainPid;
     }
     await node.waitForUnit('pacemaker.service');
     expect(await node.read('/run/muster/fallback')).toContain('muster has crashed 5 times in a row');
