@@ -21,6 +21,8 @@ const notOnline = { ...ofCluster, why: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
 /** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
+/** A misnamed pacemaker must not ask for its shutdown. The peers would keep that request, and obey it after the next start. */
+const freezePacemaker = 'systemctl kill -s STOP pacemaker';
 /** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
 const fixPacemakerError =
   'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
@@ -154,7 +156,7 @@ export const pacemakerCauses = causes(notOnline, {
   'no-dc-yet': {
     message: 'no DC was elected within the time that pacemaker was given',
     why: 'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
-    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${killPacemaker} && systemctl stop corosync`,
+    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`,
     rerun: 'up',
     find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },

@@ -200,7 +200,7 @@ export const rows: readonly Row[] = [
   ['controller-stuck', meanwhile(`until ${signalDaemon('based', 'STOP')}; do sleep 0.05; done`), [['kill -CONT PID', signalDaemon('based', 'CONT')]], { shows: /\d T/ }],
   ['no-dc-yet', [], [], { quick: false }],
   ['no-dc-yet', [onAll(`${start}; ${untilOnline}`), 'systemctl stop pacemaker corosync', edit('s/name: n1/name: other/')],
-    [['correct them', workingConf], 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker && systemctl stop corosync'], { nodes: 2, shows: /other/ }],
+    [['correct them', workingConf], 'systemctl kill -s STOP pacemaker && systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker && systemctl stop corosync'], { nodes: 2, shows: /other/ }],
   // A stand-in, because pacemaker 3 lists a renamed node under its new name, as in the row above.
   ['node-unknown', ['mv /usr/sbin/crm_node /root', write('/usr/sbin/crm_node', '#!/bin/sh\necho other\n')], [['restore the name', 'mv /root/crm_node /usr/sbin']]],
 
