@@ -10,7 +10,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, messageOf, mostNamed } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { whyEmergency } from '../reboot/mounts.ts';
+import { whyEmergency } from '../reboot/emergency.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { lost, notKnown, type Lost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
 import { startsAtBoot, whyUnusable } from '../reboot/units.ts';

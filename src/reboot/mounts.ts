@@ -3,7 +3,7 @@ import { deviceOf, fstabPath, isAutomount, isNoauto, readFstab, serversOf, type 
 import { readMountTable, type Mounted } from '../cluster/mount-table.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
-import { deviceOutlook, isOnIscsi } from './devices.ts';
+import { deviceOutlook } from './devices.ts';
 import {
   byLastBoot,
   lost,
@@ -13,7 +13,6 @@ import {
   returns,
   unitFolder,
   unlessLost,
-  type Lost,
   type Outlook,
   type RunningNode,
 } from './outlook.ts';
@@ -25,11 +24,9 @@ export interface WantedMount {
 }
 
 /** The kernel or systemd itself mounts these. */
-const ofEveryBoot = /^\/(usr|(proc|sys|dev)(\/.*)?|run(\/lock)?)?$/;
+export const ofEveryBoot = /^\/(usr|(proc|sys|dev)(\/.*)?|run(\/lock)?)?$/;
 /** They pull in the lines of fstab. */
 const fstabTargets = ['local-fs.target', 'remote-fs.target'];
-/** systemd knows by these types that a device needs the network. */
-const ofNetwork = /^(gfs2?|ocfs2|lustre)$/;
 /** Programs of their own mount these, without fstab. */
 const mountedByDaemons = /^(zfs|gpfs|beegfs|acfs|vxfs|autofs|fuse(\..*)?)$/;
 
@@ -123,41 +120,7 @@ function fits(now: Mounted, line: Mount): boolean {
   return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(now.type);
 }
 
-/** The first line of fstab that would end the boot in emergency mode, whether the file names it or not. */
-export async function whyEmergency(node: RunningNode): Promise<Lost | undefined> {
-  // Without udev, as in a container or where an image is built, systemd waits for no device.
-  if (!node.isClusterUp || (await node.ports.files.type('/run/udev/control')) === undefined) return undefined;
-  const isVital = (line: Mount) =>
-    !isNoauto(line) &&
-    !isAutomount(line) &&
-    !ofNetwork.test(line.type) &&
-    !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option));
-  const remedy = (option: string) => `add ${option} to its line in ${fstabPath}`;
-  for (const { path, source } of (await fstabOf(node)).filter(line => !ofEveryBoot.test(line.path) && isVital(line))) {
-    const device = deviceOf(source);
-    if (device === undefined) continue;
-    const stops = `the boot would end in emergency mode, because ${fstabPath} mounts ${path} from ${source}`;
-    if ((await node.ports.files.type(device)) === undefined)
-      return lost(
-        'mount-not-at-boot',
-        `${stops}, which does not exist`,
-        `correct or remove that line, or ${remedy('nofail')}`,
-      );
-    // The initramfs may have logged in, which this boot proves unless the line is newer.
-    if (
-      (await isOnIscsi(device, node)) &&
-      !wasMountedEarly(await node.unit(mountUnitName(path) ?? ''), await node.unit('local-fs.target'))
-    )
-      return lost('mount-not-at-boot', `${stops}, which needs iSCSI`, remedy('_netdev'));
-  }
-  return undefined;
-}
-
-function wasMountedEarly(mount: UnitFacts, localFileSystems: UnitFacts): boolean {
-  return mount.activeEnterAt > 0 && mount.activeEnterAt <= localFileSystems.activeEnterAt;
-}
-
-function fstabOf(node: RunningNode): Promise<Mount[]> {
+export function fstabOf(node: RunningNode): Promise<Mount[]> {
   return node.once('fstab', async () => readFstab((await node.ports.files.read(fstabPath)) ?? ''));
 }
 
