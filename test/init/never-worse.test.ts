@@ -3,10 +3,11 @@ import { describe, expect, it } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
 import { generator } from '../config/fuzz/random.ts';
+import { isFull } from '../lab/debian-tree.ts';
 import type { VirtualUnit } from '../simulation/unit.ts';
 import { generateNode, type GeneratedNode, type Thing } from './support/generated-node.ts';
 
-const seeds = Array.from({ length: 30 }, (_, index) => index + 1);
+const seeds = Array.from({ length: isFull ? 30 : 10 }, (_, index) => index + 1);
 const tenMinutes = 600_000;
 
 describe.each(seeds)('the node of seed %i', seed => {

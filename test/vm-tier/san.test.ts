@@ -17,6 +17,7 @@ import {
   setUpCluster,
   setUpIscsi,
   storyOfLastBoot,
+  untilBootRunHasEnded,
   untilMounted,
   untilMusterWaitsFor,
 } from './support/site.ts';
@@ -79,7 +80,7 @@ it('a volume group on a late array is activated with the file of init, and deact
   await array.openPortals();
   await node.boot();
   await node.waitForUnit('open-iscsi.service', 'failed');
-  await untilMusterWaitsFor(node, 'iscsi');
+  await untilMusterWaitsFor(node, 'pv-shared');
   await array.map([dataLun]);
   await expectStartSoonAfter(node, () => array.exportTarget());
   await untilMounted(node, '/srv/data');
@@ -93,6 +94,20 @@ it('a volume group on a late array is activated with the file of init, and deact
     'storage stops': /^Stopping (blk-availability|open-iscsi|iscsid|multipathd)\.service/,
   };
   expect(await storyOfLastBoot(node, steps)).toEqual(Object.keys(steps));
+});
+
+it('a required disk comes back with an automatic login, and not with a manual one', async () => {
+  await begin(() => node.sh('muster init --force --require-storage'));
+  await array.start([dataLun]);
+  await node.boot();
+  await untilBootRunHasEnded(node);
+  const nextBoot = async (): Promise<unknown> =>
+    (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: unknown }).nextBoot;
+  expect(await nextBoot()).toMatchObject({ outcome: 'starts' });
+
+  await node.sh('iscsiadm -m node -o update -n node.startup -v manual');
+  const reasons = [{ code: 'login-not-at-boot', prerequisite: 'pv-shared' }];
+  expect(await nextBoot()).toMatchObject({ outcome: 'waits', reasons });
 });
 
 it('the recipes for Fibre Channel, databases and an NFS server wait for their disks', async () => {

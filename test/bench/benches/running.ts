@@ -24,7 +24,7 @@ const wall = 'wall';
 /** On a node where all is up already. */
 export const running: Bench = {
   name: 'running',
-  title: 'muster up and muster check where all is up, beside the same checks in bash',
+  title: 'muster up, check and status --check where all is up, beside the same checks in bash',
   async run(scale) {
     await using lab = await Lab.create();
     const node = lab.node('n1');
@@ -36,13 +36,15 @@ export const running: Bench = {
     const measure = async (...argv: readonly string[]) => ({ [wall]: await (await runOn(node, ...argv)).took() });
     const muster = (verb: string) =>
       Object.fromEntries(
-        programs.map(({ name, onNode }) => [`muster ${verb}, ${name}`, () => measure(...onNode, verb)]),
+        programs.map(({ name, onNode }) => [`muster ${verb}, ${name}`, () => measure(...onNode, ...verb.split(' '))]),
       );
     const turns = await inTurn(scale.runs(20), {
       ...muster('up'),
       'bash, as up': () => measure('bash', '-c', everything),
       ...muster('check'),
       'bash, as check': () => measure('bash', '-c', prerequisites),
+      ...muster('status --check'),
+      'bash, as status --check': () => measure('bash', '-c', everything),
     });
     const beside = (verb: string) =>
       programs.map(({ name }, index) => ({
@@ -52,6 +54,6 @@ export const running: Bench = {
         // What is measured is the last, the form that is shipped.
         ...(verb === 'up' && index === programs.length - 1 ? { atMost: 1.5 } : {}),
       }));
-    return { series: turns.all(), checks: [...beside('up'), ...beside('check')] };
+    return { series: turns.all(), checks: [...beside('up'), ...beside('check'), ...beside('status --check')] };
   },
 };
