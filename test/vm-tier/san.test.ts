@@ -97,10 +97,12 @@ it('a volume group on a late array is activated with the file of init, and deact
 });
 
 it('a required disk comes back with an automatic login, and not with a manual one', async () => {
-  await begin(() => node.sh('muster init --force --require-storage'));
+  await begin();
   await array.start([dataLun]);
   await node.boot();
   await untilBootRunHasEnded(node);
+  await node.sh('muster init --force --require-storage');
+  expect(await node.read(configPath)).toMatch(/pv-shared: \{ device: \S+ \}/);
   const nextBoot = async (): Promise<unknown> =>
     (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: unknown }).nextBoot;
   expect(await nextBoot()).toMatchObject({ outcome: 'starts' });
