@@ -60,6 +60,11 @@ export const harmless: readonly Change[] = [
     title: 'a new file in /run comes from an enabled unit',
     script: `systemctl enable --now prepare; ${require('path: /run/prepared')}`,
   },
+  {
+    title: 'the service behind a port is restarted',
+    script: 'systemctl restart port; until nc -z 127.0.0.1 5000; do sleep 0.1; done',
+  },
+  { title: 'pcsd is masked', script: 'systemctl mask pcsd' },
   { title: 'a file in /run is written again', script: 'touch /run/ready-flag' },
   { title: 'a file in /run that must be absent is there', script: 'touch /run/cluster.lock' },
   { title: 'corosync.conf gets a comment', script: `echo '# checked' >>${conf}`, isOfDaemons: true },
