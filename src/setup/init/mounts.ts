@@ -64,12 +64,12 @@ function mountProposals(mount: Mount): Proposal[] {
   const why = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;
   const name = nameFrom(path.slice(1), 'mount');
   const servers = serverProposals(mount);
-  if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.service, why }];
+  if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.otherStorage, why }];
   // systemd tries the mount only once, so muster starts it again after the server is there.
   return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, why }];
 }
 
 function serverProposals(mount: Mount): Proposal[] {
-  const rest = { limit: limits.service, why: `the server of ${mount.path}` };
+  const rest = { limit: limits.otherStorage, why: `the server of ${mount.path}` };
   return serversOf(mount).flatMap(({ host, port }) => (port === undefined ? [] : serverProposal(host, port, rest)));
 }

@@ -39,8 +39,8 @@ export const limits = {
   required: Infinity,
   /** An array may take minutes after a power cut. */
   storage: 300_000,
-  /** For a unit or a mount that no resource is known to need. */
-  service: 120_000,
+  /** For storage that no resource is known to need. */
+  otherStorage: 120_000,
   /** For a mount whose server has had its own time. */
   mount: 30_000,
   /** muster goes on logging in while it waits for a named disk. */

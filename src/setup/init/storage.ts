@@ -176,7 +176,7 @@ function sanProposals(evidence: Evidence, disks: Disks): Proposal[] {
   const unit = 'multipathd.service';
   if (!isEnabled(evidence, unit) || !evidence.usesMultipath) return logins;
   // On RHEL, systemd skips multipathd without multipath.conf. A wait for a disk gives it the time that it needs.
-  const limit = disks === 'unnamed' ? limits.service : briefLimit(evidence);
+  const limit = disks === 'unnamed' ? limits.otherStorage : briefLimit(evidence);
   return [...logins, { name: 'multipathd', fields: { unit }, limit, why: 'enabled on this node' }];
 }
 

@@ -54,15 +54,15 @@ export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Par
 }
 
 function proposalFor(unit: string, why: string, evidence: Evidence, mounts: readonly Mount[]): Proposal {
-  if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.service, why });
+  if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.otherStorage, why });
   const mount = mounts.find(each => each.unit === unit)?.path;
   if (mount !== undefined)
-    return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.service, why };
+    return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, why };
 
   // It was started by the daemon's own start, which now comes after it.
   const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
-  const isOfClock = timeDaemons.includes(unit) || /^(chrony-wait|ntp(sec)?-wait|systemd-time-wait-sync)\./.test(unit);
-  const limit = isOfClock ? briefLimit(evidence) : limits.service;
+  // The drop-in still makes systemd wait for a start that takes longer.
+  const limit = briefLimit(evidence);
   return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, why };
 }
 
@@ -119,7 +119,7 @@ export function daemonPart(evidence: Evidence): Part {
     proposals: awaited.map(unit => ({
       name: 'docker',
       fields: { unit },
-      limit: limits.service,
+      limit: briefLimit(evidence),
       why: 'enabled on this node',
     })),
     stopAfterPacemaker: units.filter(unit => !awaited.includes(unit)),

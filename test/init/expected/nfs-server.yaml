@@ -36,7 +36,7 @@ prerequisites:
 
   # What your drop-ins have waited for until now.
   # Named in /etc/systemd/system/pcsd.service.d/x.conf:
-  lldpd: { unit: lldpd.service, timeout: 2min, required: false }
+  lldpd: { unit: lldpd.service, timeout: 10s, required: false }
 
   # The clock.
   # Enabled on this node; a cluster with a wrong clock is better than none:

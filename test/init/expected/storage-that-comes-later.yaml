@@ -22,7 +22,7 @@ prerequisites:
 
   # What your drop-ins have waited for until now.
   # Named in /etc/systemd/system/pacemaker.service.d/site.conf:
-  site-mounts: { unit: site-mounts.service, start: true, timeout: 2min, required: false }
+  site-mounts: { unit: site-mounts.service, start: true, timeout: 10s, required: false }
   # /etc/systemd/system/pacemaker.service.d/site.conf names libvirtd.service, which is not enabled. If something
   # starts it at boot, name it here.
 

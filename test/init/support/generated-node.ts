@@ -86,11 +86,11 @@ const features: readonly ((draft: Draft, n: number) => void)[] = [
   },
   ({ files, things }, n) => {
     files[`/etc/systemd/system/pacemaker.service.d/${n}.conf`] = `[Unit]\nAfter=store${n}.service\n`;
-    things.push({ is: 'unit', name: `store${n}.service` });
+    things.push({ is: 'unit', name: `store${n}.service`, isSpare: true });
   },
   ({ resources, things }, n) => {
     resources.push(ocf(`web${n}`, 'docker'));
-    things.push({ is: 'unit', name: 'docker.service' });
+    things.push({ is: 'unit', name: 'docker.service', isSpare: true });
   },
   ({ things }) => {
     things.push({ is: 'unit', name: 'chrony.service', isSpare: true }, { is: 'clock', name: 'time', isSpare: true });
