@@ -170,6 +170,15 @@ export interface Network {
     signal: AbortSignal,
   ): Promise<Connection>;
   /**
+   * Sends an empty UDP datagram to an address, and says how that failed: `refused` if nobody listens, and `silent` if
+   * nothing comes back. Never throws but on abort.
+   */
+  knock(
+    target: { readonly address: string; readonly port: number },
+    timeout: Milliseconds,
+    signal: AbortSignal,
+  ): Promise<NetworkFailure>;
+  /**
    * GET over HTTP on a unix socket, or over TLS on a local port without verifying the certificate. A string is the reason of a
    * failure. Never throws but on abort.
    */

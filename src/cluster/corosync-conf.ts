@@ -86,6 +86,32 @@ export interface ClusterNode {
   readonly addresses: readonly string[];
 }
 
+/** Where the corosync of a node listens on one ring. */
+export interface RingEnd {
+  /** An address or a name, as in the file. */
+  readonly host: string;
+  readonly port: number;
+}
+
+const usualPort = 5405;
+
+/** Without `mcastport`, corosync 3 adds the number of the link to 5405. The rings of corosync 2 (`rrp_mode`) share it. */
+export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
+  const sections = confSections(conf);
+  const at = (wanted: string) => sections.filter(({ path }) => path === wanted).map(({ values }) => values);
+  const sharesPort = at('totem').some(values => values.has('rrp_mode'));
+  const portOf = (ring: number) => {
+    const own = at('totem.interface').find(one => Number(one.get('linknumber') ?? one.get('ringnumber') ?? 0) === ring);
+    return Number(own?.get('mcastport') ?? usualPort + (sharesPort ? 0 : ring));
+  };
+
+  const settings = at('nodelist.node').flatMap(values => [...values]);
+  return node.addresses.map(host => {
+    const [key = ''] = settings.find(([name, value]) => value === host && name.startsWith('ring')) ?? [];
+    return { host, port: portOf(Number(/\d+/.exec(key) ?? 0)) };
+  });
+}
+
 export function clusterNodes(conf: string): readonly ClusterNode[] {
   const sections = confSections(conf);
   const nodes = sections.filter(({ path }) => path === 'nodelist.node');

@@ -110,6 +110,7 @@ function checkRole({ services, units, top }: Merged): void {
   if (top.stack?.requireQuorum !== undefined) refuseKey('requireQuorum', 'corosync');
   if (top.stack?.stopLoneCorosync !== undefined) refuseKey('stopLoneCorosync', 'corosync');
   if (top.publish === true) refuseKey('publish', 'a pacemaker of its own');
+  if (top.stack?.followPeers !== undefined) refuseKey('followPeers', 'corosync');
   if (top.stack?.standby === 'leave') refuseKey('standby', 'a pacemaker of its own');
 }
 

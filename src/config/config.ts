@@ -78,6 +78,8 @@ export interface Stack {
   readonly onFailure: 'leave' | 'stop';
   /** Each start waits a random part of this, so that nodes do not start at the same moment. */
   readonly stagger: Milliseconds;
+  /** Optional prerequisites get only a short time once the cluster runs on a peer that may fence this node. */
+  readonly followPeers: boolean;
   /** How long all must have been ready before the run ends well. */
   readonly settle: Milliseconds;
   /** `leave`: a stack that this run started and that works is taken out of standby. */

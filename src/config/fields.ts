@@ -26,6 +26,7 @@ export const defaults = {
     attempts: 1,
     onFailure: 'leave',
     stagger: 0,
+    followPeers: false,
     settle: 0,
     standby: 'keep',
   } satisfies Stack,
@@ -78,6 +79,10 @@ const stack = z.strictObject({
   stagger: timeOrZero(
     'before each start of the stack, wait for a random part of this time, so that nodes do not start together',
     defaults.stack.stagger,
+  ),
+  followPeers: flag(
+    'once corosync runs on a peer that may fence a late node, wait at most 10 s more for optional prerequisites',
+    defaults.stack.followPeers,
   ),
   settle: timeOrZero('the run succeeds only if all services stay ready for this long', defaults.stack.settle),
   standby: field(z.enum(['keep', 'leave']))(

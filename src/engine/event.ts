@@ -95,7 +95,7 @@ interface Events {
   'prerequisite-lost': { name: string; reason: string };
   'prerequisite-broken': { name: string; reason: string };
   /** Its timeout or the deadline passed. */
-  'prerequisite-late': { name: string; limit: 'timeout' | 'deadline' };
+  'prerequisite-late': { name: string; limit: 'timeout' | 'deadline' | 'peers' };
   /** The cluster was already running, the run ended, or an administrator (`by`) skipped it. */
   'prerequisite-skipped': { name: string; reason: string; by?: string };
   /** The file was read again during the wait. Changed prerequisites are checked again, removed ones are skipped. */

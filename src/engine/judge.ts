@@ -22,6 +22,8 @@ export interface Standing {
   readonly awaited?: boolean;
   /** The run does not wait for it. */
   readonly leftOut?: boolean;
+  /** It is optional, and the peers might fence this node if it waited longer. */
+  readonly isCutShort?: boolean;
 }
 
 export type Standpoint =
@@ -29,7 +31,7 @@ export type Standpoint =
   | { readonly is: 'pending' | 'holds' | 'broken' | 'skipped' }
   /** `settling`: it is met, but not yet for as long as `stable` asks. */
   | { readonly is: 'waiting' | 'settling'; readonly until: Milliseconds }
-  | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' };
+  | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' | 'peers' };
 
 export type Standpoints = ReadonlyMap<string, Standpoint>;
 
@@ -44,7 +46,8 @@ export interface Judgement {
 /** Required prerequisites get this long for their first check, so that all broken ones are reported together. */
 const firstLooksWithin: Milliseconds = 2000;
 
-export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
+export const isWatched = (is?: Standpoint['is']): boolean => is === 'waiting' || is === 'settling';
+export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || isWatched(is);
 const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
 export const isUnmet = (verdict: Judgement['verdict']): verdict is Unmet => isGivenUp(verdict.is);
 
@@ -115,12 +118,13 @@ function standpointOf(standing: Standing, now: Milliseconds, deadlineAt: Millise
   const stableAt = metSince + standing.stable;
   if (now >= stableAt) return { is: 'holds' };
   if (now >= deadlineAt) return { is: 'late', limit: 'deadline' };
-  if (standing.watchedAt === undefined) return { is: 'pending' };
 
-  const { timeout = Infinity, firstMetAt = Infinity } = standing;
-  const timeoutAt = standing.watchedAt + timeout;
+  const { watchedAt = Infinity, timeout = Infinity, firstMetAt = Infinity } = standing;
+  const timeoutAt = watchedAt + timeout;
   const ownLimit = firstMetAt < timeoutAt ? Infinity : timeoutAt;
   if (now >= ownLimit) return { is: 'late', limit: 'timeout' };
+  if (standing.isCutShort === true) return { is: 'late', limit: 'peers' };
+  if (standing.watchedAt === undefined) return { is: 'pending' };
   const limit = Math.min(ownLimit, deadlineAt);
   return metSince === Infinity ? { is: 'waiting', until: limit } : { is: 'settling', until: Math.min(stableAt, limit) };
 }

@@ -222,7 +222,7 @@ export interface PrerequisiteState {
   /** The last observation. */
   readonly observation?: Observation;
   /** Which limit has passed, if it is late. */
-  readonly limit?: 'timeout' | 'deadline' | undefined;
+  readonly limit?: 'timeout' | 'deadline' | 'peers' | undefined;
   readonly skipReason: string;
   readonly told: Told;
 }

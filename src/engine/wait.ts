@@ -16,8 +16,9 @@ import type { BootQueue } from './boot-queue.ts';
 import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
 import { failedBy, type Ending } from './ending.ts';
 import type { Plan } from './event.ts';
+import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
-import { isOpen, isUnmet, type Standpoints, type Unmet } from './judge.ts';
+import { isOpen, isUnmet, isWatched, type Standpoints, type Unmet } from './judge.ts';
 import type { HeldByStop } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { sameContent, Watchlist } from './watchlist.ts';
@@ -32,6 +33,7 @@ export class Waits {
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
+  readonly #peers: PeerFollower;
   /** Set when the gate is passed for the first time. */
   #passed: { readonly gate: Gate; readonly missing: readonly string[] } | undefined;
   /** The deadline is for all waits at the gate together, without the pause after a crash. */
@@ -43,6 +45,7 @@ export class Waits {
     this.#context = context;
     this.queue = queue;
     this.watchlist = new Watchlist(context);
+    this.#peers = new PeerFollower(context);
   }
 
   /** Waits until every required prerequisite is met at the same moment, and the gate is open. */
@@ -58,6 +61,7 @@ export class Waits {
       }
     } finally {
       orders.accept([]);
+      this.#peers.watchIf(false);
       this.#spent += ports.clock.now() - began;
     }
   }
@@ -94,7 +98,9 @@ export class Waits {
       const hopeless = unusableService(config, board) ?? heldByStop?.();
       if (hopeless) return hopeless;
 
-      const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
+      const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited, this.#peers);
+      const lacksRequired = ofTheGate.some(({ name, required }) => required && isWatched(standpoints.get(name)?.is));
+      this.#peers.watchIf(verdict.is === 'waiting' && !lacksRequired);
       this.queue.cannotStartAnyway = this.#cannotStartAnyway(awaited, standpoints);
       if (isUnmet(verdict))
         return {
@@ -124,7 +130,10 @@ export class Waits {
       else if (!(await this.watchlist.refresh(wokenAt, awaited)) && context.orders.queue.length === 0) {
         if (isFirst) emit({ type: 'gate-passed' });
         // After a retry, this reports what became of the optional ones.
-        const missing = notHolding(all, isFirst ? standpoints : this.watchlist.judge(deadlineAt, all).standpoints);
+        const missing = notHolding(
+          all,
+          isFirst ? standpoints : this.watchlist.judge(deadlineAt, all, this.#peers).standpoints,
+        );
         this.missing = new Set(missing);
         this.#passed ??= { gate, missing };
         this.watchlist.hush(all);

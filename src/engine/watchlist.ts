@@ -57,12 +57,13 @@ class Watch {
     return this.#end.signal.aborted || this.isLeftOut;
   }
 
-  standing(awaited: boolean): Standing {
+  standing(awaited: boolean, mustStart: boolean): Standing {
     const { name, required, after, timeout, stable } = this.prerequisite;
     const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
     const { status } = this.observation;
     const looked = this.#seen.at !== -Infinity;
-    return { name, required, after, timeout, stable, status, looked, awaited, leftOut: this.isLeftOut, ...times };
+    const waiting = { awaited, leftOut: this.isLeftOut, isCutShort: mustStart && awaited && !required };
+    return { name, required, after, timeout, stable, status, looked, ...waiting, ...times };
   }
 
   /** Starts its units, if it has any, and watches it. `unproved` is an earlier prerequisite with `needsStart`. */
@@ -215,9 +216,9 @@ export class Watchlist {
   }
 
   /** Begins the watches whose turn has come, judges the `awaited` prerequisites, and reports what has changed. */
-  judge(deadlineAt: Milliseconds, awaited: ReadonlySet<string>): Judgement {
+  judge(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): Judgement {
     const { ports, config } = this.#context;
-    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.standing(awaited.has(name)));
+    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.standing(awaited.has(name), mustStart));
     const judgeNow = () => judge(standings(), ports.clock.now(), deadlineAt, config.onUnmet);
     for (const watch of this.#where(({ name, hushed }) => hushed && awaited.has(name))) {
       watch.hushed = false;

@@ -1,6 +1,6 @@
 /** Whether the settings of corosync, pacemaker and sbd fit the file, each other and the other nodes. */
 import * as z from 'zod/mini';
-import { deadTimeOf, isFencingOn, pacemakerFlag, pacemakerTime, readCib } from '../cluster/cib.ts';
+import { deadTimeOf, pacemakerTime, readCib, type Cib } from '../cluster/cib.ts';
 import {
   clusterNodes,
   differingKeys,
@@ -12,7 +12,9 @@ import {
 import { addressesInHosts } from '../cluster/host-names.ts';
 import { addQuorumDevice, addQuorumProvider, correctHosts, hasOnlyCrmsh } from '../cluster/remedies.ts';
 import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../cluster/sbd.ts';
+import { fencesLateNodes, safeDelay } from '../cluster/startup-fencing.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
 import { behindTheGate, planRun } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -174,7 +176,7 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
   const { config } = node;
   const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
   if (readyTimeout === undefined) return [];
-  const [{ nodes, waitForAll }, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
+  const [quorum, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
   if (cib === undefined) return [];
   const deadTime = deadTimeOf(cib);
   const found: Finding[] = [];
@@ -183,25 +185,34 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
     const remedy = `set readyTimeout of pacemaker to more than ${formatDuration(deadTime)}`;
     found.push({ code: 'timeouts', severity: 'warning', message, remedy });
   }
+  return fencesLateNodes(quorum, cib) ? [...found, ...lateJoinFindings(config, cib)] : found;
+}
+
+function lateJoinFindings(config: Config, cib: Cib): Finding[] {
+  const deadTime = deadTimeOf(cib);
   const behind = behindTheGate(config);
   const awaited = config.prerequisites.filter(({ name, implicit }) => !implicit && !behind.has(name));
-  const { stagger } = config.stack;
+  const isAnyRequired = awaited.some(({ required }) => required);
+  const { stagger, followPeers } = config.stack;
   // At boot, muster keeps trying after the deadline while a required prerequisite is unmet. With a `dc-deadtime` above
   // the deadline, the administrator has already decided.
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
-  const hasLimit = isWeighed || !awaited.some(({ required }) => required);
   const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
-  const longest = (hasLimit ? Math.max(0, ...limits.map(({ latest }) => latest)) : Infinity) + stagger;
-  const fencesUnseen = isFencingOn(cib) && pacemakerFlag(cib.options.get('startup-fencing') ?? '') !== false;
-  if (longest <= deadTime || waitForAll || nodes < 2 || !fencesUnseen) return found;
+  const planned = Math.max(0, ...limits.map(({ latest }) => latest));
+  const limited = followPeers && !isAnyRequired ? Math.min(planned, safeDelay(cib)) : planned;
+  const longest = (isWeighed || !isAnyRequired ? limited : Infinity) + stagger;
+  if (longest <= deadTime) return [];
+
   const ownLimit = longest - stagger < config.deadline ? 'timeout' : 'deadline';
   const parts = [awaited.length > 0 && ownLimit, stagger > 0 && 'stagger'].filter(part => part !== false);
   const [reason, orShorter] = Number.isFinite(longest)
     ? [`it may wait ${formatDuration(longest)} before it starts`, `; or set a shorter ${parts.join(' and ')}`]
     : ['it waits for its prerequisites without a limit', ''];
+  const orFollow =
+    followPeers || isAnyRequired || awaited.length === 0 ? '' : '; or set `stack: { followPeers: true }`';
   const message = `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`;
-  const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}`;
-  return [...found, { code: 'dc-deadtime', severity: 'warning', message, remedy }];
+  const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}${orFollow}`;
+  return [{ code: 'dc-deadtime', severity: 'warning', message, remedy }];
 }
 
 /** SBD_DELAY_START delays sbd. pacemaker waits for sbd, but corosync does not. A run reads no disk for this. */

@@ -19,6 +19,17 @@ export const hostNetwork: Network = {
     limited(timeout, signal, limit =>
       'path' in to ? tryOne({ path: to.path }, to.path, limit) : tryHost(to.host, to.port, limit),
     ),
+  async knock({ address, port }, timeout, signal) {
+    const { createSocket } = await import('node:dgram');
+    const open: Open<never> = finish => {
+      const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
+      // The kernel reports a closed port only to a connected socket.
+      socket.once('connect', () => socket.send('', error => error && finish(failureOf(error))));
+      socket.connect(port, address);
+      return Object.assign(socket, { destroy: () => socket.close() });
+    };
+    return exchange(open, timeout, signal);
+  },
   resolve: (query, timeout, signal) => limited(timeout, signal, limit => resolveName(query, limit)),
   /** Verifies the certificate as the system's own programs do. Redirects are not followed. */
   async get({ url, method, headers, ca, wantsBody }, timeout, signal) {

@@ -61,7 +61,7 @@ export const findings = {
   ),
   'dc-deadtime': warning(
     'If all nodes boot together, the quorate ones fence every node they have not seen within `dc-deadtime` (20s by default). This node may wait longer than that for its prerequisites or its `stagger`.',
-    'Set `wait_for_all: 1` under `quorum` in corosync.conf on all nodes (`two_node` implies it). Or set a longer `dc-deadtime`, which also delays a node that boots alone.',
+    'Set `wait_for_all: 1` under `quorum` in corosync.conf on all nodes (`two_node` implies it). Or set a longer `dc-deadtime`, which also delays a node that boots alone. If all prerequisites are optional, `stack: { followPeers: true }` is enough.',
   ),
   deadlock: finding(
     'error, or a warning if the prerequisite is optional or an alternative',

@@ -156,5 +156,5 @@ export const noFiles: Files = {
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
   files: noFiles,
   commands: { run: () => Promise.resolve(noOutput), follow: refuse },
-  network: { connect: refuse, getLocal: refuse, get: refuse, resolve: refuse },
+  network: { connect: refuse, knock: refuse, getLocal: refuse, get: refuse, resolve: refuse },
 };

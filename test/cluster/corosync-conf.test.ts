@@ -1,8 +1,21 @@
 import { expect, test } from 'vitest';
-import { confSections } from '../../src/cluster/corosync-conf.ts';
+import { clusterNodes, confSections, ringEndsOf } from '../../src/cluster/corosync-conf.ts';
 
 test('a megabyte of opened sections does not fill the memory', () => {
   const sections = confSections('a {\n'.repeat(250_000));
   expect(sections).toHaveLength(250_000);
   expect(sections.at(-1)?.path).toHaveLength(255);
+});
+
+test.each([
+  ['knet counts up from 5405', '', [5405, 5407]],
+  ['the rings of corosync 2 share one', 'rrp_mode: passive', [5405, 5405]],
+  ['a link has its own', 'interface {\nlinknumber: 2\nmcastport: 6000\n}', [5405, 6000]],
+  ['an interface without a number is the first', 'interface {\nmcastport: 6000\n}', [6000, 5407]],
+])('the ports of the rings: %s', (_, totem, [first, second]) => {
+  const conf = `totem {\n${totem}\n}\nnodelist {\nnode {\nname: n2\nring0_addr: n2\nring2_addr: 10.0.2.2\n}\n}`;
+  expect(clusterNodes(conf).flatMap(node => ringEndsOf(node, conf))).toEqual([
+    { host: 'n2', port: first },
+    { host: '10.0.2.2', port: second },
+  ]);
 });

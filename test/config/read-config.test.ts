@@ -41,6 +41,7 @@ describe('defaults', () => {
         attempts: 1,
         onFailure: 'leave',
         stagger: 0,
+        followPeers: false,
         settle: 0,
         standby: 'keep',
       },

@@ -1,3 +1,5 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer as createHttp } from 'node:http';
 import { createServer as createHttps, type ServerOptions } from 'node:https';
@@ -181,4 +183,17 @@ describe('a page that curl gets', () => {
       reason: 'asks for a client certificate, which muster does not have',
     });
   });
+});
+
+it('a knock is silent while a socket listens, and refused after it has closed', async () => {
+  const socket = createSocket('udp4').bind(0, '127.0.0.1');
+  await once(socket, 'listening');
+  const target = { address: '127.0.0.1', port: socket.address().port };
+
+  const received = once(socket, 'message');
+  expect(await hostNetwork.knock(target, 200, duringTest())).toMatchObject({ why: 'silent' });
+  expect((await received)[0]).toHaveLength(0);
+
+  await once(socket.close(), 'close');
+  expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ why: 'refused' });
 });

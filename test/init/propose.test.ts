@@ -61,7 +61,7 @@ it('waits for no fence device of a cluster that does not fence', async () => {
     '<cluster_property_set id="o"><nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set>';
   const text = site.files[path]?.replace('<crm_config/>', `<crm_config>${off}</crm_config>`) ?? '';
   const starter = propose(await look({ ...site, files: { ...site.files, [path]: text } }), byHand.schema);
-  expect(starter.text).not.toContain('fence');
+  expect(starter.text).not.toContain('fence-');
 });
 
 it.each<[string, string, Readonly<Record<string, string>>]>([

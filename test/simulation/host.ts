@@ -1,5 +1,6 @@
 /** All ports but systemd, virtual and scripted: for rehearsals and tests. */
 import type { Milliseconds } from '../../src/lib/duration.ts';
+import type { NetworkWhy } from '../../src/lib/why.ts';
 import type {
   Clock,
   Connection,
@@ -10,6 +11,7 @@ import type {
   HttpFailure,
   NameAnswer,
   Network,
+  NetworkFailure,
   Space,
 } from '../../src/ports.ts';
 import { createVirtualClock, type VirtualClock } from './clock.ts';
@@ -210,6 +212,8 @@ interface VirtualNetwork extends Network {
   set(target: string, connection: ScriptedConnection, takes?: Milliseconds): void;
   /** `target` is the path of a unix socket or `host:port`; a string is the reason of a failure. */
   setHttp(target: string, path: string, answer: LocalAnswer | (() => LocalAnswer)): void;
+  /** `target` is `address:port`. Any other one is silent. */
+  setUdp(target: string, answer: NetworkWhy): void;
   /** `url` as it is asked for; `silent` is as for connections. */
   setUrl(url: string, answer: HttpAnswer | HttpFailure | 'silent'): void;
   /** `name` as it is asked for, whatever the type; `server` when a server is asked. */
@@ -221,6 +225,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   const targets = new Map<string, { readonly connection: ScriptedConnection; readonly takes: Milliseconds }>();
   const urls = new Map<string, HttpAnswer | HttpFailure | 'silent'>();
   const names = new Map<string, ScriptedName>();
+  const udpPorts = new Map<string, NetworkWhy>();
   const pages = new Map<string, () => LocalAnswer>();
   let connecting = 0;
 
@@ -241,6 +246,13 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     const takes = script.connection === 'silent' ? Infinity : script.takes;
     await take(Math.min(takes, timeout), signal);
     return takes > timeout ? timedOut : answerOf(script.connection, name);
+  }
+
+  async function knock(...[{ address, port }, timeout, signal]: Parameters<Network['knock']>): Promise<NetworkFailure> {
+    signal.throwIfAborted();
+    const why = udpPorts.get(`${address}:${port}`) ?? 'silent';
+    if (why === 'silent') await take(timeout, signal);
+    return { reason: why, why };
   }
 
   async function getLocal(...[target, path, , signal]: Parameters<Network['getLocal']>): Promise<LocalAnswer> {
@@ -273,10 +285,12 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
 
   return {
     connect,
+    knock,
     getLocal,
     get,
     resolve,
     setName: (name, answer, server = '') => names.set(`${name} ${server}`, answer),
+    setUdp: (target, answer) => udpPorts.set(target, answer),
     setUrl: (url, answer) => urls.set(url, answer),
     set: (target, connection, takes = 0) => targets.set(target, { connection, takes }),
     setHttp: (target, path, answer) =>

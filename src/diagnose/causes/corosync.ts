@@ -177,12 +177,15 @@ const peerDisconnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+disconne
 /** With the transports of corosync 2, corosync-cfgtool lists no peers. Only the membership shows that none is there. */
 const alone = anyOf(peerDisconnected, unless(peerConnected, printed('corosync-quorumtool', /^Nodes:\s+1$/)));
 
+/** corosync 2 says the same of the empty datagram with which a peer's muster asks whether it runs. */
+const badDigest = unless(logged(corosync, /message is too short/), logged(corosync, /invalid digest/));
+
 export const keyCauses = causes(ofCluster, {
   'peers-have-another-key': {
     message: 'this node cannot decrypt what its peers send, because their authkey or crypto settings differ',
     why: 'each node forms its own cluster. Without fencing, both may run the same resources',
     todo: 'compare on all nodes: sha256sum /etc/corosync/authkey; grep crypto_ /etc/corosync/corosync.conf; copy both files from a working node and stop the cluster here: systemctl stop pacemaker corosync',
-    find: when(alone, logged(corosync, /Digest does not match|invalid digest|Unable to decrypt packet from \S+/)),
+    find: when(alone, anyOf(logged(corosync, /Digest does not match|Unable to decrypt packet from \S+/), badDigest)),
   },
   'ring-mtu': {
     message: "corosync's packets are larger than the network to a peer allows",

@@ -112,8 +112,12 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
     case 'prerequisite-late': {
       const often = row.lost > 1 ? `; lost ${times(row.lost)}` : '';
       const last = observation ? `last seen: ${observation.reason}${hint}${often}` : notChecked(row);
-      const own = event.limit === 'timeout' && timed('within its timeout of ', planned.timeout);
-      return say(grave, `${name}: late${optional}: not met ${own || withinDeadline(run?.deadline ?? 0)}; ${last}`);
+      const limits = {
+        timeout: timed('within its timeout of ', planned.timeout),
+        deadline: withinDeadline(run?.deadline ?? 0),
+        peers: 'before this node had to follow its peers, which may fence a late node',
+      };
+      return say(grave, `${name}: late${optional}: not met ${limits[event.limit] || limits.deadline}; ${last}`);
     }
     case 'prerequisite-skipped':
       return say(event.by === undefined ? 'info' : 'warning', `${name}: skipped: ${event.reason}`);

@@ -1,5 +1,5 @@
 /** The form of what `muster init` proposes, and how long a boot waits for it. */
-import { deadTimeOf } from '../../cluster/cib.ts';
+import { safeDelay } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 import type { Evidence } from './evidence.ts';
@@ -49,8 +49,7 @@ export const limits = {
 
 /** For what a node can work without. Peers fence a node that they have not seen within dc-deadtime. */
 export function briefLimit({ cib }: Evidence): Milliseconds {
-  const seconds = Math.floor(deadTimeOf(cib) / 2000);
-  return 1000 * Math.min(10, Math.max(1, seconds));
+  return safeDelay(cib);
 }
 
 /** What a proposal waits for, in one line. */

@@ -1,7 +1,7 @@
 /** The text of the file, with a comment for each entry that says where it comes from. */
 import { writeDuration } from '../../lib/duration.ts';
 import { printable } from '../../lib/terminal-text.ts';
-import type { Evidence } from './evidence.ts';
+import { isRemoteNode, type Evidence } from './evidence.ts';
 import { limits, type Part, type Proposal, type Value } from './proposal.ts';
 
 export interface Content {
@@ -11,7 +11,11 @@ export interface Content {
   readonly schemaPath: string;
 }
 
-export function render({ parts, services, schemaPath }: Content, { hostname, unseen }: Evidence): string {
+const followPeers = `# Peers may fence a node that starts much later than they do. This cuts the optional waits short in time.
+stack: { followPeers: true }`;
+
+export function render({ parts, services, schemaPath }: Content, evidence: Evidence): string {
+  const { hostname, unseen } = evidence;
   const stopLater = [...new Set(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker))];
   const head = [
     `yaml-language-server: $schema=${schemaPath}`,
@@ -23,6 +27,7 @@ export function render({ parts, services, schemaPath }: Content, { hostname, uns
     head.map(text => comment(text)).join('\n#\n'),
     'version: 1',
     '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.\ndeadline: 10min',
+    ...(isRemoteNode(evidence) ? [] : [followPeers]),
     `prerequisites:\n${parts.flatMap(section).join('\n\n')}`.trimEnd(),
     ...list(
       'Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',

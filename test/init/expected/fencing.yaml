@@ -10,6 +10,9 @@ version: 1
 # For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.
 deadline: 10min
 
+# Peers may fence a node that starts much later than they do. This cuts the optional waits short in time.
+stack: { followPeers: true }
+
 prerequisites:
   # The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.
   # The address of the fence device fence-n2:

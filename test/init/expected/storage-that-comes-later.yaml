@@ -10,6 +10,9 @@ version: 1
 # For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.
 deadline: 10min
 
+# Peers may fence a node that starts much later than they do. This cuts the optional waits short in time.
+stack: { followPeers: true }
+
 prerequisites:
   # The storage of the cluster's resources, without what a resource provides itself. After 5min the cluster starts
   # without it. To wait without a limit, remove timeout and required.

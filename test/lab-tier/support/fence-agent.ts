@@ -17,9 +17,9 @@ case $action in
     until [ -e ${done} ]; do sleep 0.1; done ;;
 esac
 `;
-const device = (
+export const fenceDevice = (
   host: string,
-) => `<primitive id="fencing" class="stonith" type="fence_lab"><instance_attributes id="fencing-parameters">
+): string => `<primitive id="fencing" class="stonith" type="fence_lab"><instance_attributes id="fencing-parameters">
   <nvpair id="fencing-hosts" name="pcmk_host_list" value="${host}"/></instance_attributes></primitive>`;
 
 /** Before the boot. */
@@ -35,7 +35,7 @@ export async function withoutWaitForAll(node: LabNode): Promise<void> {
 
 /** `peer` may fence `host` from now on. */
 export async function enableFencing(peer: LabNode, host: string): Promise<void> {
-  await peer.execChecked(['cibadmin', '--create', '--scope', 'resources', '--xml-text', device(host)]);
+  await peer.execChecked(['cibadmin', '--create', '--scope', 'resources', '--xml-text', fenceDevice(host)]);
   await peer.execChecked(['crm_attribute', '--name', 'stonith-enabled', '--update', 'true']);
 }
 

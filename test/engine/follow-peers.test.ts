@@ -1,0 +1,106 @@
+import { describe } from 'vitest';
+import { cibPath } from '../../src/cluster/cib.ts';
+import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { cib } from '../findings/support/cib.ts';
+import { corosyncConf } from '../lab/cluster-files.ts';
+import { event } from './support/needs.ts';
+import { schedules, type Schedule } from './support/schedule.ts';
+import type { World } from './support/world.ts';
+
+const n2 = '10.77.0.12:5405';
+const neighbours = ['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'];
+const startsOn = (peer: string) => (world: World) => world.host.network.setUdp(peer, 'silent');
+const stopsOn = (peer: string) => (world: World) => world.host.network.setUdp(peer, 'refused');
+
+/** This node is n1. n2 is up with its cluster stopped, and n3 is off. */
+function site(conf = corosyncConf(3), options: Readonly<Record<string, string>> = {}): Partial<Schedule> {
+  return {
+    needs: { san: event('met 100s', { required: false, timeout: '300s' }) },
+    deadline: '600s',
+    services: ['corosync.service', 'pacemaker.service'],
+    stack: { followPeers: true },
+    earlier: world => {
+      const { files, commands } = world.host;
+      files.put(usualConf, { text: conf });
+      files.put(cibPath, { text: cib('', { 'stonith-enabled': 'true', ...options }) });
+      files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
+      commands.answer(neighbours, { stdout: '10.77.0.13 dev host0 FAILED\n' });
+      stopsOn(n2)(world);
+      return Promise.resolve();
+    },
+  };
+}
+
+function startsAt(second: number, outcome: string): string[] {
+  return [`${second}s start corosync`, `${second}.3s start pacemaker`, `${second + 2}.3s ${outcome} 0`];
+}
+const withTheStorage = startsAt(100, 'ready');
+const peerStarts = { '19s': startsOn(n2) };
+
+describe('followPeers', () => {
+  schedules([
+    { ...site(), title: 'waits for the storage while no peer runs its cluster', comes: withTheStorage },
+    {
+      ...site(),
+      title: 'starts half a dc-deadtime after a peer',
+      happens: peerStarts,
+      comes: startsAt(30, 'degraded'),
+      tells: ['prerequisite-late san 30s'],
+    },
+    {
+      ...site(corosyncConf(3), { 'dc-deadtime': '8s' }),
+      title: 'starts sooner with a short dc-deadtime',
+      happens: peerStarts,
+      comes: startsAt(24, 'degraded'),
+    },
+    {
+      ...site(),
+      title: 'takes storage that comes a little later than on the peer',
+      needs: { san: event('met 25s', { required: false, timeout: '300s' }) },
+      happens: peerStarts,
+      comes: startsAt(25, 'ready'),
+    },
+    {
+      ...site(),
+      title: 'forgets a peer that was silent for a moment',
+      happens: { ...peerStarts, '23s': stopsOn(n2) },
+      comes: withTheStorage,
+    },
+    {
+      ...site(),
+      title: 'counts from the last required prerequisite, and never gives that up',
+      needs: { san: event('met 100s', { required: false, timeout: '300s' }), disk: event('met 50s') },
+      happens: peerStarts,
+      comes: startsAt(60, 'degraded'),
+    },
+    {
+      ...site(),
+      title: 'also gives up what has not had its turn',
+      needs: {
+        san: event('met 100s', { required: false, timeout: '300s' }),
+        mount: event('met 100s', { required: false, timeout: '30s', after: ['san'] }),
+      },
+      happens: peerStarts,
+      comes: startsAt(30, 'degraded'),
+    },
+    { ...site(), title: 'is off unless the file asks', stack: {}, happens: peerStarts, comes: withTheStorage },
+    {
+      ...site(corosyncConf(2)),
+      title: 'does nothing with wait_for_all',
+      happens: peerStarts,
+      comes: withTheStorage,
+    },
+    {
+      ...site(corosyncConf(3).replace('quorum {', 'quorum {\nwait_for_all: 1'), { 'no-quorum-policy': 'ignore' }),
+      title: 'follows a peer that fences without quorum',
+      happens: peerStarts,
+      comes: startsAt(30, 'degraded'),
+    },
+    ...['stonith-enabled', 'startup-fencing'].map(option => ({
+      ...site(corosyncConf(3), { [option]: 'false' }),
+      title: `does nothing without ${option}`,
+      happens: peerStarts,
+      comes: withTheStorage,
+    })),
+  ]);
+});
