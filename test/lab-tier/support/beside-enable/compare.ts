@@ -1,4 +1,5 @@
 /** Lets the same events happen to two nodes, one set up with `systemctl enable` and one with `muster install`: muster's may not end worse. */
+import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { contractSuites, defaultSuite, isFull } from '../../../lab/debian-tree.ts';
 import { Lab } from '../../../lab/lab.ts';
@@ -103,9 +104,11 @@ async function happen(node: LabNode, life: Life, event: Event, way: Way): Promis
 
 async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState> {
   let state: NodeState | undefined;
+  // The units are read one after the other, so a whole start may fit into one look.
   const isAtRest = async () => {
+    const before = state;
     state = await stateOf(node, life, event);
-    return state.pending.length === 0 && state;
+    return state.pending.length === 0 && isDeepStrictEqual(state, before) && state;
   };
   return await poll('it is at rest', patience, isAtRest, 200).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${state ? await tell(node, state) : ''}`, { cause: error });
