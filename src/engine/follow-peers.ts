@@ -7,7 +7,7 @@ import { nodeByHostname } from '../kinds/peers.ts';
 import { ignoreAbort } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { askPeerCorosync } from '../services/peer-corosync.ts';
+import { askPeerCorosync, type PeerCorosync } from '../services/peer-corosync.ts';
 import { unitsOf, type RunContext } from './context.ts';
 
 /** Linux refuses one datagram a second, and drops the others in silence. */
@@ -23,10 +23,10 @@ export class PeerFollower {
     this.#context = context;
   }
 
-  /** The time runs only while optional prerequisites alone keep the cluster down, because it cannot start earlier. */
-  watchIf(onlyOptionalAreOpen: boolean): void {
+  /** Asks the peers only while that can matter. */
+  watchIf(isOptionalOpen: boolean): void {
     const { config, ports, over, wakeup } = this.#context;
-    if (!onlyOptionalAreOpen) {
+    if (!isOptionalOpen) {
       this.#watch?.abort(new Error('no optional prerequisite delays the start'));
       this.#watch = undefined;
       return;
@@ -51,23 +51,25 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
   const cib = await readCib(files).catch(() => undefined);
   if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
 
-  let runsSince: Milliseconds | undefined;
-  for (let askedAt = began; ; askedAt = clock.now()) {
-    runsSince = (await mayRunElsewhere(conf, ports, signal)) ? (runsSince ?? askedAt) : undefined;
-    const left = (runsSince ?? Infinity) + safeDelay(cib) - clock.now();
+  // A peer may have started at any time since muster last knew that none ran.
+  let quietAt = began;
+  for (;;) {
+    const askedAt = clock.now();
+    const answers = await askPeers(conf, ports, signal);
+    if (answers.every(answer => answer === 'not-running')) quietAt = askedAt;
+    // One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the quorum.
+    const left = answers.includes('may-run') ? quietAt + safeDelay(cib) - clock.now() : Infinity;
     await clock.sleep(Math.max(0, Math.min(pause, left)), signal);
     if (left <= pause) return true;
   }
 }
 
-/** One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the quorum. */
-async function mayRunElsewhere(conf: string, ports: Ports, signal: AbortSignal): Promise<boolean> {
+async function askPeers(conf: string, ports: Ports, signal: AbortSignal): Promise<PeerCorosync[]> {
   const nodes = clusterNodes(conf);
   // With multicast, corosync 2 needs no list of nodes, so there is nobody to ask.
-  if (nodes.length === 0) return true;
+  if (nodes.length === 0) return ['may-run'];
 
   const own = await nodeByHostname(nodes, ports);
   const peers = nodes.filter(node => node !== own);
-  const answers = await Promise.all(peers.map(peer => askPeerCorosync(peer, conf, ports, signal)));
-  return answers.includes('may-run');
+  return Promise.all(peers.map(peer => askPeerCorosync(peer, conf, ports, signal)));
 }

@@ -46,8 +46,7 @@ export interface Judgement {
 /** Required prerequisites get this long for their first check, so that all broken ones are reported together. */
 const firstLooksWithin: Milliseconds = 2000;
 
-export const isWatched = (is?: Standpoint['is']): boolean => is === 'waiting' || is === 'settling';
-export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || isWatched(is);
+export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
 const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
 export const isUnmet = (verdict: Judgement['verdict']): verdict is Unmet => isGivenUp(verdict.is);
 

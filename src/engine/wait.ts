@@ -18,7 +18,7 @@ import { failedBy, type Ending } from './ending.ts';
 import type { Plan } from './event.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
-import { isOpen, isUnmet, isWatched, type Standpoints, type Unmet } from './judge.ts';
+import { isOpen, isUnmet, type Standpoints, type Unmet } from './judge.ts';
 import type { HeldByStop } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { sameContent, Watchlist } from './watchlist.ts';
@@ -99,8 +99,9 @@ export class Waits {
       if (hopeless) return hopeless;
 
       const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited, this.#peers);
-      const lacksRequired = ofTheGate.some(({ name, required }) => required && isWatched(standpoints.get(name)?.is));
-      this.#peers.watchIf(verdict.is === 'waiting' && !lacksRequired);
+      this.#peers.watchIf(
+        ofTheGate.some(({ name, required }) => isFirst && !required && isOpen(standpoints.get(name)?.is)),
+      );
       this.queue.cannotStartAnyway = this.#cannotStartAnyway(awaited, standpoints);
       if (isUnmet(verdict))
         return {

@@ -1,15 +1,15 @@
 /** Finds out from outside whether corosync runs on other nodes. The cluster needs its UDP ports, so no firewall hides them. */
-import { ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
+import { confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
 import { addressesOf } from '../kinds/peers.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 
 /**
- * `stopped`: the host says that nobody listens. `away`: no packet can get there. `may-run`: corosync answers no stranger,
- * so it looks the same as a host that is off behind a router.
+ * `not-running`: the host says that nobody listens, or no host has the address. `may-run`: corosync answers no stranger, so
+ * it looks the same as a host that is off behind a router. `unknown`: this node cannot ask yet.
  */
-export type PeerCorosync = 'stopped' | 'away' | 'may-run';
+export type PeerCorosync = 'not-running' | 'may-run' | 'unknown';
 
 const timeout: Milliseconds = 1000;
 
@@ -20,9 +20,11 @@ export async function askPeerCorosync(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PeerCorosync> {
+  // An SCTP link has no UDP port.
+  if (confSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp')) return 'may-run';
   const rings = await Promise.all(ringEndsOf(node, conf).map(end => askRing(end, ports, signal)));
   if (rings.includes('may-run')) return 'may-run';
-  return rings.includes('stopped') ? 'stopped' : 'away';
+  return rings.includes('not-running') ? 'not-running' : 'unknown';
 }
 
 async function askRing({ host, port }: RingEnd, ports: Ports, signal: AbortSignal): Promise<PeerCorosync> {
@@ -32,7 +34,7 @@ async function askRing({ host, port }: RingEnd, ports: Ports, signal: AbortSigna
 
   const nobodyThere = silent.length > 0 ? await unansweredNeighbours(ports, signal) : [];
   if (silent.some(address => !nobodyThere.includes(address))) return 'may-run';
-  return answers.some(({ why }) => why === 'refused') ? 'stopped' : 'away';
+  return silent.length > 0 || answers.some(({ why }) => why === 'refused') ? 'not-running' : 'unknown';
 }
 
 /** The addresses on this node's own networks for which no host answers ARP or neighbour discovery. */
@@ -40,4 +42,25 @@ async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): P
   const argv = ['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'];
   const { stdout } = await commands.run(argv, { timeout, signal });
   return stdout.split('\n').flatMap(line => canonicalAddress(line.split(' ')[0] ?? '') ?? []);
+}
+
+/**
+ * For a node whose own corosync runs. That one's packets use up the one refusal a second that Linux sends, so this asks
+ * many times within a second.
+ */
+export async function isRingPortClosed(
+  node: ClusterNode,
+  conf: string,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const [{ host, port } = { host: '', port: 0 }] = ringEndsOf(node, conf);
+  const addresses = await addressesOf(host, timeout, ports, signal);
+  for (let knocks = 0; knocks < 12; knocks++) {
+    const answers = await Promise.all(
+      addresses.map(address => ports.network.knock({ address, port }, timeout / 10, signal)),
+    );
+    if (!answers.some(({ why }) => why === 'silent')) return answers.some(({ why }) => why === 'refused');
+  }
+  return false;
 }

@@ -32,7 +32,7 @@ function site(conf = corosyncConf(3), options: Readonly<Record<string, string>> 
 }
 
 function startsAt(second: number, outcome: string): string[] {
-  return [`${second}s start corosync`, `${second}.3s start pacemaker`, `${second + 2}.3s ${outcome} 0`];
+  return [`${second}s start corosync`, `${second + 0.3}s start pacemaker`, `${second + 2.3}s ${outcome} 0`];
 }
 const withTheStorage = startsAt(100, 'ready');
 const peerStarts = { '19s': startsOn(n2) };
@@ -42,16 +42,16 @@ describe('followPeers', () => {
     { ...site(), title: 'waits for the storage while no peer runs its cluster', comes: withTheStorage },
     {
       ...site(),
-      title: 'starts half a dc-deadtime after a peer',
+      title: 'starts half a dc-deadtime after it last knew that no peer ran',
       happens: peerStarts,
-      comes: startsAt(30, 'degraded'),
-      tells: ['prerequisite-late san 30s'],
+      comes: startsAt(27.5, 'degraded'),
+      tells: ['prerequisite-late san 27.5s'],
     },
     {
       ...site(corosyncConf(3), { 'dc-deadtime': '8s' }),
       title: 'starts sooner with a short dc-deadtime',
       happens: peerStarts,
-      comes: startsAt(24, 'degraded'),
+      comes: startsAt(21.5, 'degraded'),
     },
     {
       ...site(),
@@ -68,10 +68,10 @@ describe('followPeers', () => {
     },
     {
       ...site(),
-      title: 'counts from the last required prerequisite, and never gives that up',
+      title: 'never gives up a required prerequisite, and adds no time after it',
       needs: { san: event('met 100s', { required: false, timeout: '300s' }), disk: event('met 50s') },
       happens: peerStarts,
-      comes: startsAt(60, 'degraded'),
+      comes: startsAt(50, 'degraded'),
     },
     {
       ...site(),
@@ -81,7 +81,18 @@ describe('followPeers', () => {
         mount: event('met 100s', { required: false, timeout: '30s', after: ['san'] }),
       },
       happens: peerStarts,
-      comes: startsAt(30, 'degraded'),
+      comes: startsAt(27.5, 'degraded'),
+    },
+    {
+      ...site(),
+      title: 'counts the time in which this node could not ask',
+      happens: { '3s': world => world.host.network.setUdp(n2, 'unreachable'), '39s': startsOn(n2) },
+      comes: startsAt(41, 'degraded'),
+    },
+    {
+      ...site(corosyncConf(3).replace('totem {', 'totem {\ninterface {\nknet_transport: sctp\n}')),
+      title: 'takes peers that it cannot ask as running',
+      comes: startsAt(10, 'degraded'),
     },
     { ...site(), title: 'is off unless the file asks', stack: {}, happens: peerStarts, comes: withTheStorage },
     {
@@ -94,7 +105,7 @@ describe('followPeers', () => {
       ...site(corosyncConf(3).replace('quorum {', 'quorum {\nwait_for_all: 1'), { 'no-quorum-policy': 'ignore' }),
       title: 'follows a peer that fences without quorum',
       happens: peerStarts,
-      comes: startsAt(30, 'degraded'),
+      comes: startsAt(27.5, 'degraded'),
     },
     ...['stonith-enabled', 'startup-fencing'].map(option => ({
       ...site(corosyncConf(3), { [option]: 'false' }),
