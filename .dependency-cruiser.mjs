@@ -58,7 +58,7 @@ export default {
     {
       name: 'one-importer-of-the-xml-parser',
       severity: 'error',
-      from: { path: '^src', pathNot: '^src/cluster/(crm-mon|cib)\\.ts$' },
+      from: { path: '^src', pathNot: '^src/cluster/(crm-mon|cib-elements)\\.ts$' },
       to: { path: 'node_modules/fast-xml-parser/' },
     },
     {

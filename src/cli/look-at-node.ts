@@ -2,6 +2,7 @@
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
+import { askLastWords } from '../cluster/logs.ts';
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
@@ -22,7 +23,7 @@ import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../status/view.ts';
 import { missedPrerequisites } from '../report/words/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
-import { isCalm, type ClusterFacts } from '../services/readiness.ts';
+import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/why.ts';
 import type { Call } from './context.ts';
@@ -65,8 +66,11 @@ export async function lookAtUnits(config: Config | undefined, looking: Looking):
   const cluster = facts.length > 0 ? { quorate, waitForAll, dc, standby, maintenance } : undefined;
   const finished = unitsWhere(({ isFinished }) => isFinished);
   // A daemon that has just given no answer is not asked again.
-  const answering = unitsWhere(({ daemon, cluster }) => cluster ?? (daemon.active === 'active' && !daemon.detail));
-  const obstacles = await findObstacles({ units: answering, calm: looks.some(({ calm }) => calm) }, ports, signal);
+  const answering = unitsWhere(
+    ({ daemon, cluster }) => cluster ?? daemon.ready ?? (daemon.active === 'active' && !daemon.detail),
+  );
+  const view = looks.find(look => look.view)?.view;
+  const obstacles = await findObstacles({ units: answering, view }, ports, signal);
   return {
     bootUnit,
     daemons: looks.map(({ daemon }) => daemon),
@@ -125,7 +129,7 @@ async function lookAtBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<Boot
 interface DaemonLook {
   readonly daemon: LiveDaemon;
   readonly isFinished?: boolean;
-  readonly calm?: boolean;
+  readonly view?: ReadinessLook['view'];
   readonly cluster?: ClusterFacts | undefined;
 }
 
@@ -139,6 +143,10 @@ async function lookAtDaemon(unit: string, config: Config | undefined, looking: L
     const { type, remainAfterExit, result } = (await ports.systemd.details(unit)).service ?? {};
     return { daemon, isFinished: type === 'oneshot' && !remainAfterExit && result === 'success' };
   }
+  if (state.activeState === 'failed') {
+    const lastWords = await askLastWords(ports, await ports.systemd.details(unit), looking.signal);
+    return { daemon: { ...daemon, ...(lastWords !== undefined && { lastWords }) } };
+  }
   // Only a start checks the file's own `ready`: a resource may have moved since, and a command may be expensive.
   const hasOwn = config?.services.find(service => service.unit === unit)?.ready !== undefined;
   const requireQuorum = config?.stack.requireQuorum ?? false;
@@ -147,8 +155,7 @@ async function lookAtDaemon(unit: string, config: Config | undefined, looking: L
   const look = await inTime(looking, ({ signal }) => readiness.look(signal));
   const cluster = look?.cluster;
   const reason = look?.reason ?? `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`;
-  if (look?.status === 'met')
-    return { daemon: { ...daemon, ready: true, detail: reason }, cluster, calm: isCalm(look) };
+  if (look?.status === 'met') return { daemon: { ...daemon, ready: true, detail: reason }, cluster, view: look.view };
   // The daemons answer only root. To others they seem not to be there.
   const isSeen = look?.status !== 'unknown' && call.isPrivileged;
   const detail = isSeen ? reason : `cannot be told${call.isPrivileged ? '' : ' without root'}: ${reason}`;

@@ -1,7 +1,7 @@
 /** The resources and options of the cluster, from the CIB on this node's disk. */
-import { XMLParser } from 'fast-xml-parser';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
+import { cibElements, named, optionsOf, pairs, resourceElements, within, type Element } from './cib-elements.ts';
 
 export const cibPath = '/var/lib/pacemaker/cib/cib.xml';
 
@@ -32,10 +32,8 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   const text = await files.read(cibPath, largest);
   if (text === undefined) return undefined;
   if (text.length >= largest) throw new Error(`${cibPath} is larger than 64 MiB`);
-  const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
-  const document = elementsOf(parser.parse(text));
-  if (!document.some(({ name }) => name === 'cib')) throw new Error(`${cibPath} holds no CIB`);
-  const all = document.flatMap(within);
+  const all = cibElements(text);
+  if (all === undefined) throw new Error(`${cibPath} holds no CIB`);
   const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
   const inClones = named(all, 'clone', 'master', 'bundle').flatMap(within);
   const cloned = new Set(inClones.map(each => each.get('id')));
@@ -57,18 +55,11 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
     };
   });
   return {
-    options: pairs(named(all, 'cluster_property_set').toSorted(byWeight)),
+    options: optionsOf(all),
     resources: [...primitives, ...named(all, 'bundle').flatMap(containersOf)],
     startsBefore: startOrderOf(all),
     nodes: named(all, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
   };
-}
-
-/** Pacemaker takes an option from its own set first, then from the one with the highest score. That set sorts last. */
-function byWeight(one: Element, other: Element): number {
-  const isOwn = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
-  const score = (set: Element) => Number(set.get('score').replace(/INFINITY/i, 'Infinity')) || 0;
-  return isOwn(one) - isOwn(other) || score(one) - score(other);
 }
 
 /** Pacemaker runs the containers of a bundle with the agent of their engine. */
@@ -77,8 +68,6 @@ function containersOf(bundle: Element): Resource[] {
   const isDisabled = isStopped(bundle) ?? false;
   return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true, isDisabled }));
 }
-
-const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
 
 /** Undefined if it has no `target-role` of its own. */
 function isStopped(element: Element | undefined): boolean | undefined {
@@ -127,35 +116,6 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
   return order;
 }
 
-function pairs(sets: readonly Element[]): Map<string, string> {
-  const all = sets.flatMap(({ children }) => named(children, 'nvpair'));
-  return new Map(all.map(pair => [pair.get('name'), pair.get('value')]));
-}
-
-interface Element {
-  readonly name: string;
-  readonly children: readonly Element[];
-  /** Empty if the attribute is missing. */
-  get(attribute: string): string;
-}
-
-/** The parser returns each element with its children as a list under its name, and its attributes under `:@`. */
-function elementsOf(parsed: unknown): Element[] {
-  if (!Array.isArray(parsed)) return [];
-  return parsed.map(({ ':@': attributes, ...element }: { ':@'?: Record<string, string> }) => {
-    const [name = '', content] = Object.entries<unknown>(element)[0] ?? [];
-    return { name, children: elementsOf(content), get: attribute => attributes?.[attribute] ?? '' };
-  });
-}
-
-function within(one: Element): Element[] {
-  return [one, ...one.children.flatMap(within)];
-}
-
-function named(elements: readonly Element[], ...names: readonly string[]): Element[] {
-  return elements.filter(({ name }) => names.includes(name));
-}
-
 /** Pacemaker looks only at the first letters: `2minutes` is right. */
 const units: readonly (readonly [RegExp, Milliseconds])[] = [
   [/^(?:s|$)/i, 1000],
@@ -190,6 +150,12 @@ export function deadTimeOf(cib: Cib | undefined): Milliseconds {
 }
 
 /** The second name is that of Pacemaker 3.0.2. */
-export function isFencingOn({ options }: Cib): boolean {
+export function isFencingOn({ options }: Pick<Cib, 'options'>): boolean {
   return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
+}
+
+/** Pacemaker starts no resource then. sbd counts as a device, and sets `have-watchdog`. */
+export function lacksFenceDevice({ options }: Pick<Cib, 'options'>, resources: readonly { agent: string }[]): boolean {
+  if (!isFencingOn({ options }) || pacemakerFlag(options.get('have-watchdog') ?? '') === true) return false;
+  return !resources.some(({ agent }) => agent.startsWith('stonith:'));
 }

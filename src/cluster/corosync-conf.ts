@@ -44,6 +44,19 @@ export function confSections(conf: string): readonly ConfSection[] {
   return all;
 }
 
+/** False if a brace is missing or a line has no known form. `confSections` then puts settings into the wrong sections. */
+export function isWellFormed(conf: string): boolean {
+  let depth = 0;
+  for (const line of conf.split('\n').map(text => text.trim())) {
+    if (line === '' || line.startsWith('#')) continue;
+    if (/^[\w.-]+[\s:]*\{/.test(line)) depth += 1;
+    else if (line.startsWith('}')) depth -= 1;
+    else if (!line.includes(':')) return false;
+    if (depth < 0) return false;
+  }
+  return depth === 0;
+}
+
 /** The networks of the rings of corosync 2, one for each: an address in it, or its own. Names are left out. */
 export function bindNetworks(conf: string): readonly string[] {
   const rings = confSections(conf).filter(({ path }) => path === 'totem.interface');

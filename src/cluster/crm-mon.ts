@@ -30,6 +30,8 @@ const primitive = mapped(
     locked_to: optional,
     failed: flag,
     blocked: flag,
+    orphaned: flag,
+    removed: flag,
     node: list(z.object({ name: z.string() })),
   }),
   each => ({
@@ -43,6 +45,10 @@ const primitive = mapped(
     agent: each.resource_agent.replace('::', ':'),
     /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
     disabled: each.target_role.toLowerCase() === 'stopped',
+    /** It is to run, but not to be promoted. Pacemaker said `Slave` before 2.1. */
+    demoted: /^(unpromoted|slave)$/i.test(each.target_role),
+    /** It is no longer in the configuration. */
+    removed: each.orphaned || each.removed,
     managed: each.managed !== 'false',
     /** The only node that it may run on, until that one is back from its shutdown (shutdown-lock). */
     lockedTo: each.locked_to,
@@ -59,6 +65,8 @@ export interface ClusterResource extends Readonly<z.infer<typeof primitive>> {
   readonly partOf: readonly string[];
   /** Identifies its replica of a bundle, which runs on one node as a whole. Undefined outside of bundles. */
   readonly replica: string | undefined;
+  /** It is part of a clone or a bundle. */
+  readonly isCloned: boolean;
 }
 
 /** A group, clone, bundle or replica, or the list of all: nested as deep as pacemaker allows. */
@@ -70,13 +78,18 @@ const parts = list(z.lazy((): z.ZodMiniType<Container> => container));
 const nested = { group: parts, clone: parts, bundle: parts, replica: parts };
 const container = element({ id: optional, resource: list(primitive), ...nested });
 
+type Place = Pick<ClusterResource, 'partOf' | 'replica' | 'isCloned'>;
+
 /** All resources in it, in its order. */
-function instancesOf(whole: Container, partOf: readonly string[] = [], replica?: string): ClusterResource[] {
-  const within = ({ id }: Container) => (id === undefined ? partOf : [...partOf, id]);
+function instancesOf(whole: Container, place: Place): ClusterResource[] {
+  const within = ({ id }: Container) => ({ ...place, partOf: id === undefined ? place.partOf : [...place.partOf, id] });
+  const cloned = (part: Container) => ({ ...within(part), isCloned: true });
   return [
-    ...[...whole.clone, ...whole.group, ...whole.bundle].flatMap(part => instancesOf(part, within(part), replica)),
-    ...whole.replica.flatMap(part => instancesOf(part, within(part), within(part).join('/'))),
-    ...whole.resource.map(each => ({ partOf, replica, ...each })),
+    ...whole.clone.flatMap(part => instancesOf(part, cloned(part))),
+    ...whole.group.flatMap(part => instancesOf(part, within(part))),
+    ...whole.bundle.flatMap(part => instancesOf(part, cloned(part))),
+    ...whole.replica.flatMap(part => instancesOf(part, { ...within(part), replica: within(part).partOf.join('/') })),
+    ...whole.resource.map(each => ({ ...place, ...each })),
   ];
 }
 
@@ -91,22 +104,50 @@ const crmNode = z.object({
   /** `true` for a node that has not left in order and was not fenced. */
   expected_up: optional,
   standby: flag,
+  /** A resource with `on-fail=standby` has failed there. */
+  standby_onfail: flag,
   maintenance: flag,
+  /** The resource that runs a guest node. */
+  id_as_resource: optional,
   /** `red` and `yellow` only where node-health-strategy goes by it; since pacemaker 2.1.3. */
   health: optional,
 });
 export type CrmNode = z.infer<typeof crmNode>;
 
+/** An operation of a resource that has failed. */
+export interface Failure {
+  /** `vip_start_0`. An operation of an old CIB has only an id. */
+  readonly operation: string;
+  readonly resource: string;
+  /** `start`, `stop`, `monitor`, `probe`, … */
+  readonly action: string;
+  readonly node: string;
+  /** In the words of the agent, else of pacemaker. */
+  readonly reason: string;
+}
+
+/** Instances of a clone are numbered: `web:1`. */
+export const withoutNumber = (id: string): string => id.replace(/:\d+$/, '');
+
 const failure = mapped(
   z.object({ op_key: optional, id: text, node: text, status: text, exitstatus: text, exitreason: text }),
-  ({ op_key, id, node, status, exitstatus, exitreason }) => ({
-    /** `vip_start_0`. An operation of an old CIB has only an id. */
-    operation: op_key ?? id,
-    node,
-    /** In the words of the agent, else of pacemaker. Before Pacemaker 2.1.3, only the status shows a timeout. */
-    reason: exitreason.replace(/^none$/, '') || (status === 'Timed Out' ? 'it timed out' : exitstatus),
-  }),
+  ({ op_key, id, node, status, exitstatus, exitreason }): Failure => {
+    const operation = op_key ?? id;
+    const [, resource = operation, action = 'operation', interval] =
+      /^(.+?)_(migrate_to|migrate_from|last_failure|[a-z-]+)_(\d+)$/.exec(operation) ?? [];
+    return {
+      operation,
+      resource: withoutNumber(resource),
+      action: action === 'monitor' && interval === '0' ? 'probe' : action,
+      node,
+      // Before Pacemaker 2.1.3, only the status shows a timeout.
+      reason: exitreason.replace(/^none$/, '') || (status === 'Timed Out' ? 'it timed out' : exitstatus),
+    };
+  },
 );
+
+/** A location constraint that gives a node a negative score now. Pacemaker has evaluated its rules. */
+const ban = z.object({ id: text, resource: text, node: text, master_only: flag, 'promoted-only': flag });
 
 const options = element({
   'maintenance-mode': flag,
@@ -123,11 +164,13 @@ const document = z.object({
   resources: container,
   node_attributes: element({ node: list(z.object({ name: z.string(), attribute: list(attribute) })) }),
   failures: element({ failure: list(failure) }),
+  bans: element({ ban: list(ban) }),
   fence_history: element({ fence_event: list(fenceEvent) }),
   status: element({ errors: element({ error: list(z.string()) }) }),
 });
 
-const crmMon = mapped(document, ({ summary, nodes, resources, node_attributes, failures, fence_history, status }) => {
+const crmMon = mapped(document, whole => {
+  const { summary, nodes, resources, node_attributes, failures, bans, fence_history, status } = whole;
   const [error] = status.errors.error;
   if (nodes.node.length === 0 && error !== undefined) return withoutCluster(error);
   const { current_dc, cluster_options: options } = summary;
@@ -145,11 +188,15 @@ const crmMon = mapped(document, ({ summary, nodes, resources, node_attributes, f
     stopsAll: options['stop-all-resources'],
     nodes: nodes.node,
     /** One entry for each instance of a primitive, including those in groups, clones and bundles. */
-    resources: instancesOf(resources),
+    resources: instancesOf(resources, { partOf: [], replica: undefined, isCloned: false }),
     /** Transient and permanent attributes by node, as `crm_mon -A` shows them: only of nodes that are online. */
     attributes: new Map(node_attributes.node.map(({ name, attribute }) => [name, new Map(attribute)])),
     /** Operations of resources that failed, until they are cleaned up. */
     failures: failures.failure,
+    /** Without those that only forbid a promotion. */
+    bans: bans.ban.filter(one => !one.master_only && !one['promoted-only']),
+    /** Nodes that wait for an unfencing that has failed. crm_mon leaves out a failure that a success has followed. */
+    notUnfenced: fencing('failed').flatMap(({ target = [], action }) => (action === 'on' ? target : [])),
     /** Nodes that are to be fenced, or whose fencing is under way. */
     toBeFenced: [...new Set([...wanted, ...pending])],
     /** Nodes that a fence device is switching off or rebooting. Unfencing (`on`) is part of a normal start. */
@@ -214,7 +261,16 @@ export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandRe
 }
 
 /** Elements that may stand once or several times, whatever they are in. */
-const lists = new Set(['node', 'resource', ...Object.keys(nested), 'attribute', 'failure', 'fence_event', 'error']);
+const lists = new Set([
+  'node',
+  'resource',
+  ...Object.keys(nested),
+  'attribute',
+  'failure',
+  'ban',
+  'fence_event',
+  'error',
+]);
 
 /** Undefined if it is not XML. dbus-next brings this parser along anyway. */
 function parseXml(xml: string): unknown {

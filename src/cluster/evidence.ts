@@ -1,6 +1,7 @@
 /** The evidence about a node whose cluster did not come up. Plain data, as in the report. */
 import type { Why } from '../lib/why.ts';
 import type { FailedCommand } from '../systemd/systemd.ts';
+import type { CrmView } from './crm-mon.ts';
 
 export interface Evidence {
   /** Why the run ends, and the unit or prerequisite that decided this. Empty if none did. */
@@ -86,6 +87,6 @@ export type Rerun = 'up' | 'restart' | 'none';
 /** What is known of a node whose services run. */
 export interface Running {
   readonly units: readonly string[];
-  /** pacemaker has just said that it wants to fence no node. */
-  readonly calm: boolean;
+  /** What pacemaker said when it was checked last. */
+  readonly view: CrmView | undefined;
 }

@@ -1,4 +1,6 @@
 /** What the daemons have logged, in the journal and in their own files. */
+import { scope, timedOut, within } from '../lib/async.ts';
+import { redactFileText } from '../lib/redact.ts';
 import type { Clock, CommandOptions, Files, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 import { confSections, readCorosyncConf } from './corosync-conf.ts';
@@ -59,7 +61,7 @@ export interface Invocation {
   /** The invocation id of systemd. Empty if unknown. */
   readonly id: string;
   /** The boot in which it ran, as the kernel writes it. Undefined for the current one. */
-  readonly bootId?: string;
+  readonly bootId?: string | undefined;
   /** Its main process, which may have exited. 0 if unknown. */
   readonly pid?: number;
   /** Earlier lines belong to another run. Needed to read the daemon's file. Limits the journal if `id` is unknown. */
@@ -69,7 +71,7 @@ export interface Invocation {
 }
 
 /** The last one of a unit. */
-export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId: string): Invocation {
+export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId?: string): Invocation {
   return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0, hasFailed: activeState === 'failed' };
 }
 
@@ -187,7 +189,33 @@ export function linesOf(text: string): string[] {
  * alone sends an administrator to the journal, and pcsd's reason is not even there.
  */
 export function ownWords(unit: string, log: readonly string[]): string | undefined {
-  return known[unit]?.(log);
+  const ofDaemon = known[unit];
+  return ofDaemon ? ofDaemon(log) : lastOwnLine(log);
+}
+
+const longestLine = 160;
+
+/** The last line that the programs of a unit have logged before systemd reported its failure. */
+function lastOwnLine(log: readonly string[]): string | undefined {
+  if (!log.some(line => systemdFails.test(line))) return undefined;
+  const line = log.findLast(each => !systemdSays.test(each));
+  return line && redactFileText(line.trim()).slice(0, longestLine);
+}
+
+/** The same for a unit that has failed, with its log read first. Waits for the journal only briefly, and never rejects. */
+export async function askLastWords(
+  ports: LogPorts & Pick<Ports, 'clock'>,
+  unit: UnitDetails,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  using reading = scope(signal);
+  const read = async () => {
+    const bootId = (await ports.files.read('/proc/sys/kernel/random/boot_id'))?.trim();
+    const log = await lastLog(ports, { ...invocationOf(unit, bootId), hasFailed: true }, reading.signal);
+    return ownWords(unit.id, log) ?? lastOwnLine(log);
+  };
+  const words = await within(read(), 1000, ports.clock, signal).catch(() => undefined);
+  return words === timedOut || words === undefined ? undefined : redactFileText(words);
 }
 
 /**
@@ -201,8 +229,10 @@ export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
 }
 
 /** Lines of systemd begin with the name of the unit, or with what systemd does to it. */
-const systemdSays = /^(?:\S+\.service: |St(?:art|opp)(?:ing|ed) |Failed to start )/;
-const systemdEnds = /^\S+\.service: (?:Failed with result|Deactivated|Succeeded)/;
+const systemdSays =
+  /^(?:\S+\.(?:service|mount|socket|swap): |St(?:art|opp)(?:ing|ed) |Mounting |Failed to (?:start|mount|listen) )/;
+const systemdEnds = /^\S+\.\w+: (?:Failed with result|Deactivated|Succeeded)/;
+const systemdFails = /^\S+\.\w+: Failed with result/;
 const pcsdSaysWhy = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
 const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 

@@ -3,8 +3,17 @@ import type { Files } from '../ports.ts';
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
 
+/** pcs makes new certificates for all nodes when it adds the device. */
+export const renewQuorumDevice =
+  'remove the quorum device and add it again: pcs quorum device remove; pcs quorum device add model net host=HOST algorithm=ffsplit';
+
 export const addQuorumProvider =
   'add `provider: corosync_votequorum` on a line of its own to the quorum section of /etc/corosync/corosync.conf on all nodes';
+
+export const addFenceDevice =
+  'add a fence device: pcs stonith create NAME AGENT OPTIONS; only for a trial without shared data, switch fencing off: crm_attribute --name stonith-enabled --update false';
+
+export const allowAllResources = 'crm_attribute --name stop-all-resources --delete';
 
 export const getCorosyncConf =
   'copy /etc/corosync/corosync.conf from a working node; for a new cluster: pcs cluster setup NAME NODE NODE';
@@ -12,6 +21,9 @@ export const getCorosyncConf =
 /** Debian's installer writes `127.0.1.1 NAME`, and that line wins over a correct one. */
 export const correctHosts =
   'remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address';
+
+export const chooseIpVersion =
+  'see which ring name has an IPv6 address in /etc/hosts or in DNS: getent ahosts NAME; remove that address, or add `ip_version: ipv4` to the totem section of /etc/corosync/corosync.conf on all nodes';
 
 /** The log of the unit names the error. */
 export function fixErrorIn(unit: string): string {
@@ -42,9 +54,11 @@ export const installHints = {
 
 /** Tasks for which no program of corosync or pacemaker is as short. Of two that begin alike, the longer is first. */
 const inCrmsh: Readonly<Record<string, string>> = {
+  'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
   'pcs cluster setup': 'crm cluster init',
   'pcs cluster stop --all': "crm cluster run 'crm cluster stop'",
+  'pcs constraint delete': 'crm configure delete',
   'pcs node standby': 'crm node standby',
   'pcs node unstandby': 'crm node online',
   'pcs node unmaintenance': 'crm node ready',
@@ -52,8 +66,11 @@ const inCrmsh: Readonly<Record<string, string>> = {
   'pcs quorum device add model net host=HOST algorithm=ffsplit': 'crm cluster init qdevice --qnetd-hostname HOST',
   'pcs quorum device remove': 'crm cluster remove --qdevice',
   'pcs quorum unblock': 'corosync-cmapctl -s quorum.cancel_wait_for_all u8 1',
+  'pcs resource cleanup': 'crm resource cleanup',
+  'pcs resource clear': 'crm resource clear',
   'pcs resource enable': 'crm resource start',
   'pcs resource manage': 'crm resource manage',
+  'pcs stonith create NAME AGENT OPTIONS': 'crm configure primitive NAME stonith:AGENT params OPTIONS',
 };
 
 const commands = Object.keys(inCrmsh).join('|');

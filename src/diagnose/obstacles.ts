@@ -1,21 +1,17 @@
 /** What keeps a cluster from doing its work although all daemons of this node run. */
 import { cibPath } from '../cluster/cib.ts';
-import { clusterNodes, confSections, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
 import type { Running } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { fullDisk, saveCib } from '../findings/space.ts';
-import { probe } from '../kinds/peers.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isLoopback } from '../lib/ip-address.ts';
-import { joinNames } from '../lib/words.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { quorumAfterLeaving, quorumLook, waitsForAll, type QuorumAfter } from '../services/corosync.ts';
-import { typed } from '../systemd/unit-name.ts';
-import { diagnose } from './diagnosis.ts';
+import { unconnectedRemote } from './lone-node.ts';
+import { missingPeers } from './missing-peers.ts';
+import { stoppedResources } from './resources/stopped-resources.ts';
 
 const timeout: Milliseconds = 2000;
 
@@ -28,11 +24,36 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
     return full.length > 0 ? full : [await unsavedCib(ports, signal)];
   };
   const looks = await Promise.all([
-    units.includes(corosync) ? missingPeers(running, ports, signal).catch(() => undefined) : undefined,
+    units.includes(corosync) ? ofCluster(running, ports, signal) : undefined,
+    units.includes(pacemakerRemote) ? unconnectedRemote(ports).catch(() => undefined) : undefined,
     within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => undefined),
   ]);
+
   const found = looks.flat().filter(one => one !== undefined && one !== timedOut);
-  return Promise.all(found.map(async one => ({ ...one, remedy: await inOwnTool(one.remedy, ports.files) })));
+  return Promise.all(found.map(one => withOwnTool(one, ports)));
+}
+
+/** Without quorum or during a fencing, stopped resources are only the effect. */
+async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+  let { view } = running;
+  const askView = async (): Promise<CrmView | undefined> => {
+    const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
+    view = told && 'reason' in told ? undefined : told;
+    return view;
+  };
+
+  const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(() => []);
+  if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return ofPeers;
+  return [...ofPeers, ...(await stoppedResources(view, ports, signal).catch(() => []))];
+}
+
+async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
+  const { remedy, command } = obstacle;
+  return {
+    ...obstacle,
+    remedy: await inOwnTool(remedy, files),
+    ...(command !== undefined && { command: await inOwnTool(command, files) }),
+  };
 }
 
 /** Both signs are needed: the log line stays after a repair, and `cibadmin --bump` raises the epoch without a write. */
@@ -47,203 +68,4 @@ async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Prom
   const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;
   const remedy = `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`;
   return { code: 'cib-unsaved', severity: 'warning', effect, blocks: false, message, remedy };
-}
-
-// Why other nodes are missing from the membership, if the cluster cannot do its work without them.
-
-interface Peer {
-  readonly name: string;
-  readonly addresses: readonly string[];
-  /** Its host answers on the network. */
-  readonly answers: boolean;
-  /** Silence is no proof, because a firewall or a cut cable looks the same. */
-  readonly isProvenOff: boolean;
-}
-
-interface Scene {
-  readonly votes: QuorumAfter;
-  /** corosync waits until it has seen all nodes once. */
-  readonly waits: boolean;
-  readonly view: CrmView | undefined;
-  readonly peers: readonly Peer[];
-  readonly conf: string;
-}
-
-/** Somebody may have switched a node on again that was fenced earlier. */
-const proofLasts: Milliseconds = 600_000;
-const pcsdPort = 2224;
-const restart = 'systemctl stop pacemaker corosync && muster up';
-
-/** A healthy cluster costs one question to corosync, because crm_mon takes ten times as long. */
-async function missingPeers(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
-  const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
-  for (let search = 1; ; search++) {
-    const votes = await askVotes();
-    if (!votes || (running.calm && votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes)) return undefined;
-    const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
-    const view = told && 'reason' in told ? undefined : told;
-    const unclean = view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
-    if (votes.isQuorateNow && unclean.length > 0) return unfenced(unclean);
-    if (votes.isQuorateNow && !(await mayBeSplit({ votes, view }, ports, signal))) return view && fencingPending(view);
-    const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
-    const known = { votes, waits, view, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
-    const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
-    const found = obstacle && (await withCause(obstacle, ports, signal));
-    // The search takes seconds, in which a node that boots at the same time often joins. It is then repeated once.
-    if (!found || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
-  }
-}
-
-/** With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced. */
-async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, signal: AbortSignal): Promise<boolean> {
-  const { votes, view } = scene;
-  if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
-  if (view?.nodes.some(node => !node.online && node.expected_up === 'true') === true) return true;
-  const { stdout } = await ports.commands.run(['corosync-cmapctl', 'runtime.'], { timeout: 3000, signal });
-  return !/\.members\.\d+\.status \(str\) = left/.test(stdout);
-}
-
-/** Others cut a node off from its storage or network, or count on it to reset itself. It may still run afterwards. */
-function cutsPower(view: CrmView | undefined): boolean {
-  const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
-  const others = /scsi|mpath|nvme|watchdog|kdump|brocade|ifmib|cisco_mds|sanbox|vpc_net|dummy|null/;
-  return devices.length > 0 && !devices.some(({ agent }) => others.test(agent));
-}
-
-function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, signal: AbortSignal): Promise<Peer[]> {
-  const members = [votes.own, ...votes.staying].map(String);
-  const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
-  const listed = clusterNodes(conf);
-  // corosync 2 needs neither a nodelist nor IDs in it, and pacemaker may not know a node that it has never seen.
-  const hasIds = listed.length > 0 && listed.every(({ id }) => id !== undefined);
-  const named = (name: string) =>
-    listed.find(({ names }) => names.includes(name)) ?? { name, names: [], addresses: [name] };
-  const nodes = hasIds ? listed : known.map(({ id, name }) => ({ ...named(name), id }));
-  const missing = nodes.filter(({ id = '' }) => !members.includes(id));
-  const now = ports.clock.wallTime().getTime();
-  const asked = missing.map(async node => {
-    const own = known.find(({ id }) => id === node.id);
-    const { name } = own ?? node;
-    const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
-    const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
-    const isOff = last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
-    return { name, addresses, answers, isProvenOff: isOff && own?.unclean !== true && !answers };
-  });
-  return Promise.all(asked);
-}
-
-/** For a rehearsal: this node is one of two, and the other one is no member. */
-export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
-  const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
-  const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
-  const peers = [{ ...peer, addresses: [], isProvenOff: false }];
-  const found = judge({ votes, waits, peers, view: undefined, conf: '' });
-  return found ? [found] : [];
-}
-
-function judge(scene: Scene): Obstacle | undefined {
-  const { votes, waits, view, conf } = scene;
-  const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
-  const found =
-    onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : (fenced(scene) ?? silent(scene)));
-  if (found === undefined) return undefined;
-  const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
-  const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
-  const lacking = waits
-    ? 'This node has no quorum until it has seen all nodes once (wait_for_all)'
-    : `This node has no quorum (${votes.totalVotes} of the ${votes.quorum} votes needed)`;
-  const harm = votes.isQuorateNow
-    ? 'If the cluster runs there too, both sides may run the same resources or fence each other'
-    : `${lacking}${blocks ? ', so it starts no resources' : ''}`;
-  const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
-  return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
-}
-
-type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
-
-function onLoopback({ votes, peers }: Scene): Found | undefined {
-  const nodes = [{ name: 'this node', addresses: [votes.address] }, ...peers];
-  const { name, addresses: [address = ''] = [] } = nodes.find(({ addresses }) => isLoopback(addresses[0] ?? '')) ?? {};
-  if (name === undefined) return undefined;
-  const message = `the ring address of ${name} is ${address} here, so the nodes cannot reach each other`;
-  const remedy = `remove the name of ${name} from the line of ${address} in /etc/hosts, and give it its ring address there or in corosync.conf; then: ${restart}`;
-  return { code: 'ring-loopback', effect: `the ring uses ${address}`, message, remedy };
-}
-
-function unseen({ peers, conf }: Scene): Found | undefined {
-  const alive = peers.filter(({ answers }) => answers);
-  if (alive.length === 0) return undefined;
-  const names = namesOf(alive);
-  const message = `${names} answered on the network, but corosync gets no packets from there`;
-  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does, open UDP ${portsOf(conf)} in the firewall of each node and between them. The nodes then join by themselves`;
-  return { code: 'peer-unseen', effect: `corosync does not see ${names}`, message, remedy };
-}
-
-function unfenced(nodes: CrmView['nodes']): Obstacle {
-  const names = namesOf(nodes);
-  const effect = `resources wait for the fencing of ${names}`;
-  const message = `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`;
-  const remedy = `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`;
-  return { code: 'peer-unclean', severity: 'warning', effect, blocks: true, message, remedy };
-}
-
-/**
- * A node that is back before its fencing has ended may be shown as online and clean. It still counts as ready, because
- * the history can keep a pending entry that nobody works on.
- */
-function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
-  const names = namesOf(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
-  if (names === '') return undefined;
-  const effect = `the fencing of ${names} is pending`;
-  const message = `pacemaker shows ${names} online, but a fence device may cut the power there at any moment. Resources may wait for that`;
-  const remedy = 'let the fencing finish; if this lasts, see why: stonith_admin --history "*"; repair the fence device';
-  return { code: 'fencing-pending', severity: 'warning', effect, blocks: false, message, remedy };
-}
-
-/** The only place that advises to continue without the other nodes. */
-function fenced({ votes, waits, peers }: Scene): Found | undefined {
-  if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
-  const steps = waits ? ['pcs quorum unblock'] : [];
-  if (votes.totalVotes < votes.quorum || !waits) steps.push(`corosync-quorumtool -e ${votes.totalVotes}`);
-  const message = `the cluster has the confirmation that fencing has switched off ${namesOf(peers)}`;
-  const remedy = `if nobody has switched the power on again since, continue without ${namesOf(peers)}: ${steps.join(' && ')}`;
-  return { code: 'peer-fenced', effect: `quorum still needs ${namesOf(peers)}`, message, remedy };
-}
-
-function silent({ peers, view, conf }: Scene): Found {
-  const open = peers.filter(({ isProvenOff }) => !isProvenOff);
-  const names = namesOf(open) || 'the other nodes';
-  const canFence = open.length > 0 && cutsPower(view);
-  const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
-  const message = `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`;
-  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}). This node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
-  return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
-}
-
-/** These look like a firewall, but corosync's log or the interfaces show them. */
-const exactCauses = ['peers-have-another-key', 'ring-mtu', 'corosync-port-taken', 'ring-address-lost'];
-
-async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal): Promise<Obstacle> {
-  if (obstacle.code !== 'peer-unseen' && obstacle.code !== 'peer-silent') return obstacle;
-  const question = { reason: '', culprit: corosync, services: [corosync], since: ports.clock.wallTime() };
-  const { diagnosis, remedy } = await diagnose(ports, { ...question, why: 'not-quorate' }, signal);
-  const { cause } = diagnosis;
-  if (!cause || !remedy || !exactCauses.includes(cause.code)) return obstacle;
-  const then = remedy.rerun === 'none' ? '' : `; then: ${restart}`;
-  return { ...obstacle, message: `${cause.message}; ${obstacle.message}`, remedy: remedy.todo + then };
-}
-
-function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
-  const names = nodes.map(({ name }) => name);
-  return joinNames(names, 3);
-}
-
-function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
-  return nodes.map(({ name }) => `stonith_admin --fence ${typed(name)}`).join(' && ');
-}
-
-/** Without `mcastport`, knet takes one port for each of its eight links. */
-function portsOf(conf: string): string {
-  const own = confSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
-  return joinNames([...new Set(['5405-5412', ...own.filter(port => Number(port) < 5405 || Number(port) > 5412)])]);
 }

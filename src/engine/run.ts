@@ -3,7 +3,7 @@
  * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
  */
 import { abandonedLockspace } from '../cluster/dlm.ts';
-import { clauses, listing } from '../lib/words.ts';
+import { clauses, listing, mostNamed } from '../lib/words.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import {
   createEmitter,
@@ -98,8 +98,9 @@ async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Endin
     if (!done.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
   }
   for (const finding of obstacles) emit({ type: 'finding', finding });
-  const reason = clauses(...obstacles.map(({ effect }) => effect), ending.reason);
-  return { ...ending, reason, advice: clauses(...obstacles.map(({ remedy }) => remedy), ending.advice) };
+  const shown = obstacles.slice(0, mostNamed);
+  const reason = clauses(...shown.map(({ effect }) => effect), ending.reason);
+  return { ...ending, reason, advice: clauses(...shown.map(({ remedy }) => remedy), ending.advice) };
 }
 
 /** After a bad verdict: stops a lone corosync and starts pcsd. The diagnosis runs meanwhile, and delays neither. */

@@ -7,7 +7,7 @@ import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/words.ts';
 import type { Obstacle } from '../messages/findings.ts';
-import { isCalm, type ReadinessLook } from '../services/readiness.ts';
+import type { ReadinessLook } from '../services/readiness.ts';
 import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { stateOf, whyServiceDown } from '../systemd/why.ts';
 import { warn, type RunContext } from './context.ts';
@@ -49,7 +49,7 @@ export class Verification {
   /** Aborts with the reason why pacemaker cannot join above this corosync, however long it waits. */
   readonly #corosyncLost = new AbortController();
   #corosyncSeenAt: Milliseconds = -Infinity;
-  #isCalm = false;
+  #view: ReadinessLook['view'];
   #cluster: ClusterView = unknown;
 
   /** `abandoned` ends all checks, and nothing is reported after it. */
@@ -82,7 +82,10 @@ export class Verification {
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
 
     // This may take seconds, so it comes before the last check of the services.
-    const running = { units: checks.filter(isReady).map(({ unit }) => unit), calm: this.#isCalm && settle === 0 };
+    const running = {
+      units: checks.filter(isReady).map(({ unit }) => unit),
+      view: settle === 0 ? this.#view : undefined,
+    };
     const signal = AbortSignal.any([stop.signal, over]);
     const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
     await this.#tellQuorum();
@@ -147,7 +150,7 @@ export class Verification {
       if (look) {
         const { status, reason, why } = look;
         if (unit === corosync) this.#corosyncSeenAt = clock.now();
-        if (unit === pacemaker) this.#isCalm = isCalm(look);
+        if (unit === pacemaker) this.#view = look.view;
         this.#tellCluster(look.cluster);
         if (status === 'met' && isUp(board.get(unit))) {
           done.ready.add(unit);

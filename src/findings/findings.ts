@@ -1,4 +1,5 @@
 /** Problems of this node and its file that can be found before the next boot. */
+import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { askMsgwait } from '../cluster/sbd.ts';
 import type { Config } from '../config/config.ts';
@@ -12,9 +13,15 @@ import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, c
 import { checkGuesses } from './guesses.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
+import { checkResourcesMayStart } from './resources.ts';
 import { fullDisk } from './space.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './stop-order.ts';
 import * as units from './units.ts';
+
+/** `corosync -t` names a syntax error. Findings from the rest of such a file would send an administrator to the good ones. */
+function ifConfParses(check: Check): Check {
+  return async node => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node) : []);
+}
 
 /** Each check with its subject, for the message `not checked: SUBJECT`. */
 const checks: readonly (readonly [Check, string])[] = [
@@ -31,13 +38,13 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkRequires, 'requires: of services'],
   [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
-  [cluster.checkFencing, 'whether peers may fence this node at boot'],
-  [cluster.checkQuorumProvider, 'the quorum provider'],
-  [cluster.checkRingLoopback, 'the ring address'],
-  [cluster.checkRequireQuorum, 'requireQuorum:'],
-  [cluster.checkQuorumDevice, 'the quorum device'],
+  [ifConfParses(cluster.checkFencing), 'whether peers may fence this node at boot'],
+  [ifConfParses(cluster.checkQuorumProvider), 'the quorum provider'],
+  [ifConfParses(cluster.checkRingLoopback), 'the ring address'],
+  [ifConfParses(cluster.checkRequireQuorum), 'requireQuorum:'],
+  [ifConfParses(cluster.checkQuorumDevice), 'the quorum device'],
   [checkIscsiLogin, 'the iSCSI login'],
-  [cluster.checkSbdQuorum, 'whether sbd trusts the quorum device'],
+  [ifConfParses(cluster.checkSbdQuorum), 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
   [checkSavedText, 'how the files of other programs were saved'],
   [cluster.checkGuard, 'the rejoin guard'],
@@ -65,9 +72,11 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
     [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
     [() => cluster.checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
+    // A run has these as obstacles.
+    [checkResourcesMayStart, 'whether resources may start'],
     [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
-    [() => cluster.checkPeers(node, commands, signal), 'whether the peers have the same corosync.conf'],
+    [ifConfParses(() => cluster.checkPeers(node, commands, signal)), 'whether the peers have the same corosync.conf'],
   ];
   return run([...checks, ...byHand], node);
 }

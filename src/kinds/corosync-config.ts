@@ -7,7 +7,7 @@
 import * as z from 'zod/mini';
 import { bindNetworks, clusterNodes, confSections, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
 import { linesInOwnFile, ownWords } from '../cluster/logs.ts';
-import { correctHosts, getCorosyncConf, installHints } from '../cluster/remedies.ts';
+import { chooseIpVersion, correctHosts, getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
@@ -156,6 +156,7 @@ const noOwnNode = /^No (?:valid name found for local host|interfaces defined)/;
 const hints: readonly (readonly [RegExp, string])[] = [
   [noOwnNode, 'no node in the file has an address of this machine; the ring address is late, or the file is wrong'],
   [/^failed to parse (?:node|bindnet) address/, 'the name does not resolve; check the name server and /etc/hosts'],
+  [/have different IP families/, chooseIpVersion],
   [/\uFEFF/, `remove the invisible byte order mark at its beginning: sed -i '1s/^\\xEF\\xBB\\xBF//' ${usualConf}`],
   [/^Can't read file \S+ (?:reason = \()?No such file/, getCorosyncConf],
   [/authkey/, 'copy /etc/corosync/authkey from another node of the cluster (owner root, mode 0400)'],

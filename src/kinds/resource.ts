@@ -3,7 +3,8 @@
  * services only.
  */
 import * as z from 'zod/mini';
-import { askCrmMon, askNodeName, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
+import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
+import { allowAllResources } from '../cluster/remedies.ts';
 import { noted } from '../lib/schema.ts';
 import { notKnown } from '../reboot/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
@@ -54,8 +55,6 @@ const hasNodes: Test = ({ nodes }) => nodes.length > 0;
 const isStarting: Test = ({ role }) => role === 'Starting';
 /** Pacemaker lists a resource as active as soon as it begins to start it. */
 const works: Test = each => hasNodes(each) && !isStarting(each);
-/** Instances of a clone are numbered: `web:1`. */
-const withoutNumber = (id: string): string => id.replace(/:\d+$/, '');
 
 /** `here`: the name of this node in the cluster, or undefined for any node. */
 export function judgeResource(name: string, view: CrmView, here: string | undefined): Observation {
@@ -130,7 +129,7 @@ type Cause = readonly [why?: string, hint?: string];
 function whyStopped(stopped: ClusterResource, name: string, here: string | undefined, view: CrmView): Cause {
   const { id, managed, lockedTo } = stopped;
   const own = view.nodes.filter(node => node.name === here);
-  if (view.stopsAll) return ['stop-all-resources is set', 'end it: crm_attribute --name stop-all-resources --delete'];
+  if (view.stopsAll) return ['stop-all-resources is set', `end it: ${allowAllResources}`];
   if (view.maintenanceMode)
     return ['the cluster is in maintenance', 'end the maintenance: pcs property set maintenance-mode=false'];
   if (own.some(node => node.maintenance))
@@ -140,11 +139,9 @@ function whyStopped(stopped: ClusterResource, name: string, here: string | undef
     const hint = `start ${lockedTo}, or let it run elsewhere: crm_resource --refresh --resource ${name} --node ${lockedTo}`;
     return [`it waits for ${lockedTo}, where it ran before that node was shut down (shutdown-lock)`, hint];
   }
-  const failure = view.failures.findLast(({ operation, node }) => {
-    // `vip_start_0` and `vip_migrate_to_0` belong to vip.
-    const owner = operation.replace(/_(?:migrate_to|migrate_from|[a-z-]+)_\d+$/, '');
-    return withoutNumber(owner) === withoutNumber(id) && (here === undefined || node === here);
-  });
+  const failure = view.failures.findLast(
+    ({ resource, node }) => resource === withoutNumber(id) && (here === undefined || node === here),
+  );
   if (failure) {
     const why = `${failure.operation} failed on ${failure.node}${failure.reason === '' ? '' : `: ${failure.reason}`}`;
     return [why, `fix that, then: crm_resource --cleanup --resource ${name}`];

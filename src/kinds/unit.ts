@@ -1,5 +1,6 @@
 /** `unit: NAME`: a systemd unit is active, has finished, or does not run. Lives on D-Bus signals. */
 import * as z from 'zod/mini';
+import { askLastWords } from '../cluster/logs.ts';
 import { untilAborted } from '../lib/async.ts';
 import { noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
@@ -100,11 +101,12 @@ export interface UnitContext {
   readonly ran: boolean;
 }
 
-export function unitCondition(unit: string, judge: UnitJudge, { systemd, clock }: Ports): Condition {
+export function unitCondition(unit: string, judge: UnitJudge, ports: Ports): Condition {
+  const { systemd, clock } = ports;
   const silent = asUnknown(`${unit}: systemd did not answer`);
   const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
 
-  async function explain(ran: boolean): Promise<Observation> {
+  async function explain(ran: boolean, signal: AbortSignal): Promise<Observation> {
     const details = await systemd.details(unit);
     const seen = judge.byState(details);
     if (seen) return seen;
@@ -115,21 +117,25 @@ export function unitCondition(unit: string, judge: UnitJudge, { systemd, clock }
     ]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
     const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
-    return judge.byDetails(details, { starters, lacking, ran });
+    const judged = judge.byDetails(details, { starters, lacking, ran });
+
+    const hasFailed = judged.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
+    const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
+    return words === undefined ? judged : { ...judged, reason: `${judged.reason}; its last log line: ${words}` };
   }
 
-  async function lookOnce(): Promise<Observation> {
+  async function lookOnce(signal: AbortSignal): Promise<Observation> {
     const [state] = await systemd.list([unit]);
     if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    return judge.byState(state) ?? (await explain(false));
+    return judge.byState(state) ?? (await explain(false, signal));
   }
 
   return {
-    look: signal => untilAborted(lookOnce().catch(silent), signal),
+    look: signal => untilAborted(lookOnce(signal).catch(silent), signal),
     watch(tell, signal) {
       let latest: UnitState | undefined;
       let ran = false;
-      const look = () => explain(ran).catch(silent);
+      const look = () => explain(ran, signal).catch(silent);
       const changed = (state: UnitState) => {
         latest = state;
         ran = state.activeState !== 'failed' && (ran || isAtWork(state));

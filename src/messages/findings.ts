@@ -20,6 +20,10 @@ export interface Obstacle extends Finding {
   readonly effect: string;
   /** True if resources cannot start. */
   readonly blocks: boolean;
+  /** The ids of the resources that run nowhere because of it, without those that only wait for them. */
+  readonly resources?: readonly string[];
+  /** The main command of the remedy, for a line that has no room for all its steps. */
+  readonly command?: string;
 }
 
 interface Entry extends Explanation {
@@ -300,15 +304,63 @@ export const findings = {
   ),
   'peer-silent': warning(
     'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
-    'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step.',
+    'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step. The next boot waits for that node again, unless you remove it. Run `pcs cluster node remove NODE --skip-offline --force` for that.',
   ),
   'peer-unclean': warning(
     'The cluster must fence a node that it has lost or that has failed. The fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',
     'See `stonith_admin --history "*"`. Repair the fence device, and run `stonith_admin --fence NODE`. If the device is gone too, see `muster explain peer-silent`. If that node still runs its cluster, first open UDP 5405-5412 between the nodes.',
   ),
   'peer-unseen': warning(
-    "Another node answers on the network, but is not in the membership. Its cluster has not started yet, or a firewall drops corosync's packets.",
-    'Run `muster status` on that node. If its cluster runs, open UDP 5405-5412 between all nodes. Do not force quorum, because that node is alive.',
+    "Another node answers on the network, but is not in the membership. Its cluster is stopped, it uses another port, or a firewall drops corosync's packets.",
+    'Run `muster status` on that node. If its cluster is stopped, run `muster up` there. If it runs, compare `mcastport` in corosync.conf, and open UDP 5405-5412 between all nodes. Do not force quorum, because that node is alive.',
+  ),
+  'all-nodes-standby': warning(
+    'Every node that is online is in standby, so no resource can start. A standby lasts through a reboot.',
+    'Run `pcs node unstandby --all`. With `stack: { standby: leave }`, muster ends the standby of a node at each start.',
+  ),
+  'maintenance-left-on': warning(
+    'A resource is stopped or has failed, and pacemaker may not start it. The cluster, a node or the resource is in maintenance or unmanaged. After a reboot in maintenance, nothing starts.',
+    'When the maintenance is over, run the command in the finding. If the resource should stay stopped, disable it.',
+  ),
+  'no-fence-device': warning(
+    'Fencing is on, as it is by default, but the cluster has neither a fence device nor sbd. pacemaker then starts no resource.',
+    'Add a fence device or sbd. Set `stonith-enabled=false` only for a trial, because two nodes could then write to the same data.',
+  ),
+  'qdevice-dropped': warning(
+    'The server of the quorum device accepts connections, but corosync-qdevice cannot stay connected. Most often the server has new certificates. Only its own log names the reason.',
+    'Read `journalctl -u corosync-qnetd` on the server. For new certificates, remove the quorum device from the cluster and add it again.',
+  ),
+  'remote-unconnected': warning(
+    'pacemaker_remote listens, but no cluster node has connected for 30s. After a failure, the cluster tries again only if the connection resource has a `reconnect_interval`.',
+    'On a cluster node, run `pcs resource cleanup` for the connection resource. Set its `reconnect_interval`, so that the cluster tries again by itself.',
+  ),
+  'resource-banned': warning(
+    'Constraints leave a resource no node. A move or ban leaves its constraint behind. A rule may depend on a node attribute, such as that of a ping resource.',
+    'Run the command in the finding. `crm_resource --constraints --resource NAME` lists the constraints of a resource.',
+  ),
+  'resource-failed': warning(
+    'An operation of a resource has failed, and pacemaker does not try again. One failed start bans a resource from that node. The finding has the words of the agent.',
+    'Fix the error, and then run `pcs resource cleanup NAME`. With a `failure-timeout`, pacemaker tries again by itself.',
+  ),
+  'resource-no-node': warning(
+    'The nodes that may run a resource cannot take it. They are offline, unhealthy, not unfenced or out of capacity, or `shutdown-lock` waits for one.',
+    'Start or repair the node that the finding names.',
+  ),
+  'resource-not-promoted': warning(
+    'A resource waits for the promotion of a clone, but no instance is promoted. The agent of the clone sets the scores for that, and refuses if the data may be old.',
+    'Check the replication with the tools of that service. `crm_simulate --live-check --show-scores` shows the promotion scores.',
+  ),
+  'resource-stopped': warning(
+    'A resource should run, but pacemaker is idle and has left it stopped. muster sees no failure, setting or constraint that explains it.',
+    'Read the scores in `crm_simulate --live-check --show-scores`. A resource runs only on a node with a score of 0 or more.',
+  ),
+  'stop-all-resources': warning(
+    'The cluster property `stop-all-resources` is set, so pacemaker runs no resource. It lasts through a reboot.',
+    'Run `crm_attribute --name stop-all-resources --delete`.',
+  ),
+  'votes-too-high': warning(
+    'All nodes of corosync.conf are there, but corosync expects more votes, so the cluster has no quorum. It still counts removed nodes, or `expected_votes` is too high.',
+    'Make sure that no removed node runs its cluster. Remove `expected_votes` from corosync.conf on all nodes, and run the command in the finding.',
   ),
   'ring-loopback': warning(
     "A ring address in corosync.conf is local to this machine (127.0.0.1, ::1 or localhost), so no other node can be reached. The file in Debian's corosync package is like that. Debian's installer also maps the name of the node to 127.0.1.1 in /etc/hosts.",

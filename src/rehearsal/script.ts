@@ -1,7 +1,7 @@
 /** A scenario as the answers to what a run asks. Units, bus names and combinations are the real kinds. */
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
-import { withoutQuorum } from '../diagnose/obstacles.ts';
+import { withoutQuorum } from '../diagnose/missing-peers.ts';
 import type { Probes } from '../engine/probes.ts';
 import { met, pollingCondition, unmet, type Condition, type Polling } from '../kinds/condition.ts';
 import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';

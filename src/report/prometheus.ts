@@ -1,6 +1,6 @@
 /**
  * Metrics in Prometheus' text exposition format (0.0.4), for the textfile collector of node_exporter. All are gauges in
- * base units without timestamps. Labels are names of the file and closed sets only, so that their number stays bounded.
+ * base units without timestamps. Labels come from the configuration and from closed sets only, so that their number stays bounded.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
@@ -34,6 +34,7 @@ const helps = {
   node_health: 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.',
   node_state: 'The first word of muster status.',
   node_obstacle: 'What keeps the running cluster from its work.',
+  node_resource_stopped: '1 for each resource that runs nowhere by mistake, with its reason and remedy.',
   node_next_boot: 'What this node would do after a reboot: 1 for that outcome, 0 for all others.',
 };
 

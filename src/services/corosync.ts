@@ -117,16 +117,27 @@ export function qdeviceReadiness(ports: Tools): Readiness {
 }
 
 /** Judges `corosync-qdevice-tool -s`. Without a server (`model: heuristics`), any answer is enough. */
-export function judgeDevice({ spawnError, timedOut, exitCode, stdout, stderr }: CommandResult): ReadinessLook {
+export function judgeDevice(result: CommandResult): ReadinessLook {
+  const { spawnError, timedOut, exitCode, stdout, stderr } = result;
   if (spawnError !== undefined) return cannotRun('corosync-qdevice-tool', spawnError, installHints.qdevice);
   if (timedOut) return unmet('corosync-qdevice did not answer within 5s, so it hangs');
   if (exitCode !== 0) return noAnswer('corosync-qdevice', firstLine(stderr));
-  const value = (key: string) => new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(stdout)?.[1];
-  const host = value('QNetd host');
-  if (host === undefined) return { status: 'met', reason: `runs (model ${value('Model') ?? 'unknown'})` };
-  const state = value('State') ?? 'unknown';
-  if (!/^Connected\b/.test(state)) return unmet(`not connected to qnetd at ${host}: ${state}`);
-  return { status: 'met', reason: `connected to qnetd at ${host}` };
+
+  const connection = deviceConnection(result);
+  if (!connection) return { status: 'met', reason: `runs (model ${deviceValue('Model', stdout) ?? 'unknown'})` };
+  const { server, state } = connection;
+  if (!/^Connected\b/.test(state)) return unmet(`not connected to qnetd at ${server}: ${state}`);
+  return { status: 'met', reason: `connected to qnetd at ${server}` };
+}
+
+/** From `corosync-qdevice-tool -s`. `server` is `host:port`. Undefined without a server. */
+export function deviceConnection({ stdout }: CommandResult): Readonly<Record<'server' | 'state', string>> | undefined {
+  const server = deviceValue('QNetd host', stdout);
+  return server === undefined ? undefined : { server, state: deviceValue('State', stdout) ?? 'unknown' };
+}
+
+function deviceValue(key: string, output: string): string | undefined {
+  return new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(output)?.[1];
 }
 
 /**

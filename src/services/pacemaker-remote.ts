@@ -18,13 +18,9 @@ const states = { established: '01', listening: '0A' };
  */
 export function pacemakerRemoteReadiness({ files, systemd }: Ports): Readiness {
   const look: Readiness['look'] = async () => {
-    const { values: set } = await daemonSettings('pacemaker', files).catch(() => noSettings);
-    // Pacemaker reads the digits and ignores what follows, such as a comment.
-    const port = Number.parseInt(set.get('PCMK_remote_port') ?? '', 10) || defaultPort;
-    const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files);
-    if (tables.length === 0)
+    const { set, port, seen } = await readSockets(files);
+    if (seen === undefined)
       return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
-    const seen = socketsOn(port, tables.join('\n'));
     const listeners = seen.filter(({ state }) => state === states.listening);
     if (listeners.length === 0) return unmet(`pacemaker_remote does not listen on port ${port} yet`);
     const [own, key] = await Promise.all([
@@ -37,10 +33,38 @@ export function pacemakerRemoteReadiness({ files, systemd }: Ports): Readiness {
       const reason = `it listens on port ${port}, but ${key} is missing, so the cluster cannot connect`;
       return unmet(reason, { why: 'no-remote-key', hint: `copy ${key} from a cluster node` });
     }
-    const connected = seen.some(({ state }) => state === states.established) ? 'is connected' : 'has not connected yet';
+    const connected = seen.some(isEstablished) ? 'is connected' : 'has not connected yet';
     return { status: 'met', reason: `listens on port ${port}; the cluster ${connected}` };
   };
   return { every: 250, look };
+}
+
+/** Undefined if muster cannot tell. */
+export async function isRemoteConnected(files: Files): Promise<boolean | undefined> {
+  return (await readSockets(files)).seen?.some(isEstablished);
+}
+
+interface Socket {
+  readonly state: string;
+  readonly inode: string;
+}
+
+const isEstablished = ({ state }: Socket): boolean => state === states.established;
+
+interface Sockets {
+  /** The settings of the daemon. */
+  readonly set: ReadonlyMap<string, string>;
+  readonly port: number;
+  /** Those on its port. Undefined if the kernel's tables cannot be read. */
+  readonly seen: readonly Socket[] | undefined;
+}
+
+async function readSockets(files: Files): Promise<Sockets> {
+  const { values: set } = await daemonSettings('pacemaker', files).catch(() => noSettings);
+  // Pacemaker reads the digits and ignores what follows, such as a comment.
+  const port = Number.parseInt(set.get('PCMK_remote_port') ?? '', 10) || defaultPort;
+  const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files);
+  return { set, port, seen: tables.length > 0 ? socketsOn(port, tables.join('\n')) : undefined };
 }
 
 /** The texts of those files that can be read. */
@@ -50,7 +74,7 @@ async function readable(paths: readonly string[], files: Files): Promise<string[
 }
 
 /** All sockets whose local port it is: `  0: 00000000:0C31 00000000:0000 0A … INODE`. */
-function socketsOn(port: number, table: string): { readonly state: string; readonly inode: string }[] {
+function socketsOn(port: number, table: string): Socket[] {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = table.split('\n').map(line => line.trim().split(/\s+/));
   return rows.flatMap(row => (row[1]?.endsWith(local) === true ? [{ state: row[3] ?? '', inode: row[9] ?? '' }] : []));

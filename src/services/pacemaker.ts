@@ -43,7 +43,7 @@ export function pacemakerReadiness(ports: Ports): Readiness {
       if ('reason' in view) return view;
       nodes = view.nodes.length;
       if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
-      const told: ReadinessLook = { ...judgeNode(view, nodeName), ...(view.toBeFenced.length > 0 && { fences: true }) };
+      const told: ReadinessLook = { ...judgeNode(view, nodeName), view };
       // If there was no answer, the next one may come without a line in the log.
       if (told.cluster !== undefined) last = { at, told };
       return told;

@@ -1,4 +1,5 @@
 /** When a daemon is ready. The state active is never enough, because pacemaker is active 0.03 s after its fork. */
+import type { CrmView } from '../cluster/crm-mon.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
@@ -13,17 +14,12 @@ export interface ClusterFacts {
 
 export interface ReadinessLook extends Observation {
   readonly cluster?: ClusterFacts;
-  /** Some node is to be fenced. */
-  readonly fences?: true;
+  /** All that pacemaker said. */
+  readonly view?: CrmView;
 }
 
 export function unmet(reason: string, more?: Pick<ReadinessLook, 'why' | 'hint' | 'cluster'>): ReadinessLook {
   return { status: 'unmet', reason, ...more };
-}
-
-/** True if pacemaker has answered, and wants to fence no node. */
-export function isCalm({ cluster, fences }: ReadinessLook): boolean {
-  return cluster?.dc !== undefined && fences === undefined;
 }
 
 export interface Readiness {

@@ -1,4 +1,5 @@
 /** The status as JSON and as metrics. */
+import type { Obstacle } from '../messages/findings.ts';
 import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
@@ -54,8 +55,13 @@ export function renderStatusMetrics(view: StatusView): string {
     ['node_health', levels.indexOf(level)],
     ['node_state', 1, { state }],
     ...view.obstacles.map(({ code }): Sample => ['node_obstacle', 1, { code }]),
+    ...view.obstacles.flatMap(resourceSamples),
     ...(view.nextBoot ? nextBootSamples(view.nextBoot) : []),
   ]);
+}
+
+function resourceSamples({ resources = [], code, command = '' }: Obstacle): Sample[] {
+  return resources.map(resource => ['node_resource_stopped', 1, { resource, code, command }]);
 }
 
 function nextBootSamples({ outcome: own }: NextBoot): Sample[] {

@@ -78,7 +78,8 @@ export function headlineOf(view: StatusView): Headline {
   const attention = attentionOf(daemons, running !== undefined);
   if (attention) {
     const { is, message, remedy } = attention;
-    return { ...headline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message), where: '', remedy };
+    const head = headline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message);
+    return { ...head, where: '', remedy, ...(is !== 'gap' && knownCause(view, remedy)) };
   }
   const head = byLastRun(view);
   if (obstacles.length === 0 || running) return head;
@@ -92,6 +93,14 @@ export function headlineOf(view: StatusView): Headline {
     why: present(why, head.verdict !== 'good' && head.why).join('; '),
     remedy: present(remedy, head.remedy).join('; '),
   };
+}
+
+/** Why a daemon is down, if it has fallen since a good run, or if the last run of this boot has found a cause. */
+function knownCause({ report, bootId, fall }: StatusView, then: string): Pick<Headline, 'why' | 'remedy'> | undefined {
+  if (fall) return { why: fall.why, remedy: `${fall.remedy}; then: ${then}` };
+  const cause = report?.diagnosis?.cause;
+  if (!cause || report.bootId !== bootId) return undefined;
+  return { why: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
 }
 
 /** The words of the last run, corrected by what muster has just checked. */
@@ -151,7 +160,10 @@ function afterBadRun(view: StatusView, report: Report, head: Headline): Headline
   if (again.length === 0) {
     const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
     if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
-    if (culprit?.ready === false) return { ...head, why: `${culprit.unit} is still not ready: ${culprit.detail}` };
+    if (culprit?.ready === false) {
+      const cause = report.diagnosis?.cause && `in the last run, ${withCode(report.diagnosis.cause)}`;
+      return { ...head, why: present(cause ?? '', `${culprit.unit} is still not ready: ${culprit.detail}`).join('; ') };
+    }
     return { ...head, why: `in the last run, ${head.why}` };
   }
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';

@@ -14,6 +14,8 @@ export interface Health {
   readonly level: Level;
   readonly state: NodeState;
   readonly text: string;
+  /** What repairs the first obstacle. */
+  readonly command?: string | undefined;
 }
 
 export function healthOf(view: StatusView): Health {
@@ -33,7 +35,7 @@ export function healthOf(view: StatusView): Health {
 
   const head = headlineOf(view);
   const level = levelOf(view, head);
-  return { level, state: head.state, text: describe(view, head, level) };
+  return { level, state: head.state, text: describe(view, head, level), command: view.obstacles[0]?.command };
 }
 
 const healthyStates: ReadonlySet<NodeState> = new Set<NodeState>(['ready', 'working', 'no-run']);
@@ -66,6 +68,7 @@ function describe(view: StatusView, head: Headline, level: Level): string {
   const down = notWorking(view).map(({ unit }) => unit);
   const parts = present(
     head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,
+    head.isImpeded && view.obstacles[0]?.resources && view.obstacles[0].message,
     head.state === 'working' && prefixed('missing: ', stillMissing(view).join(', ')),
     head.state === 'no-run' && prefixed('not working: ', down.join(', ')),
     file.is === 'invalid' && `the file has ${file.problem}`,
@@ -75,8 +78,13 @@ function describe(view: StatusView, head: Headline, level: Level): string {
   return parts.join('; ');
 }
 
+const longestLine = 240;
+
 /** NRPE cuts its answer at 1024 bytes, and Nagios takes what follows a `|` for performance data. */
-export function checkLine({ level, text }: Omit<Health, 'state'>): string {
-  const line = `MUSTER ${level} - ${text}`;
-  return `${cut(safeLine(line).replaceAll('|', '/'), 240, { utf8: false })}\n`;
+export function checkLine({ level, text, command }: Omit<Health, 'state'>): string {
+  const line = safeLine(`MUSTER ${level} - ${text}`).replaceAll('|', '/');
+  const toDo = prefixed('; to do: ', safeLine(command ?? ''));
+  // A command that is cut or changed would be wrong.
+  const tail = toDo.length <= longestLine / 2 && !toDo.includes('|') ? toDo : '';
+  return `${cut(line, longestLine - tail.length, { utf8: false })}${tail}\n`;
 }

@@ -82,7 +82,9 @@ function addDaemons(page: Page, daemons: readonly LiveDaemon[]): void {
   const width = Math.max(...daemons.map(label).map(widthOf)) + 2;
   if (daemons.length > 0) page.add('Daemon Status:');
   for (const daemon of daemons) {
-    const why = present(daemon.ready === false && 'not ready', page.clean(daemon.detail)).join(': ');
+    const why = present(daemon.ready === false && 'not ready', page.clean(daemon.lastWords ?? daemon.detail)).join(
+      ': ',
+    );
     if (daemon.ready) page.add(padEnd(label(daemon), width) + page.paint('ready', 'good'));
     else if (why) page.say(padEnd(label(daemon), width), why);
     else page.add(label(daemon));

@@ -84,6 +84,8 @@ export interface LiveDaemon {
   /** Undefined when it could not be checked, or when it is not active. */
   readonly ready: boolean | undefined;
   readonly detail: string;
+  /** What a unit that has failed has logged last. */
+  readonly lastWords?: string;
 }
 
 export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {

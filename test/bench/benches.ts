@@ -4,6 +4,7 @@ import { coldStart } from './benches/cold-start.ts';
 import { online } from './benches/online.ts';
 import { polled } from './benches/polled.ts';
 import { reaction } from './benches/reaction.ts';
+import { resources } from './benches/resources.ts';
 import { running } from './benches/running.ts';
 import { startup } from './benches/startup.ts';
 import { target } from './benches/target.ts';
@@ -17,6 +18,7 @@ export const benches: readonly Bench[] = [
   target,
   coldStart,
   running,
+  resources,
   online,
   waiting,
   units,

@@ -103,7 +103,7 @@ describe('muster advises to continue without a peer', () => {
   ])('if all of %j were switched off', async (peers, quorum, steps) => {
     const one = among(peers, { ...waiting, quorum });
     fencing(one, { targets: ['n2', 'n3'] });
-    expect((await status(one)).obstacles[0]?.remedy.slice(-steps.length)).toBe(steps);
+    expect((await status(one)).obstacles[0]?.remedy).toContain(`${steps}; the next boot waits again`);
   });
 });
 
@@ -175,4 +175,19 @@ test.each(['up', 'status'])('%s runs crm_mon once on a healthy cluster', async v
   const one = among(['refused'], { members: 2 });
   await one.run(verb);
   expect(one.world.host.commands.calls.filter(call => call.startsWith('crm_mon'))).toHaveLength(1);
+});
+
+test.each([
+  ['refused', 'Its cluster is stopped, or it uses another port'],
+  ['silent', 'corosync gets no packets from there'],
+] as const)('a peer that answers, and whose ring port is %s', async (port, words) => {
+  const one = among(['refused']);
+  one.world.host.network.setUdp('10.77.0.12:5405', port);
+  expect((await status(one)).obstacles[0]?.message).toContain(words);
+});
+
+test('peers without IDs are no reason to lower the expected votes', async () => {
+  const one = among(['silent', 'silent'], { quorate: false, quorum: 2 });
+  one.world.host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(3).replaceAll(/nodeid: \d/g, '') });
+  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
 });

@@ -157,6 +157,25 @@ export const simulated: Readonly<Record<string, Case>> = {
       output('corosync-cfgtool -s', ['\t\tnodeid:          2:\tconnected', '\t\tnodeid:          3:\tdisconnected']),
     ],
   }),
+  'ring-families-differ': evidence({
+    culprit: 'corosync-config',
+    reason:
+      'corosync.conf is not valid: Nodes for link 0 have different IP families (compared 10.77.0.12 with fd00:77::11)',
+  }),
+  'ring-never-forms': {
+    ...evidence({
+      culprit: 'corosync.service',
+      units: [
+        unit('corosync', {
+          log: [
+            '  [MAIN  ] Totem is unable to form a cluster because of an operating system or network fault (reason: totem is continuously in gather state).',
+          ],
+        }),
+      ],
+      outputs: [output('corosync-quorumtool -s', []), output('corosync-cfgtool -s', [])],
+    }),
+    silent: ['corosync-quorumtool -s', 'corosync-cfgtool -s'],
+  },
   'ring-mtu': evidence({
     culprit: 'corosync.service',
     why: 'waits-for-all',

@@ -101,3 +101,16 @@ it('cuts the line for NRPE, and keeps it free of performance data', () => {
   const line = checkLine({ level: 'OK', text: 'a|b\n'.repeat(500) });
   expect(line).toMatch(/^MUSTER OK - [^|\n]{225}\.\.\.\n$/);
 });
+
+it.each([
+  [
+    'keeps a command whole, and cuts the text',
+    'pcs resource cleanup app',
+    /x\.\.\.; to do: pcs resource cleanup app\n$/,
+  ],
+  ['leaves out a command that would take half of the line', `pcs resource cleanup ${'a'.repeat(120)}`, /x\.\.\.\n$/],
+])('the line %s', (_, command, end) => {
+  const line = checkLine({ level: 'WARNING', text: 'x'.repeat(300), command });
+  expect(line).toMatch(end);
+  expect(line).toHaveLength(241);
+});

@@ -1,6 +1,12 @@
 /** Why corosync does not start, does not answer, or does not find its peers. */
 import type { Evidence } from '../../cluster/evidence.ts';
-import { addQuorumProvider, correctHosts, getCorosyncConf, resumeOrFindLoad } from '../../cluster/remedies.ts';
+import {
+  addQuorumProvider,
+  chooseIpVersion,
+  correctHosts,
+  getCorosyncConf,
+  resumeOrFindLoad,
+} from '../../cluster/remedies.ts';
 import { corosync, pacemaker } from '../../cluster/units.ts';
 import {
   anyOf,
@@ -27,6 +33,15 @@ function corosyncSays(pattern: RegExp): Find {
 function eitherLogged(pattern: RegExp): Find {
   return anyOf(logged(corosync, pattern), logged(pacemaker, pattern));
 }
+
+const isSilent: Find = evidence => {
+  const tools = ['corosync-quorumtool', 'corosync-cfgtool'].map(tool => outputOf(evidence, tool));
+  if (!tools.every(tool => tool && evidence.silent?.includes(tool.command))) return undefined;
+  return { seen: `corosync-quorumtool and corosync-cfgtool: ${tools[0]?.problem}` };
+};
+
+const compareMtu =
+  'compare the MTU on all nodes and switches: ip link; find the largest packet that passes (plus 28 bytes of headers): ping -M do -s 1472 ADDRESS; set the same MTU everywhere, at least 1280';
 
 /** Problems with corosync.conf and the cluster key come first, then those of the node and of corosync itself. */
 export const corosyncCauses = causes(noStart, {
@@ -72,6 +87,12 @@ export const corosyncCauses = causes(noStart, {
     why: 'corosync starts only if it can resolve the names of all nodes, including its peers',
     todo: 'test the name: getent ahosts {address}; check the name servers, and that this file can be read: ls -lL /etc/hosts; add the name to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
     find: corosyncSays(/failed to parse (?:node|bindnet) address '(?<address>[^']+)'/),
+  },
+  'ring-families-differ': {
+    message: 'some ring names resolve to IPv6 addresses and others to IPv4 addresses',
+    why: 'corosync takes the IPv6 address of a name first, and starts only if all nodes of a ring have the same family',
+    todo: chooseIpVersion,
+    find: corosyncSays(/Nodes for link \d+ have different IP families/),
   },
   'nodeid-twice': {
     message: 'corosync.conf gives the node ID {id} to two nodes',
@@ -140,15 +161,18 @@ export const corosyncCauses = causes(noStart, {
     todo: 'find the reason: dmesg | grep -i -e error -e remount; findmnt -T {path}; repair the disk and remount it: mount -o remount,rw MOUNTPOINT',
     find: eitherLogged(/(?<path>\/var\/\w+\/\w+)\S*: Read-only file system/),
   },
+  'ring-never-forms': {
+    message: 'corosync hears its peers, but the network loses its larger packets, so no membership forms',
+    why: 'corosync answers no program until it has a membership. A switch port without jumbo frames has this effect, and so has a firewall on this node',
+    todo: `${compareMtu}; for jumbo frames, also try: ping -M do -s 8972 ADDRESS; if all sizes pass, check the firewall of this node (UDP 5405-5412)`,
+    rerun: 'up',
+    find: when(isSilent, logged(corosync, /totem is continuously in gather state/i)),
+  },
   'corosync-hangs': {
     message: 'corosync is running but does not answer',
     why: 'it is stopped or gets no CPU time, so its peers consider this node dead and may fence it',
     todo: resumeOrFindLoad('-C corosync'),
-    find: evidence => {
-      const tools = ['corosync-quorumtool', 'corosync-cfgtool'].map(tool => outputOf(evidence, tool));
-      const isSilent = tools.every(tool => tool && evidence.silent?.includes(tool.command));
-      return isSilent ? { seen: `corosync-quorumtool and corosync-cfgtool: ${tools[0]?.problem}` } : undefined;
-    },
+    find: isSilent,
   },
   'quorum-provider-missing': {
     message: 'corosync runs without votequorum',
@@ -190,7 +214,7 @@ export const keyCauses = causes(ofCluster, {
   'ring-mtu': {
     message: "corosync's packets are larger than the network to a peer allows",
     why: 'small keep-alive packets arrive and data does not, so the nodes join and drop out again',
-    todo: 'compare the MTU on all nodes and switches: ip link; find the largest packet that passes (plus 28 bytes of headers): ping -M do -s 1472 ADDRESS; set the same MTU everywhere, at least 1280',
+    todo: compareMtu,
     rerun: 'none',
     find: when(notTogether, logged(corosync, /pmtud: Invalid MTU detected for host: \d+ link: \d+ mtu: \d+/)),
   },

@@ -23,6 +23,7 @@ const cib = '/var/lib/pacemaker/cib';
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
 /** A misnamed pacemaker must not ask for its shutdown. The peers would keep that request, and obey it after the next start. */
 const freezePacemaker = 'systemctl kill -s STOP pacemaker';
+const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`;
 /** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
 const fixPacemakerError =
   'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
@@ -156,15 +157,17 @@ export const pacemakerCauses = causes(notOnline, {
   'no-dc-yet': {
     message: 'no DC was elected within the time that pacemaker was given',
     why: 'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
-    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`,
+    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
     rerun: 'up',
     find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },
   'node-unknown': {
-    message: 'pacemaker does not list this node under its name',
+    message: 'the cluster does not know this node under its name',
     why: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
-    todo: 'compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes',
-    find: endsFor('not-listed'),
+    todo: `compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes; with a \`name:\` for each node in corosync.conf, the host name no longer matters; ${endMisnamed}`,
+    rerun: 'up',
+    // Pacemaker 3 lists the node under its new name, but the DC does not let it join.
+    find: anyOf(endsFor('not-listed'), when(endsFor('offline'), pacemakerSays(/Could not obtain a node name for/))),
   },
   'joining-slowly': {
     message: 'this node was still joining when its time ran out',

@@ -1,5 +1,5 @@
 /** Why the other services fail, and failures that any service can have. */
-import { addListenAddress, addQuorumDevice, fixErrorIn } from '../../cluster/remedies.ts';
+import { addListenAddress, addQuorumDevice, fixErrorIn, renewQuorumDevice } from '../../cluster/remedies.ts';
 import { foundFencingMessage } from '../../cluster/sbd.ts';
 import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
@@ -67,7 +67,7 @@ export const companionCauses = causes(withoutSbd, {
   'qdevice-certificates': {
     message: 'corosync-qdevice cannot read the certificates for its quorum device',
     why: 'corosync-qdevice exits without them and its vote is missing. They are needed unless corosync.conf sets tls to off',
-    todo: 'copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, remove the quorum device and add it again: pcs quorum device remove; pcs quorum device add model net host=HOST algorithm=ffsplit',
+    todo: `copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, ${renewQuorumDevice}`,
     find: qdeviceSays(/Can't init nss|NSS error \(-?\d+\)/i),
   },
   'qdevice-unreachable': {

@@ -3,7 +3,7 @@ import { corosync, pacemaker } from '../../cluster/units.ts';
 import type { Attempt, ClusterView, Outcome, StopCause } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatMoment } from '../../lib/iso-time.ts';
-import { joinNames } from '../../lib/words.ts';
+import { clauses, count, joinNames, mostNamed } from '../../lib/words.ts';
 import type { Report, ReportedCluster } from '../report.ts';
 import { present, type Paint, type Verdict } from '../text/layout.ts';
 
@@ -42,10 +42,12 @@ export function withCode({ message, code }: { readonly message: string; readonly
 /** Of the findings that are obstacles; empty if none is. */
 export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'why' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
+  const shown = obstacles.slice(0, mostNamed);
+  const more = obstacles.length - shown.length;
   return {
-    effect: obstacles.map(({ effect }) => effect).join('; '),
-    why: obstacles.map(withCode).join('; '),
-    remedy: obstacles.map(({ remedy }) => remedy).join('; '),
+    effect: clauses(...shown.map(({ effect }) => effect), more > 0 ? `and ${count(more, 'more obstacle')}` : ''),
+    why: shown.map(withCode).join('; '),
+    remedy: shown.map(({ remedy }) => remedy).join('; '),
   };
 }
 

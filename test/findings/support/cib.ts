@@ -1,6 +1,6 @@
-/** A CIB as Pacemaker writes it, with these options and resources. */
+/** A CIB as Pacemaker writes it, with these options and resources. The cluster fences with sbd, so it needs no device. */
 export function cib(resources: string, options: Readonly<Record<string, string>> = {}): string {
-  const pairs = Object.entries(options).map(
+  const pairs = Object.entries({ 'have-watchdog': 'true', ...options }).map(
     ([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`,
   );
   return `<?xml version="1.0" ?>

@@ -1,4 +1,5 @@
 /** Findings about corosync.conf and what works with corosync. */
+import { corosyncConf } from '../../lab/cluster-files.ts';
 import { memberLists, multicast, twoRings, unicast, withDevice } from '../../support/corosync-2.ts';
 import type { Case } from './case.ts';
 import { cib } from './cib.ts';
@@ -48,6 +49,12 @@ const arbitrator = (changes: FakeUnit = {}) => ({
 });
 
 export const corosyncCases: Case[] = [
+  ...['totem {\nversion: 2\n', '}\n', 'quorum\n{\n}\n'].map(mistake => ({
+    when: `corosync.conf begins with ${JSON.stringify(mistake)}, so its settings prove nothing`,
+    file: waits,
+    files: withCib(mistake + corosyncConf(3)),
+    found: [],
+  })),
   {
     when: 'a unit that conflicts with pacemaker is started at boot',
     units: arbitrator(),

@@ -10,6 +10,7 @@ import { guardCases } from './guard-cases.ts';
 import { kernelCases } from './kernel-cases.ts';
 import { optionalCases } from './optional-cases.ts';
 import { peerCases } from './peer-cases.ts';
+import { resourceCases } from './resource-cases.ts';
 import { roleCases } from './role-cases.ts';
 import { starterCases } from './starter-cases.ts';
 import { versionCases } from './version-cases.ts';
@@ -264,6 +265,7 @@ export const cases: Case[] = [
   ...optionalCases,
   ...versionCases,
   ...peerCases,
+  ...resourceCases,
   ...roleCases,
   ...starterCases,
 ];

@@ -3,6 +3,7 @@ import { cp } from 'node:fs/promises';
 import { corosyncConf } from '../../lab/cluster-files.ts';
 import { breaks, cib, conf, encrypt, fill, untilOnline } from '../../lab-tier/support/breaks.ts';
 import { awaitFencing, enableFencing, endFencing, installFenceAgent } from '../../lab-tier/support/fence-agent.ts';
+import type { Lab } from '../../lab/lab.ts';
 import { fileWith, run, usualFile, type Action, type Step, type Trial } from './follow-advice.ts';
 
 export type Row = readonly [
@@ -49,6 +50,17 @@ const signalDaemon = (name: string, signal: string): string =>
 const controllerExits = (status: number): Action => write(controld, `#!/bin/sh\nexit ${status}\n`);
 const addAddress = 'ip address add 10.99.0.1/24 dev host0';
 const stopTaker: Step = ['stop it', 'systemctl stop taker'];
+
+const setPortMtu = (lab: Lab, mtu: number) => lab.box.runChecked(['ip', 'link', 'set', 'port-n1', 'mtu', String(mtu)]);
+async function setMtu(lab: Lab, mtu: number): Promise<void> {
+  for (const { name } of lab.nodes) {
+    await lab.box.runChecked(['ip', 'link', 'set', `port-${name}`, 'mtu', String(mtu)]);
+    await run(lab.node(name), `ip link set host0 mtu ${mtu}`);
+  }
+}
+
+const endMisnamed =
+  'systemctl kill -s STOP pacemaker && systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker && systemctl stop corosync';
 
 const checked = { file: 'version: 1\ndeadline: 5s\n' };
 const quorate = { file: `${usualFile}stack: { requireQuorum: true }\n` };
@@ -200,9 +212,9 @@ export const rows: readonly Row[] = [
   ['controller-stuck', meanwhile(`until ${signalDaemon('based', 'STOP')}; do sleep 0.05; done`), [['kill -CONT PID', signalDaemon('based', 'CONT')]], { shows: /\d T/ }],
   ['no-dc-yet', [], [], { quick: false }],
   ['no-dc-yet', [onAll(`${start}; ${untilOnline}`), 'systemctl stop pacemaker corosync', edit('s/name: n1/name: other/')],
-    [['correct them', workingConf], 'systemctl kill -s STOP pacemaker && systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker && systemctl stop corosync'], { nodes: 2, shows: /other/ }],
+    [['correct them', workingConf], endMisnamed], { nodes: 2, shows: /other/ }],
   // A stand-in, because pacemaker 3 lists a renamed node under its new name, as in the row above.
-  ['node-unknown', ['mv /usr/sbin/crm_node /root', write('/usr/sbin/crm_node', '#!/bin/sh\necho other\n')], [['restore the name', 'mv /root/crm_node /usr/sbin']]],
+  ['node-unknown', ['mv /usr/sbin/crm_node /root', write('/usr/sbin/crm_node', '#!/bin/sh\necho other\n')], [['restore the name', 'mv /root/crm_node /usr/sbin'], endMisnamed]],
 
   ['pacemaker-and-remote', 'systemctl start pacemaker_remote; until nc -z n1 3121; do sleep 0.1; done', ['systemctl disable --now pacemaker_remote.service']],
   ['pacemaker-and-remote', `${start}; ${untilOnline}`, ['systemctl disable --now pacemaker.service corosync.service'], remote],
@@ -215,6 +227,10 @@ export const rows: readonly Row[] = [
 
   ['peers-have-another-key', [onAll(`${encrypt}; ${newKey}`), peerRuns], [['copy both files', fromPeer(key)]], { nodes: 2, ...quorate }],
   ['ring-mtu', [peerRuns, 'ip link set host0 mtu 400'], [['set the same MTU', 'ip link set host0 mtu 1500']], { nodes: 2, ...quorate, shows: /mtu 400/ }],
+  ['ring-never-forms', [lab => setMtu(lab, 9000), peerRuns, lab => setPortMtu(lab, 1500)], [['set the same MTU', lab => setPortMtu(lab, 9000)]],
+    { nodes: 2, file: usualFile.replaceAll('12s', '60s'), shows: /mtu 9000/ }],
+  ['ring-families-differ', [onAll(edit('s/ring0_addr: 10.77.0.1/ring0_addr: n/')), 'echo fd00:77::11 n1 >>/etc/hosts'],
+    [['add `ip_version: ipv4`', onAll(`${edit('s/^totem {/&\\nip_version: ipv4/')}`)], ['on all nodes', peerRuns]], { nodes: 2, ...checked }],
   ['ring-address-lost', [start, lab => lab.node('n1').delAddress(), peerRuns], [['configure 10.77.0.11 again', lab => lab.node('n1').addAddress()]], { nodes: 2, ...quorate }],
   ['waiting-for-peers', [], [['start', peerRuns]], { nodes: 2, ...quorate }],
   ['peers-unreachable', [peerRuns, lab => lab.node('n2').cut()], [['the switch', lab => lab.node('n2').heal()]], { nodes: 3, ...quorate, shows: /disconnected/ }],

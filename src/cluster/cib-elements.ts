@@ -1,0 +1,58 @@
+/** The XML of a CIB as a tree of elements. */
+import { XMLParser } from 'fast-xml-parser';
+
+export interface Element {
+  readonly name: string;
+  readonly children: readonly Element[];
+  /** Empty if the attribute is missing. */
+  get(attribute: string): string;
+}
+
+/** All elements in the order of the text. Undefined if it holds no CIB. */
+export function cibElements(text: string): Element[] | undefined {
+  const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
+  const document = elementsOf(parser.parse(text));
+  return document.some(({ name }) => name === 'cib') ? document.flatMap(within) : undefined;
+}
+
+/** The parser returns each element with its children as a list under its name, and its attributes under `:@`. */
+function elementsOf(parsed: unknown): Element[] {
+  if (!Array.isArray(parsed)) return [];
+  return parsed.map(({ ':@': attributes, ...element }: { ':@'?: Record<string, string> }) => {
+    const [name = '', content] = Object.entries<unknown>(element)[0] ?? [];
+    return { name, children: elementsOf(content), get: attribute => attributes?.[attribute] ?? '' };
+  });
+}
+
+export function within(one: Element): Element[] {
+  return [one, ...one.children.flatMap(within)];
+}
+
+export function named(elements: readonly Element[], ...names: readonly string[]): Element[] {
+  return elements.filter(({ name }) => names.includes(name));
+}
+
+export function pairs(sets: readonly Element[]): Map<string, string> {
+  const all = sets.flatMap(({ children }) => named(children, 'nvpair'));
+  return new Map(all.map(pair => [pair.get('name'), pair.get('value')]));
+}
+
+export const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
+
+/** The properties of the cluster. */
+export function optionsOf(all: readonly Element[]): Map<string, string> {
+  return pairs(named(all, 'cluster_property_set').toSorted(byWeight));
+}
+
+/** Pacemaker takes an option from its own set first, then from the one with the highest score. That set sorts last. */
+function byWeight(one: Element, other: Element): number {
+  const isOwn = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
+  return isOwn(one) - isOwn(other) || scoreOf(one.get('score')) - scoreOf(other.get('score'));
+}
+
+/** The highest score of Pacemaker, which makes a constraint mandatory. */
+export const infinity = 1_000_000;
+
+export function scoreOf(text: string): number {
+  return Number(text.replace(/INFINITY/i, String(infinity))) || 0;
+}

@@ -1,0 +1,109 @@
+/** What the running cluster knows about its resources beyond crm_mon: its whole CIB, and whether its DC is at work. */
+import type { Milliseconds } from '../lib/duration.ts';
+import { pacemakerFlag } from './cib.ts';
+import { cibElements, named, optionsOf, pairs, resourceElements, within, type Element } from './cib-elements.ts';
+import { constraintsOf, type Constraints } from './constraints.ts';
+import { withoutNumber, type Failure, type Tools } from './crm-mon.ts';
+
+export interface LiveCib extends Constraints {
+  readonly options: ReadonlyMap<string, string>;
+  /** The meta attributes that each resource sets itself. */
+  readonly meta: ReadonlyMap<string, ReadonlyMap<string, string>>;
+  /** The resources that ask for capacity of a node. */
+  readonly withUtilization: ReadonlySet<string>;
+  /** The tickets that this site holds, and that are not in standby. */
+  readonly heldTickets: ReadonlySet<string>;
+  /** The names of the node attributes that last through a reboot. */
+  readonly permanentAttributes: ReadonlySet<string>;
+  /** The nodes whose standby lasts only until their next boot. */
+  readonly inStandbyUntilReboot: ReadonlySet<string>;
+  /** Probes that ban a resource from a node. Since Pacemaker 2.1.3, crm_mon does not list them as failures. */
+  readonly failedProbes: readonly Failure[];
+  /** The node for which `shutdown-lock` keeps each resource. crm_mon of Pacemaker 2.0 does not say that. */
+  readonly lockedTo: ReadonlyMap<string, string>;
+  /** When each resource was started last, on the wall clock. */
+  readonly startedAt: ReadonlyMap<string, Milliseconds>;
+}
+
+const timeout: Milliseconds = 4000;
+
+/** Undefined without an answer. Rejects only on abort. */
+export async function askLiveCib({ commands }: Tools, signal: AbortSignal): Promise<LiveCib | undefined> {
+  const options = { timeout, signal, maxOutput: 64 * 1024 * 1024 };
+  const { exitCode, stdout } = await commands.run(['cibadmin', '--query'], options);
+  return exitCode === 0 ? readLiveCib(stdout) : undefined;
+}
+
+export function readLiveCib(text: string): LiveCib | undefined {
+  const all = cibElements(text);
+  if (all === undefined) return undefined;
+
+  const resources = named(all, ...resourceElements);
+  const nodes = named(all, 'node_state');
+  const operations = nodes.flatMap(operationsOn);
+  const starts = operations.filter(({ result }) => result.get('operation') === 'start');
+  const times = starts.map(({ resource, result }) => [resource, 1000 * Number(result.get('last-rc-change'))] as const);
+  return {
+    ...constraintsOf(all),
+    options: optionsOf(all),
+    meta: new Map(resources.map(each => [each.get('id'), pairs(named(each.children, 'meta_attributes'))])),
+    withUtilization: valuesOf('id', resources.filter(hasUtilization)),
+    heldTickets: valuesOf('id', named(all, 'ticket_state').filter(isHeld)),
+    permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(within), 'nvpair')),
+    inStandbyUntilReboot: valuesOf('uname', nodes.filter(hasTransientStandby)),
+    failedProbes: operations.flatMap(asFailedProbe),
+    lockedTo: new Map(nodes.flatMap(locksOn)),
+    startedAt: new Map(times.toSorted(([, one], [, other]) => one - other)),
+  };
+}
+
+/** True if the DC has done all that it can do. A stopped resource then stays stopped. */
+export async function isDcIdle(dc: string, { commands }: Tools, signal: AbortSignal): Promise<boolean> {
+  const { stdout } = await commands.run(['crmadmin', '--status', dc], { timeout: timeout / 2, signal });
+  return /\bS_IDLE\b/.test(stdout);
+}
+
+function valuesOf(attribute: string, elements: readonly Element[]): Set<string> {
+  return new Set(elements.map(each => each.get(attribute)));
+}
+
+function hasUtilization({ children }: Element): boolean {
+  return pairs(named(children, 'utilization')).size > 0;
+}
+
+function isHeld(ticket: Element): boolean {
+  return pacemakerFlag(ticket.get('granted')) === true && pacemakerFlag(ticket.get('standby')) !== true;
+}
+
+function hasTransientStandby({ children }: Element): boolean {
+  const sets = named(children, 'transient_attributes').flatMap(each => each.children);
+  return pacemakerFlag(pairs(sets).get('standby') ?? '') === true;
+}
+
+function locksOn(state: Element): [resource: string, node: string][] {
+  const locked = named(within(state), 'lrm_resource').filter(history => Number(history.get('shutdown-lock')) > 0);
+  return locked.map(history => [history.get('id'), state.get('uname')]);
+}
+
+interface Operation {
+  readonly node: string;
+  readonly resource: string;
+  readonly result: Element;
+}
+
+function operationsOn(state: Element): Operation[] {
+  return named(within(state), 'lrm_resource').flatMap(history =>
+    history.children.map(result => ({ node: state.get('uname'), resource: withoutNumber(history.get('id')), result })),
+  );
+}
+
+/** By the exit status of the agent. */
+const hardErrors: Readonly<Partial<Record<string, string>>> = { 2: 'invalid parameter', 5: 'not installed' };
+
+function asFailedProbe({ node, resource, result }: Operation): Failure[] {
+  const error = hardErrors[result.get('rc-code')];
+  if (error === undefined || result.get('operation') !== 'monitor' || result.get('interval') !== '0') return [];
+  return [
+    { operation: `${resource}_monitor_0`, resource, action: 'probe', node, reason: result.get('exit-reason') || error },
+  ];
+}

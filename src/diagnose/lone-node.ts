@@ -1,0 +1,79 @@
+/** Why a node is alone by mistake although no peer is to blame: its file, its quorum device, or a cluster that gave it up. */
+import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
+import type { CrmView } from '../cluster/crm-mon.ts';
+import { renewQuorumDevice } from '../cluster/remedies.ts';
+import { pacemakerRemote } from '../cluster/units.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { isLoopback } from '../lib/ip-address.ts';
+import type { Obstacle } from '../messages/findings.ts';
+import type { Ports } from '../ports.ts';
+import { deviceConnection, type QuorumAfter } from '../services/corosync.ts';
+import { isRemoteConnected } from '../services/pacemaker-remote.ts';
+
+const timeout: Milliseconds = 2000;
+
+/** A cluster of one node may use 127.0.0.1 on purpose. Then it has a name of its own, and has never known another node. */
+export async function onSampleFile(
+  { address }: QuorumAfter,
+  view: CrmView | undefined,
+  { files }: Ports,
+): Promise<Obstacle | undefined> {
+  if (!isLoopback(address)) return undefined;
+  const conf = (await readCorosyncConf(files)) ?? '';
+  const cluster = confSections(conf)
+    .find(({ path }) => path === 'totem')
+    ?.values.get('cluster_name');
+  const isSample = cluster === 'debian' && clusterNodes(conf).every(({ name }) => name === 'node1');
+  const members = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
+  if (!isSample && members.length < 2) return undefined;
+
+  const file = isSample ? 'is the sample file of the package' : `has the ring address ${address}`;
+  const message = `${usualConf} ${file}, so no other node can reach this one. If the cluster runs elsewhere too, both sides may run the same resources`;
+  const remedy = `stop the cluster here: systemctl stop pacemaker corosync; copy ${usualConf} from a working node; then: muster up; for a new cluster: pcs cluster setup NAME NODE NODE`;
+  const effect = `this node forms a cluster of its own on ${address}`;
+  return { code: 'ring-loopback', severity: 'warning', effect, blocks: false, message, remedy };
+}
+
+/** corosync-qdevice cannot tell why its server hangs up, but a server that is off would not accept muster's connection. */
+export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
+  if (!quorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
+  const hasFailed = async () => {
+    const connection = deviceConnection(await ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
+    return connection?.state.startsWith('Connected') ? undefined : connection?.server;
+  };
+  const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec((await hasFailed()) ?? '') ?? [];
+  if (host === undefined || !(await ports.network.connect({ host, port: Number(port) }, timeout, signal)).open)
+    return undefined;
+
+  // The server may be back only since a moment, and corosync-qdevice pauses for up to two seconds between its tries.
+  await ports.clock.sleep(timeout + 500, signal);
+  if ((await hasFailed()) === undefined) return undefined;
+  const message = `the quorum server ${host} accepts the connection of corosync-qdevice and then drops it, most often because of new certificates`;
+  const remedy = `see the reason on ${host}: journalctl -u corosync-qnetd | tail; if its certificates are new, ${renewQuorumDevice}`;
+  return {
+    code: 'qdevice-dropped',
+    severity: 'warning',
+    effect: 'the quorum device refuses this node',
+    blocks: false,
+    message,
+    remedy,
+  };
+}
+
+/** A cluster that waits for this node tries to connect every few seconds. */
+const connectsWithin: Milliseconds = 30_000;
+
+export async function unconnectedRemote({ systemd, files, clock }: Ports): Promise<Obstacle | undefined> {
+  if ((await isRemoteConnected(files)) !== false) return undefined;
+  const { activeEnterAt } = await systemd.details(pacemakerRemote);
+  if (clock.now() - activeEnterAt < connectsWithin) return undefined;
+
+  // The connection resource has the name of the node, which is usually its short host name.
+  const [name = 'NODE'] = /^[\w-]+/.exec((await files.read('/proc/sys/kernel/hostname')) ?? '') ?? [];
+  const command = `pcs resource cleanup ${name}`;
+  const message =
+    'no cluster node is connected to pacemaker_remote, so this node runs no resources. The cluster may have given it up after a failure';
+  const remedy = `on a cluster node, see why: muster status; and let it connect again: ${command}`;
+  const effect = 'the cluster has not connected';
+  return { code: 'remote-unconnected', severity: 'warning', effect, blocks: false, message, remedy, command };
+}

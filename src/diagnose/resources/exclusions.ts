@@ -1,0 +1,89 @@
+/** Why Pacemaker does not place a resource on one node. */
+import { pacemakerFlag } from '../../cluster/cib.ts';
+import { anyResource, roleOf, type Location, type Role } from '../../cluster/constraints.ts';
+import type { CrmNode, Failure } from '../../cluster/crm-mon.ts';
+import type { LiveCib } from '../../cluster/live-cib.ts';
+import { isInStandby } from './cluster-wide.ts';
+import type { WholeResource } from './resource-list.ts';
+import { factsOf, primariesOf, type Scene } from './scene.ts';
+
+export type Exclusion = { readonly node: string } & (
+  | { readonly by: 'failure'; readonly failure: Failure }
+  /** `move`: what `pcs resource ban` or `move` has left. `plan`: a rule on the time of day or on the site. */
+  | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
+  /** A colocation ties it to a resource on another node, or keeps it from one on this node. */
+  | { readonly by: 'partner' | 'rival'; readonly other: string }
+  | { readonly by: 'opt-in' | 'standby' | 'maintenance' | 'offline' | 'health' | 'unfencing' }
+);
+
+/** What is lasting comes first, because a node that the configuration forbids would not help after any repair. */
+export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene): Exclusion | undefined {
+  const node = host.name;
+  const bans = bansOn(node, resource, scene);
+  const lasting = bans.find(({ by }) => by === 'location' || by === 'plan');
+  if (lasting) return lasting;
+  if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
+
+  // One failed start or probe is enough for a ban. After other failures, Pacemaker usually tries again on the same node.
+  const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
+  const failure = failures.find(({ action }) => action === 'start' || action === 'probe' || host.standby_onfail);
+  if (failure) return { node, by: 'failure', failure };
+  // A node in standby has also lost its clones and the attributes that they set, so its state comes first.
+  return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
+}
+
+const siteAttributes = ['#cluster-name', '#site-name'];
+
+function bansOn(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
+  const here = factsOf(resource, bans).filter(ban => ban.node === node);
+  return here.flatMap(ban => {
+    const location = locationsOf(resource, cib).find(({ id, ruleIds }) => id === ban.id || ruleIds.includes(ban.id));
+    return location ? [{ node, by: kindOf(location, cib), location, resource: ban.resource }] : [];
+  });
+}
+
+function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[] {
+  return [...factsOf(resource, locations), ...(locations.get(anyResource) ?? [])];
+}
+
+function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 'rule' | 'plan' | 'location' {
+  if (id.startsWith('cli-')) return 'move';
+  if (hasDates || attributes.some(name => siteAttributes.includes(name))) return 'plan';
+  // Pacemaker's own attributes, such as `#uname`, and those that an administrator has set do not change by themselves.
+  const isFixed = (name: string) => name.startsWith('#') || cib.permanentAttributes.has(name);
+  return attributes.every(isFixed) ? 'location' : 'rule';
+}
+
+/** With `symmetric-cluster=false`, a resource runs only where a constraint allows it. A rule may allow any node. */
+function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
+  const needsMember =
+    resource.isFenceDevice || resource.instances.some(({ agent }) => agent === 'ocf:pacemaker:remote');
+  if (needsMember && host.type === 'remote') return false;
+  if (pacemakerFlag(cib.options.get('symmetric-cluster') ?? '') !== false) return true;
+  return locationsOf(resource, cib).some(({ node, score }) => node === '' || (node === host.name && score >= 0));
+}
+
+function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
+  const runsHere = ({ instances }: WholeResource, wanted: Role = 'any') => {
+    const here = instances.filter(({ nodes }) => nodes.includes(node));
+    // What runs in a bundle has the bundle's own node, so its role cannot be matched with a host.
+    return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
+  };
+
+  const partners = primariesOf(resource, scene).filter(([one, need]) => need.needsSameNode && !one.runsNowhere);
+  const [partner] = partners.find(([one, need]) => !runsHere(one, need.role)) ?? [];
+  if (partner) return { node, by: 'partner', other: partner.id };
+
+  const rivals = factsOf(resource, scene.cib.rivals).flatMap(name => scene.byName.get(name) ?? []);
+  const rival = rivals.find(one => one !== resource && runsHere(one));
+  return rival && { node, by: 'rival', other: rival.id };
+}
+
+function byState(host: CrmNode, { view }: Scene): Exclusion | undefined {
+  const node = host.name;
+  if (isInStandby(host)) return { node, by: 'standby' };
+  if (!host.online) return { node, by: 'offline' };
+  if (host.maintenance) return { node, by: 'maintenance' };
+  if (host.health === 'red') return { node, by: 'health' };
+  return view.notUnfenced.includes(node) ? { node, by: 'unfencing' } : undefined;
+}

@@ -1,0 +1,247 @@
+/** Why one resource runs nowhere, although all that it depends on runs. */
+import { pacemakerFlag } from '../../cluster/cib.ts';
+import type { Failure } from '../../cluster/crm-mon.ts';
+import { redactFileText } from '../../lib/redact.ts';
+import { joinNames, mostNamed, shortList } from '../../lib/words.ts';
+import { typed } from '../../systemd/unit-name.ts';
+import { exclusionOf, type Exclusion } from './exclusions.ts';
+import { hasPromoted, type WholeResource } from './resource-list.ts';
+import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+
+/** Undefined if muster sees none. */
+export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
+  const failures = factsOf(resource, scene.failures);
+  const isStuck = resource.instances.some(({ failed, blocked, managed }) => failed && (blocked || !managed));
+  if (isStuck && failures.length > 0) return blocked(resource, failures, scene);
+
+  const unpromoted = primariesOf(resource, scene).find(([one, need]) => need.role === 'promoted' && !hasPromoted(one));
+  if (unpromoted) return unmanaged(unpromoted[0], scene) ?? notPromoted(unpromoted[0], scene);
+
+  const exclusions = scene.hosts.map(host => exclusionOf(resource, host, scene));
+  const everywhere = exclusions.every(one => one !== undefined) ? withoutNode(resource, exclusions) : undefined;
+  if (everywhere === onPurpose) return onPurpose;
+
+  // An error in the parameters or `on-fail=stop` ends a resource on all nodes after one failure.
+  const afterFailure = failures.length > 0 ? failed(resource, failures, 'idle') : undefined;
+  return (
+    unmanaged(resource, scene) ??
+    locked(resource, scene) ??
+    everywhere ??
+    afterFailure ??
+    withoutCapacity(resource, scene)
+  );
+}
+
+const scores = 'crm_simulate --live-check --show-scores';
+
+export const noReason = reasonWith(
+  'resource-stopped',
+  'pacemaker plans no start, and gives no reason',
+  ['see the scores of the nodes', scores],
+  'settled',
+);
+
+function reasonWith(
+  code: Reason['code'],
+  message: string,
+  step: readonly [words: string, command: string],
+  proof: Reason['proof'],
+): Reason {
+  const [words, command] = step;
+  return { code, message, command, remedy: `${words}: ${command}`, proof };
+}
+
+function nodesOf(places: readonly { readonly node: string }[]): string {
+  return joinNames([...new Set(places.map(({ node }) => node))], mostNamed);
+}
+
+// Failures.
+
+const longestWords = 160;
+
+function describeFailures(failures: readonly Failure[]): string {
+  const alike = Map.groupBy(failures, ({ resource, action, reason }) => [resource, action, reason].join('\0'));
+  const sentences = [...alike.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const words = redactFileText(first.reason).slice(0, longestWords);
+    return `the ${first.action} of ${first.resource} failed on ${nodesOf([first, ...others])}${words && `: ${words}`}`;
+  });
+  return shortList(sentences, 2, '; ');
+}
+
+/** pcs has another verb for fence devices. */
+function cleanupOf({ id, isFenceDevice }: WholeResource): string {
+  return isFenceDevice ? `crm_resource --cleanup --resource ${typed(id)}` : `pcs resource cleanup ${typed(id)}`;
+}
+
+function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
+  const look = `journalctl -b -u pacemaker | grep -F ${typed(resource.id)}`;
+  const words = `see the details on ${failures[0]?.node ?? ''}: ${look}; fix that error; then`;
+  return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
+}
+
+/** A cleanup makes Pacemaker probe again, so it starts no second copy beside one that did not stop. */
+function blocked(resource: WholeResource, failures: readonly Failure[], scene: Scene): Reason {
+  const reason = failed(resource, failures, 'always');
+  const isOnHold = !resource.instances.some(({ blocked }) => blocked) || scene.view.maintenanceMode;
+  const hold = isOnHold ? unmanaged(resource, scene) : undefined;
+  if (hold) return { ...hold, message: `${reason.message}, and ${hold.message}` };
+  return { ...reason, message: `${reason.message}; pacemaker has blocked it, and does not recover it` };
+}
+
+// What an administrator has switched off for a while.
+
+function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
+  const left = (message: string, command: string) =>
+    reasonWith('maintenance-left-on', message, ['when the maintenance is over', command], 'always');
+  if (view.maintenanceMode)
+    return left('the cluster is in maintenance mode', 'pcs property set maintenance-mode=false');
+  if (instances.every(({ managed }) => managed)) return undefined;
+
+  const withMeta = (key: string, value: boolean) =>
+    names.findLast(name => pacemakerFlag(cib.meta.get(name)?.get(key) ?? '') === value);
+  const inMaintenance = withMeta('maintenance', true);
+  if (inMaintenance !== undefined) {
+    const command = `crm_resource --resource ${typed(inMaintenance)} --meta --delete-parameter maintenance`;
+    return left(`${inMaintenance} is in maintenance`, command);
+  }
+  const id = withMeta('is-managed', false);
+  if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${typed(id)}`);
+
+  // Pacemaker manages no resource that has a history on a node in maintenance.
+  const node = view.nodes.find(({ maintenance }) => maintenance)?.name;
+  if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${typed(node)}`);
+  return left('the defaults make resources unmanaged', 'crm_attribute --type rsc_defaults --name is-managed --delete');
+}
+
+function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
+  const node = cib.lockedTo.get(id);
+  if (node === undefined || pacemakerFlag(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
+  const message = `shutdown-lock keeps ${id} for ${node}, where it ran before that node was shut down`;
+  const command = `crm_resource --refresh --resource ${typed(id)} --node ${typed(node)}`;
+  return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
+}
+
+// Promotion and capacity.
+
+function notPromoted(primary: WholeResource, scene: Scene): Reason {
+  const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
+  if (failures.length > 0) return failed(primary, failures, 'idle');
+  const { id } = primary;
+  const message = `${id} is promoted on no node. Its agent decides that, and often waits for data that is up to date`;
+  const words = `check the replication of ${id}; see the promotion scores`;
+  return reasonWith('resource-not-promoted', message, [words, scores], 'settled');
+}
+
+function withoutCapacity({ id, names }: WholeResource, { cib }: Scene): Reason | undefined {
+  const strategy = cib.options.get('placement-strategy') ?? 'default';
+  if (strategy === 'default' || !names.some(name => cib.withUtilization.has(name))) return undefined;
+  const message = `no node that may run ${id} has enough capacity left for its utilization`;
+  const words = `raise the capacity of a node, or lower the utilization of ${id}; to compare them`;
+  return reasonWith('resource-no-node', message, [words, 'crm_simulate --live-check --show-utilization'], 'idle');
+}
+
+// Every node is excluded.
+
+/** What is easiest to repair, and least likely to be meant, comes first. */
+const ranking: readonly Exclusion['by'][] = [
+  ...(['failure', 'move', 'rule', 'unfencing', 'health', 'maintenance', 'standby', 'plan'] as const),
+  ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),
+];
+
+function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
+  const [first] = exclusions.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
+  if (!first) return undefined;
+  const alike = exclusions.filter(({ by }) => by === first.by);
+  const nodes = nodesOf(alike);
+  const others = alike.length < exclusions.length ? '; no other node may run it' : '';
+  const node = typed(first.node);
+
+  switch (first.by) {
+    case 'standby':
+    case 'plan':
+      return onPurpose;
+    case 'failure':
+      return failed(
+        resource,
+        alike.flatMap(one => (one.by === 'failure' ? one.failure : [])),
+        'always',
+      );
+    case 'move': {
+      const message = `a move or ban has left a constraint that keeps ${first.resource} from ${nodes}${others}`;
+      return reasonWith(
+        'resource-banned',
+        message,
+        ['remove it', `pcs resource clear ${typed(first.resource)}`],
+        'always',
+      );
+    }
+    case 'rule': {
+      const { id, attributes } = first.location;
+      const message = `the rule of ${id} keeps ${first.resource} from ${nodes}, because of the node attribute ${joinNames(attributes)}${others}`;
+      const words = 'repair what sets that attribute; see its values';
+      return reasonWith('resource-banned', message, [words, 'crm_mon --one-shot --show-node-attributes'], 'settled');
+    }
+    case 'location': {
+      const { id } = first.location;
+      const message = `location constraints keep ${first.resource} from ${nodes}${others}`;
+      return reasonWith(
+        'resource-banned',
+        message,
+        [`if it may run on ${first.node}`, `pcs constraint delete ${typed(id)}`],
+        'idle',
+      );
+    }
+    case 'opt-in': {
+      const id = resource.instances[0]?.partOf[0] ?? resource.id;
+      const message = `symmetric-cluster is off, and no location constraint allows a node for ${id}`;
+      const command = `crm_resource --move --resource ${typed(id)} --node ${node}`;
+      return reasonWith('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
+    }
+    case 'rival':
+    case 'partner': {
+      const tie =
+        first.by === 'rival'
+          ? `keeps ${resource.id} from ${first.other}, which runs on ${nodes}`
+          : `ties ${resource.id} to ${first.other}`;
+      const command = `crm_resource --constraints --resource ${typed(resource.id)}`;
+      return reasonWith(
+        'resource-banned',
+        `a colocation ${tie}${others}`,
+        ['add a node, or change the constraints', command],
+        'idle',
+      );
+    }
+    case 'maintenance':
+      return reasonWith(
+        'maintenance-left-on',
+        `pacemaker starts nothing on ${nodes} during maintenance`,
+        ['when the maintenance is over', `pcs node unmaintenance ${node}`],
+        'always',
+      );
+    case 'offline':
+      return reasonWith(
+        'resource-no-node',
+        `the cluster does not run on ${nodes}${others}`,
+        [`start ${first.node}, and run there`, 'muster up'],
+        'idle',
+      );
+    case 'health':
+      return reasonWith(
+        'resource-no-node',
+        `the health of ${nodes} is red${others}`,
+        [
+          'repair the node; see which #health attribute is red',
+          `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
+        ],
+        'always',
+      );
+    case 'unfencing':
+      return reasonWith(
+        'resource-no-node',
+        `the unfencing of ${nodes} has failed${others}`,
+        ['see why: stonith_admin --history "*"; repair the fence device; then', `stonith_admin --unfence ${node}`],
+        'always',
+      );
+  }
+}

@@ -1,0 +1,65 @@
+/** The resources of crm_mon as an administrator counts them: a clone or a bundle is one, however many instances it has. */
+import { roleOf } from '../../cluster/constraints.ts';
+import { withoutNumber, type ClusterResource, type CrmView } from '../../cluster/crm-mon.ts';
+
+export interface WholeResource {
+  /** Of the primitive, or of the bundle. */
+  readonly id: string;
+  /** All ids by which a constraint or a failure may mean it: its own, and those of its groups, clones and parts. */
+  readonly names: readonly string[];
+  readonly instances: readonly ClusterResource[];
+  /** No instance works, starts or stops. */
+  readonly runsNowhere: boolean;
+  readonly isDisabled: boolean;
+  readonly isFenceDevice: boolean;
+}
+
+export function wholeResources({ resources }: CrmView): WholeResource[] {
+  const configured = resources.filter(({ removed }) => !removed);
+  const byId = Map.groupBy(configured, ({ id, partOf, replica }) =>
+    withoutNumber(replica === undefined ? id : (partOf[0] ?? id)),
+  );
+  return Array.from(byId, ([id, instances]) => ({
+    id,
+    names: [...new Set([id, ...instances.flatMap(each => [each.id, ...each.partOf].map(withoutNumber))])].filter(isId),
+    instances,
+    runsNowhere: !isAlive(instances),
+    isDisabled: instances.some(({ disabled }) => disabled),
+    isFenceDevice: instances.some(({ agent }) => agent.startsWith('stonith:')),
+  }));
+}
+
+/** The replicas of a bundle have only numbers. */
+const isId = (name: string): boolean => !/^\d+$/.test(name);
+
+/** A replica of a bundle needs all its parts. */
+function isAlive(instances: readonly ClusterResource[]): boolean {
+  if (instances.some(isChanging)) return true;
+  const replicas = Map.groupBy(instances, (each, place) => each.replica ?? place);
+  return [...replicas.values()].some(parts => parts.every(isActive));
+}
+
+export function isChanging({ role }: ClusterResource): boolean {
+  return role.endsWith('ing');
+}
+
+/** Pacemaker recovers a failed resource by itself, unless it is blocked or unmanaged. */
+function isActive({ nodes, failed, blocked, managed }: ClusterResource): boolean {
+  return nodes.length > 0 && !(failed && (blocked || !managed));
+}
+
+export function hasPromoted({ instances }: WholeResource): boolean {
+  return instances.some(({ role }) => roleOf(role) === 'promoted' || role === 'Promoting');
+}
+
+/**
+ * Those that should run and run nowhere, as far as crm_mon shows it. A fence device counts only if it has failed, because
+ * it is usually banned from the node that it fences, and still works while it is stopped.
+ */
+export function stoppedOf(resources: readonly WholeResource[], { failures }: CrmView): WholeResource[] {
+  const failed = new Set(failures.map(({ resource }) => resource));
+  return resources.filter(
+    ({ id, runsNowhere, isDisabled, isFenceDevice }) =>
+      runsNowhere && !isDisabled && (!isFenceDevice || failed.has(id)),
+  );
+}

@@ -1,0 +1,65 @@
+import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
+import { stoppedOf, wholeResources } from '../../../src/diagnose/resources/resource-list.ts';
+import { Lab } from '../../lab/lab.ts';
+import type { LabNode } from '../../lab/lab-node.ts';
+import { configuration } from '../../support/cib-configuration.ts';
+import { inTurn, type Bench } from '../bench.ts';
+import { ratio } from '../figures.ts';
+import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';
+
+const cpu = 'cpu';
+const many = 2000;
+const cibFile = '/root/many.xml';
+
+/** Pacemaker's own simulation starts the resources in a file, which the real crm_mon then reads in the place of the cluster. */
+async function writeRunningResources(node: LabNode): Promise<void> {
+  const each = Array.from(
+    { length: many },
+    (_, place) => `<primitive id="r${place}" class="ocf" provider="pacemaker" type="Dummy"/>`,
+  );
+  const live = await node.execChecked(['cibadmin', '--query']);
+  await node.write(
+    cibFile,
+    live.replace(/<configuration>.*<\/configuration>/s, configuration({ resources: each.join('') })),
+  );
+  await node.execChecked(['crm_simulate', '--quiet', '--simulate', '--xml-file', cibFile, '--save-output', cibFile], {
+    timeout: 300_000,
+  });
+}
+
+/** With that of all its tools. */
+async function cpuOfCheck(node: LabNode): Promise<number> {
+  const script = `TIMEFORMAT='%3U %3S'; { time CIB_file=${cibFile} muster status --check >/dev/null; } 2>&1 || true`;
+  const [user = NaN, system = NaN] = (await node.execChecked(['bash', '-c', script])).trim().split(' ').map(Number);
+  return 1000 * (user + system);
+}
+
+export const resources: Bench = {
+  name: 'resources',
+  title: `the search for stopped resources among ${many} that run, beside the whole status --check`,
+  async run(scale) {
+    await using lab = await Lab.create();
+    const node = lab.node('n1');
+    await addStorage(node, 0);
+    await installMuster(node, false, site);
+    await node.boot();
+    await node.waitForBoot();
+    await (await runOn(node, 'muster', 'up')).took();
+    await writeRunningResources(node);
+
+    const answer = await node.exec(['env', `CIB_file=${cibFile}`, ...crmMonCommand]);
+    const view = readCrmMon({ ...answer, spawnError: undefined });
+    if ('reason' in view || view.resources.length !== many) throw new Error('crm_mon does not show the resources');
+    const began = process.cpuUsage();
+    if (stoppedOf(wholeResources(view), view).length > 0) throw new Error('some resources are stopped');
+    // A check runs this code once, so only its first and slowest time counts.
+    const { user, system } = process.cpuUsage(began);
+
+    const turns = await inTurn(scale.runs(10), {
+      check: async () => ({ [cpu]: await cpuOfCheck(node) }),
+      search: () => Promise.resolve({ [cpu]: (user + system) / 1000 }),
+    });
+    const value = ratio(turns.of('search', cpu), turns.of('check', cpu));
+    return { series: turns.all(), checks: [{ what: 'CPU time of the search', value, unit: 'times', atMost: 0.2 }] };
+  },
+};
