@@ -1,8 +1,9 @@
 /** Why a node is alone by mistake although no peer is to blame: its file, its quorum device, or a cluster that gave it up. */
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
 import type { CrmView } from '../cluster/crm-mon.ts';
+import { readLog } from '../cluster/logs.ts';
 import { renewQuorumDevice } from '../cluster/remedies.ts';
-import { pacemakerRemote } from '../cluster/units.ts';
+import { pacemakerRemote, qdevice } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isLoopback } from '../lib/ip-address.ts';
 import type { Obstacle } from '../messages/findings.ts';
@@ -10,7 +11,7 @@ import type { Ports } from '../ports.ts';
 import { deviceConnection, type QuorumAfter } from '../services/corosync.ts';
 import { isRemoteConnected } from '../services/pacemaker-remote.ts';
 
-const timeout: Milliseconds = 2000;
+const timeout: Milliseconds = 3000;
 
 /** A cluster of one node may use 127.0.0.1 on purpose. Then it has a name of its own, and has never known another node. */
 export async function onSampleFile(
@@ -34,21 +35,22 @@ export async function onSampleFile(
   return { code: 'ring-loopback', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
-/** corosync-qdevice cannot tell why its server hangs up, but a server that is off would not accept muster's connection. */
+/** corosync-qdevice logs one of these each time that a connection breaks, often without the reason. For a server that is off, it logs others. */
+const hangsUp = /Disconnecting from server|certificate verification failure/;
+
 export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   if (!quorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
-  const hasFailed = async () => {
-    const connection = deviceConnection(await ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
-    return connection?.state.startsWith('Connected') ? undefined : connection?.server;
-  };
-  const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec((await hasFailed()) ?? '') ?? [];
-  if (host === undefined || !(await ports.network.connect({ host, port: Number(port) }, timeout, signal)).open)
-    return undefined;
+  const [answer, { lines }] = await Promise.all([
+    ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }),
+    readLog(ports, { unit: qdevice, id: '' }, signal, { timeout, lines: 2 }),
+  ]);
+  const connection = deviceConnection(answer);
+  if (!connection || connection.state.startsWith('Connected')) return undefined;
+  // One such line may come from a restart of the server.
+  if (lines.filter(line => hangsUp.test(line)).length < 2) return undefined;
 
-  // The server may be back only since a moment, and corosync-qdevice pauses for up to two seconds between its tries.
-  await ports.clock.sleep(timeout + 500, signal);
-  if ((await hasFailed()) === undefined) return undefined;
-  const message = `the quorum server ${host} accepts the connection of corosync-qdevice and then drops it, most often because of new certificates`;
+  const host = connection.server.replace(/:\d+$/, '');
+  const message = `the quorum server ${host} accepts the connection of corosync-qdevice, which then breaks, most often because of new certificates`;
   const remedy = `see the reason on ${host}: journalctl -u corosync-qnetd | tail; if its certificates are new, ${renewQuorumDevice}`;
   return {
     code: 'qdevice-dropped',

@@ -60,7 +60,9 @@ export async function missingPeers(
     if (!votes) return [];
     const isComplete = votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes;
     const view = isCalm && isComplete ? last : await askView();
-    const ofNode = isComplete ? await onSampleFile(votes, view, ports) : await droppedByDevice(ports, signal);
+    const ofNode = await (isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal)).catch(
+      () => undefined,
+    );
     const ofPeers = isCalm && isComplete ? undefined : await searchPeers({ votes, view }, ports, signal);
 
     const found = [ofNode, ofPeers].filter(one => one !== undefined);

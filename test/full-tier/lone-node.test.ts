@@ -166,7 +166,7 @@ describe.each(suites)('a node of %s', suite => {
     await n2.cut();
 
     const file =
-      'version: 1\nservices: [corosync, { unit: corosync-qdevice, required: false, readyTimeout: 5s }, pacemaker]\n';
+      'version: 1\nservices: [corosync, { unit: corosync-qdevice, required: false, readyTimeout: 15s }, pacemaker]\n';
     expect((await upByHand(n1, file)).report.reason).toMatch(/^the quorum device refuses this node/);
     const [obstacle] = (await awaitObstacles(n1, 'qdevice-dropped', 'peer-silent')).obstacles;
     expect(await sh(server, 'journalctl -u corosync-qnetd | tail')).toMatch(/certificate/i);

@@ -129,18 +129,6 @@ export const clusterCases: Case[] = [
     files: threeNodes,
     found: ['dc-deadtime warning: without a limit … 20s (dc-deadtime)'],
   },
-  {
-    when: 'this node follows its peers before they would fence it',
-    file: 'stack: { followPeers: true }\nprerequisites: { san: { path: /run/san, required: false, timeout: 5min } }',
-    files: threeNodes,
-    found: [],
-  },
-  {
-    when: 'this node cannot follow its peers, because a prerequisite is required',
-    file: `stack: { followPeers: true }\n${waits}`,
-    files: threeNodes,
-    found: ['dc-deadtime warning: without a limit'],
-  },
   { when: 'nothing is waited for but corosync.conf itself', files: threeNodes, found: [] },
   {
     when: 'the turn of this node may come so late that quorate peers would fence it',

@@ -49,6 +49,18 @@ const arbitrator = (changes: FakeUnit = {}) => ({
 });
 
 export const corosyncCases: Case[] = [
+  {
+    when: 'this node follows its peers before they would fence it',
+    file: 'stack: { followPeers: true }\nprerequisites: { san: { path: /run/san, required: false, timeout: 5min } }',
+    files: withCib(corosyncConf(3)),
+    found: [],
+  },
+  {
+    when: 'this node cannot follow its peers, because a prerequisite is required',
+    file: `stack: { followPeers: true }\n${waits}`,
+    files: withCib(corosyncConf(3)),
+    found: ['dc-deadtime warning: without a limit'],
+  },
   ...['totem {\nversion: 2\n', '}\n', 'quorum\n{\n}\n'].map(mistake => ({
     when: `corosync.conf begins with ${JSON.stringify(mistake)}, so its settings prove nothing`,
     file: waits,
