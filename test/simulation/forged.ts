@@ -29,6 +29,8 @@ export function forged(stage: Stage): Cast {
   host.files.remove('/run/udev/control');
   // Peers that are missing from the cluster are off, unless a prerequisite sees them.
   for (const address of peerAddresses) host.network.set(`${address}:2224`, 'silent');
+  // A peer that is up runs no cluster.
+  for (const address of peerAddresses) host.network.setUdp(`${address}:5405`, 'refused');
   answerForCluster(host, systemd, props.cluster);
 
   playCourses({ ...stage, config }, spec => propOf(spec, props));
