@@ -171,10 +171,10 @@ export interface Network {
   ): Promise<Connection>;
   /**
    * Sends an empty UDP datagram to an address, and says how that failed: `refused` if nobody listens, and `silent` if
-   * nothing comes back. Never throws but on abort.
+   * nothing comes back. With `every`, it sends more of them until the timeout. Never throws but on abort.
    */
   knock(
-    target: { readonly address: string; readonly port: number },
+    target: { readonly address: string; readonly port: number; readonly every?: Milliseconds },
     timeout: Milliseconds,
     signal: AbortSignal,
   ): Promise<NetworkFailure>;

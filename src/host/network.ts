@@ -19,14 +19,23 @@ export const hostNetwork: Network = {
     limited(timeout, signal, limit =>
       'path' in to ? tryOne({ path: to.path }, to.path, limit) : tryHost(to.host, to.port, limit),
     ),
-  async knock({ address, port }, timeout, signal) {
+  async knock({ address, port, every }, timeout, signal) {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
       const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
+      const send = () => socket.send('', error => error && finish(failureOf(error)));
+      let timer: NodeJS.Timeout | undefined;
       // The kernel reports a closed port only to a connected socket.
-      socket.once('connect', () => socket.send('', error => error && finish(failureOf(error))));
       socket.connect(port, address);
-      return Object.assign(socket, { destroy: () => socket.close() });
+      socket.once('connect', () => {
+        send();
+        if (every !== undefined) timer = setInterval(send, every);
+      });
+      const destroy = () => {
+        clearInterval(timer);
+        socket.close();
+      };
+      return Object.assign(socket, { destroy });
     };
     return exchange(open, timeout, signal);
   },

@@ -46,7 +46,7 @@ async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): P
 
 /**
  * For a node whose own corosync runs. That one's packets use up the one refusal a second that Linux sends, so this asks
- * many times within a second.
+ * many times within two seconds.
  */
 export async function isRingPortClosed(
   node: ClusterNode,
@@ -56,11 +56,7 @@ export async function isRingPortClosed(
 ): Promise<boolean> {
   const [{ host, port } = { host: '', port: 0 }] = ringEndsOf(node, conf);
   const addresses = await addressesOf(host, timeout, ports, signal);
-  for (let knocks = 0; knocks < 12; knocks++) {
-    const answers = await Promise.all(
-      addresses.map(address => ports.network.knock({ address, port }, timeout / 10, signal)),
-    );
-    if (!answers.some(({ why }) => why === 'silent')) return answers.some(({ why }) => why === 'refused');
-  }
-  return false;
+  const knock = (address: string) => ports.network.knock({ address, port, every: 40 }, 2.2 * timeout, signal);
+  const answers = await Promise.all(addresses.map(knock));
+  return answers.some(({ why }) => why === 'refused');
 }

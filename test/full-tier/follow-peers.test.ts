@@ -1,7 +1,7 @@
 /** Three nodes boot together and wait for their storage, which then comes on two of them. */
 import { describe, expect, it } from 'vitest';
 import { knownCib } from '../lab/cluster-files.ts';
-import { contractSuites, type Suite } from '../lab/debian-tree.ts';
+import { suites, type Suite } from '../lab/debian-tree.ts';
 import { Lab, placeCib } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
@@ -45,7 +45,7 @@ async function fencings({ nodes }: Lab): Promise<number> {
   return counts.reduce((sum, count) => sum + count);
 }
 
-describe.each(contractSuites)('the third node of %s', suite => {
+describe.each(suites)('the third node of %s', suite => {
   it('joins in time with followPeers', async () => {
     await using lab = await withoutStorageOnN3(suite, true);
     for (const node of lab.nodes) expect(await awaitBootRun(node)).toBe('active');

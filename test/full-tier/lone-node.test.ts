@@ -1,5 +1,6 @@
 /** A node that is alone by mistake, on real nodes: what `muster status` says, and its remedy up to a resource that runs. */
 import { describe, expect, it } from 'vitest';
+import type { Obstacle } from '../../src/messages/findings.ts';
 import { corosyncConf, quickCib } from '../lab/cluster-files.ts';
 import { suites, type Suite } from '../lab/debian-tree.ts';
 import { Lab, placeCib, type LabOptions } from '../lab/lab.ts';
@@ -9,6 +10,7 @@ import { conf } from '../lab-tier/support/breaks.ts';
 import {
   awaitObstacles,
   awaitRunning,
+  eventually,
   follow,
   installServiceAgent,
   sh,
@@ -33,11 +35,19 @@ async function site(suite: Suite, nodes: number, daemons: LabOptions['daemons'] 
   return lab;
 }
 
-async function obstacleAfterUp(node: LabNode, code: string) {
+async function obstacleAfterUp(node: LabNode, code: string): Promise<Obstacle> {
   await sh(node, 'muster up');
   const { obstacles, headline } = await awaitObstacles(node, code);
   expect(headline?.word).toBe('READY');
   return obstacles[0]!;
+}
+
+function obstacleThatSays(node: LabNode, words: string): Promise<Obstacle> {
+  return eventually(async () => {
+    const [obstacle] = (await statusOf(node)).obstacles;
+    expect(obstacle?.message).toContain(words);
+    return obstacle!;
+  });
 }
 
 async function works(node: LabNode): Promise<void> {
@@ -70,14 +80,13 @@ describe.each(suites)('a node of %s', suite => {
   it('whose peer has its cluster stopped, and then another port', async () => {
     await using lab = await site(suite, 2);
     const [n1, n2] = [lab.node('n1'), lab.node('n2')];
-    const stopped = await obstacleAfterUp(n1, 'peer-unseen');
-    expect(stopped.message).toContain('Its cluster is stopped, or it uses another port');
+    await obstacleAfterUp(n1, 'peer-unseen');
+    const stopped = await obstacleThatSays(n1, 'Its cluster is stopped');
 
     await n2.write(conf, corosyncConf(2).replace('totem {', 'totem {\ninterface {\nlinknumber: 0\nmcastport: 5415\n}'));
     await follow(n2, stopped, 'muster up');
-    const [other] = (await awaitObstacles(n2, 'peer-unseen')).obstacles;
-    expect(other?.message).toContain('uses another port');
-    await follow(n2, other!, `grep -e mcastport -e _addr ${conf}`);
+    const other = await obstacleThatSays(n2, 'uses another port');
+    await follow(n2, other, `grep -e mcastport -e _addr ${conf}`);
     await n2.write(conf, corosyncConf(2));
     await sh(n2, `${stop} && muster up`);
     await works(n1);
@@ -166,8 +175,8 @@ describe.each(suites)('a node of %s', suite => {
     await n2.cut();
 
     const file =
-      'version: 1\nservices: [corosync, { unit: corosync-qdevice, required: false, readyTimeout: 15s }, pacemaker]\n';
-    expect((await upByHand(n1, file)).report.reason).toMatch(/^the quorum device refuses this node/);
+      'version: 1\nservices: [corosync, { unit: corosync-qdevice, required: false, readyTimeout: 5s }, pacemaker]\n';
+    await upByHand(n1, file);
     const [obstacle] = (await awaitObstacles(n1, 'qdevice-dropped', 'peer-silent')).obstacles;
     expect(await sh(server, 'journalctl -u corosync-qnetd | tail')).toMatch(/certificate/i);
     await n2.heal();

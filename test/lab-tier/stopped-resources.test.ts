@@ -6,9 +6,9 @@ import type { LabNode } from '../lab/lab-node.ts';
 import { quiet, stops, type Quiet } from './support/resource-cases.ts';
 import {
   awaitIdle,
-  awaitObstacles,
   awaitRunning,
   configure,
+  eventually,
   follow,
   reset,
   sh,
@@ -18,7 +18,8 @@ import {
 
 const played = <Case extends Quiet>(cases: readonly Case[]) => cases.filter(({ isMain }) => isFull || isMain);
 
-describe.each(contractSuites)('two nodes of %s', suite => {
+// One release for each of Pacemaker 2.0, 2.1 and 3.
+describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('two nodes of %s', suite => {
   let lab: Lab;
   let n1: LabNode;
 
@@ -41,12 +42,11 @@ describe.each(contractSuites)('two nodes of %s', suite => {
     const { code, level, blames = ['app'], says, repair = '', instead } = stop;
     await arrange(stop);
 
-    const { obstacles, health } = await awaitObstacles(n1, code);
-    const [{ resources, message, remedy, command = '' }] = obstacles as [(typeof obstacles)[number]];
-    expect({ health, resources, message }).toEqual({
-      health: level,
-      resources: blames,
-      message: expect.stringMatching(says) as string,
+    const { remedy, command = '' } = await eventually(async () => {
+      const { obstacles, health } = await statusOf(n1);
+      const message = expect.stringMatching(says) as string;
+      expect({ health, obstacles }).toMatchObject({ health: level, obstacles: [{ code, resources: blames, message }] });
+      return obstacles[0]!;
     });
 
     for (const node of lab.nodes) await sh(node, 'rm -f /run/lab/*.*');
@@ -54,29 +54,34 @@ describe.each(contractSuites)('two nodes of %s', suite => {
     else await follow(n1, { remedy }, command);
     await sh(n1, repair);
     await awaitRunning(n1, 'app');
-    expect((await awaitObstacles(n1)).health).toBe('OK');
+    await eventually(async () => expect((await statusOf(n1)).health).toBe('OK'));
   });
 
   it.for(played(quiet))('no alarm for $title', async one => {
     await arrange(one);
-    const { obstacles, health, headline } = await statusOf(n1);
+    const { obstacles, health, headline } = await eventually(async () => {
+      const status = await statusOf(n1);
+      expect(status.daemons.map(({ ready }) => ready)).toEqual([true, true]);
+      return status;
+    });
     expect({ obstacles, health }, JSON.stringify(headline)).toEqual({ obstacles: [], health: 'OK' });
   });
 
   it('names a failed start in the check, the metrics and the report of a run, whose outcome stays', async () => {
     await arrange({ ...stops.find(({ code }) => code === 'resource-failed')! });
-    await awaitObstacles(n1, 'resource-failed');
 
-    const check = await n1.muster(['status', '--check']);
-    expect(check.exitCode).toBe(1);
-    expect(check.stdout).toMatch(
-      /but app runs nowhere; .*the data folder is missing; to do: pcs resource cleanup app$/,
-    );
-    expect((await n1.muster(['status', '--format', 'prometheus'])).stdout).toContain(
-      'muster_node_resource_stopped{resource="app",code="resource-failed",command="pcs resource cleanup app"} 1',
-    );
-    const up = await n1.muster(['up']);
-    expect(up.exitCode).toBe(0);
-    expect(up.stdout).toMatch(/^READY .*, but app runs nowhere/);
+    await eventually(async () => {
+      const check = await n1.muster(['status', '--check']);
+      expect(check.exitCode).toBe(1);
+      expect(check.stdout).toMatch(
+        /but app runs nowhere; .*the data folder is missing; to do: pcs resource cleanup app$/,
+      );
+      expect((await n1.muster(['status', '--format', 'prometheus'])).stdout).toContain(
+        'muster_node_resource_stopped{resource="app",code="resource-failed",command="pcs resource cleanup app"} 1',
+      );
+      const up = await n1.muster(['up']);
+      expect(up.exitCode).toBe(0);
+      expect(up.stdout).toMatch(/^READY .*, but app runs nowhere/);
+    });
   });
 });

@@ -1,5 +1,5 @@
 /** A running cluster whose whole configuration a test replaces, and an agent that fails when a file in /run tells it to. */
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { Obstacle } from '../../../src/messages/findings.ts';
 import type { StatusDocument } from '../../../src/status/for-programs.ts';
 import type { Suite } from '../../lab/debian-tree.ts';
@@ -68,6 +68,11 @@ export async function reset(lab: Lab): Promise<void> {
 
 export async function statusOf(node: LabNode): Promise<StatusDocument> {
   return JSON.parse((await node.muster(['status', '--format', 'json'])).stdout) as StatusDocument;
+}
+
+/** On a busy machine a tool may answer too late, and muster then knows less. */
+export function eventually<Result>(check: () => Promise<Result>): Promise<Result> {
+  return vi.waitFor(check, { timeout: 150_000, interval: 700 });
 }
 
 /** Waits until `muster status` has exactly these obstacles. */
