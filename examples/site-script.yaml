@@ -21,4 +21,4 @@ services:
 
 # Sleep for up to 4 s, so that nodes do not start together (stagger). Stop the cluster and start it again, 3 attempts in
 # all: muster does so only if no resource runs here. Run `pcs node unstandby` (standby). With two nodes, omit requireQuorum.
-stack: { stagger: 4s, requireQuorum: true, attempts: 3, standby: leave }
+stack: { stagger: 4s, requireQuorum: true, attempts: 3, standby: clear }

@@ -2,7 +2,7 @@
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { commonFields, pollingFields } from '../src/config/fields.ts';
-import { fileSchema, type JsonSchema } from './json-schema.ts';
+import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
 import { kinds } from '../src/kinds/spec.ts';
 
 export const pages = ['docs/file.md', 'docs/prerequisites.md'] as const;
@@ -74,7 +74,7 @@ function fieldsOf(schema: JsonSchema | undefined): Fields {
 
 /** The values that are allowed, or an example. */
 function valuesOf(field: JsonSchema): string {
-  if (field['type'] === 'boolean') return '';
+  if (isFlag(field)) return '';
   const example = field['const'] ?? (field['examples'] as unknown[] | undefined)?.[0];
   return ((field['enum'] ?? [example]) as unknown[])
     .filter(value => value !== undefined)

@@ -3,9 +3,11 @@
  * takes (but a drop-in without `version`); what only muster can know, such as names in `after`, it lets pass. Pure.
  */
 import * as z from 'zod/mini';
+import { flagPattern, wordPattern } from '../src/config/habits.ts';
 import type { Kind } from '../src/kinds/condition.ts';
+import { unitPattern } from '../src/kinds/fields.ts';
 import { kinds as allKinds } from '../src/kinds/spec.ts';
-import { writeDuration } from '../src/lib/duration.ts';
+import { durationPattern, writeDuration } from '../src/lib/duration.ts';
 import { noteOf } from '../src/lib/schema.ts';
 import {
   commonFields,
@@ -17,6 +19,7 @@ import {
   topFields,
 } from '../src/config/fields.ts';
 import { scenarioFields } from '../src/rehearsal/scenario-file.ts';
+import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */
 export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts' | 'onlyReady'>;
@@ -31,6 +34,13 @@ interface ObjectSchema extends JsonSchema {
 /** Draft 7, since editors know it best. */
 const draft = 'draft-07';
 const draftAddress = 'http://json-schema.org/draft-07/schema#';
+
+const unitWithSuffix = {
+  type: 'string',
+  pattern: `^(?=.*\\.(${unitTypes.join('|')})$)${unitPattern.slice(1)}`,
+  patternErrorMessage:
+    'must be a unit with its suffix, such as iscsid.service, or a mapping such as { mount: /srv/data }',
+};
 
 export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {
   const all = Object.values(kinds);
@@ -47,14 +57,21 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
       ...top.properties,
       prerequisites: {
         ...prerequisites,
-        type: ['object', 'null'],
+        type: ['object', 'array', 'string', 'null'],
+        pattern: unitWithSuffix.pattern,
+        items: { type: 'string', pattern: unitPattern },
         propertyNames: { pattern: prerequisiteName.source },
         maxProperties: mostPrerequisites,
-        additionalProperties: reference('prerequisite'),
+        additionalProperties: {
+          if: { type: ['string', 'array'] },
+          then: { ...unitWithSuffix, type: ['string', 'array'], items: unitWithSuffix, minItems: 1 },
+          else: reference('prerequisite'),
+        },
       },
       services: {
         ...services,
-        type: 'array',
+        type: ['array', 'string'],
+        pattern: jsonSchema(serviceName)['pattern'],
         minItems: 1,
         uniqueItems: true,
         items: { anyOf: [jsonSchema(serviceName), reference('service')] },
@@ -187,5 +204,23 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
     },
   });
   delete made['$schema'];
+  addHabits(made);
   return made;
+}
+
+/** The other spellings of a field that src/config/habits.ts takes. */
+function addHabits(schema: JsonSchema): void {
+  for (const field of Object.values((schema['properties'] ?? {}) as Properties)) {
+    addHabits(field);
+    const { type, pattern, items } = field as { type?: string; pattern?: string; items?: JsonSchema };
+    if (type === 'boolean') Object.assign(field, { type: ['boolean', 'string'], pattern: flagPattern });
+    if (pattern === durationPattern.source) Object.assign(field, { type: ['string', 'number'], minimum: 0 });
+    if (type === 'array' && items?.['type'] === 'string')
+      Object.assign(field, { type: ['array', 'string'], pattern: items['pattern'] ?? wordPattern });
+  }
+}
+
+/** It takes `true` and `false`, and the other words for them. */
+export function isFlag(field: JsonSchema): boolean {
+  return field['pattern'] === flagPattern;
 }

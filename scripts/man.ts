@@ -10,7 +10,7 @@ import {
 } from '../src/cli/verbs.ts';
 import { kinds } from '../src/kinds/spec.ts';
 import { durationPattern } from '../src/lib/duration.ts';
-import { fileSchema, type JsonSchema } from './json-schema.ts';
+import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
 
 // Makes muster(8) from the definitions of the verbs.
 
@@ -130,7 +130,7 @@ function optionLines(options: readonly OptionDefinition[]): string[] {
 const fileDescription = [
   '`/etc/muster/muster.yaml` lists what must be there before `muster`(8) starts the cluster on this node, and how muster starts it. muster then reads the files `/etc/muster/muster.d/*.yaml` in the order of their names. A prerequisite, service or field in a later file replaces the one of the same name. `--config` reads another file instead, without `muster.d`.',
   'If the file is invalid, `muster up` shows every problem with its place and starts nothing. A boot then uses the last valid file. As root, muster refuses a file that other users can write.',
-  'A duration is a number with a unit: `500ms`, `30s`, `2min`, `1h`. `muster schema` prints the JSON Schema of the file, for your editor.',
+  'Write a duration as for systemd: `500ms`, `30s`, `5m`, `1min 30s`. `muster schema` prints the JSON Schema of the file, for your editor.',
 ];
 
 export function filePage(version: string, date: string): string {
@@ -215,7 +215,7 @@ function fieldLines([name, field]: readonly [string, JsonSchema]): string[] {
 
 /** The allowed values, or an example. */
 function wordsOf(field: JsonSchema): string {
-  if (field['type'] === 'boolean') return 'true|false';
+  if (isFlag(field)) return 'true|false';
   if (field['pattern'] === durationPattern.source) return 'DURATION';
   if (field['type'] === 'integer' || (field['type'] === 'number' && !('const' in field))) return 'NUMBER';
   const words = (field['enum'] ?? [field['const'] ?? (field['examples'] as unknown[] | undefined)?.[0]]) as unknown[];

@@ -90,8 +90,8 @@ export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean>
 
 /** An explanation with the commands of both, for readers on any node. */
 export function inBothTools(text: string): string {
-  return text.replaceAll(new RegExp(`(\`?)(${commands})\\1`, 'g'), (found, quote: string, command: string) => {
-    const other = `${quote}${inCrmsh[command] ?? ''}${quote}`;
-    return quote === '' ? `${found} (or ${other})` : `${found} or ${other}`;
-  });
+  const known = new RegExp(`\`(${commands})([^\`]*)\`|(${commands})`, 'g');
+  return text.replaceAll(known, (found, quoted: string | undefined, rest: string, bare: string) =>
+    quoted === undefined ? `${found} (or ${inCrmsh[bare] ?? ''})` : `${found} or \`${inCrmsh[quoted] ?? ''}${rest}\``,
+  );
 }

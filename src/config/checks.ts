@@ -5,6 +5,7 @@ import { writeDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
 import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
+import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
 import { defaults, type TopFields } from './fields.ts';
@@ -45,9 +46,15 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
   for (const { name, source, at } of mentions.filter(({ name }) => !known.has(name))) {
     source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => ({
       allowed: known.size <= mostListed ? [...known] : undefined,
-      hint: didYouMean(nearest(name, [...known])),
+      hint: didYouMean(nearest(name, [...known])) ?? adviceForName(name),
     }));
   }
+}
+
+/** In a unit file, `After=` names units. */
+function adviceForName(name: string): string | undefined {
+  if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
+  return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`NAME: ${name}\``;
 }
 
 function checkCycles({ prerequisites }: Merged): void {
@@ -111,7 +118,7 @@ function checkRole({ services, units, top }: Merged): void {
   if (top.stack?.stopLoneCorosync !== undefined) refuseKey('stopLoneCorosync', 'corosync');
   if (top.publish === true) refuseKey('publish', 'a pacemaker of its own');
   if (top.stack?.followPeers !== undefined) refuseKey('followPeers', 'corosync');
-  if (top.stack?.standby === 'leave') refuseKey('standby', 'a pacemaker of its own');
+  if ((top.stack?.standby ?? 'keep') !== 'keep') refuseKey('standby', 'a pacemaker of its own');
 }
 
 /** Without these services this node has no cluster, not even a degraded one. */

@@ -82,8 +82,8 @@ export interface Stack {
   readonly followPeers: boolean;
   /** How long all must have been ready before the run ends well. */
   readonly settle: Milliseconds;
-  /** `leave`: a stack that this run started and that works is taken out of standby. */
-  readonly standby: 'keep' | 'leave';
+  /** `clear`: a stack that this run started and that works is taken out of standby. `leave` is an older word for that. */
+  readonly standby: 'keep' | 'clear' | 'leave';
 }
 
 /** Whether a node that went down without an orderly stop joins again by itself. */

@@ -85,8 +85,8 @@ const stack = z.strictObject({
     defaults.stack.followPeers,
   ),
   settle: timeOrZero('the run succeeds only if all services stay ready for this long', defaults.stack.settle),
-  standby: field(z.enum(['keep', 'leave']))(
-    '`leave`: after muster has started pacemaker, take this node out of standby; `keep`: do not change standby',
+  standby: field(z.enum(['keep', 'clear', 'leave']))(
+    '`clear`: after muster has started pacemaker, take this node out of standby; `leave` means the same; `keep`: do not change standby',
     defaults.stack.standby,
   ),
 });
@@ -155,7 +155,7 @@ export type TopFields = z.infer<typeof topFields>;
 /** Of every kind of prerequisite. */
 export const commonFields = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
-  timeout: time('how long to wait until it is first met; after that, or without `timeout`, only `deadline` applies'),
+  timeout: time('how long to wait until it is met for the first time; `deadline` applies in any case'),
   required: flag('`false`: if it does not come, start the cluster without it; the run then ends `degraded`', true),
   after: names('names of prerequisites that must be met before muster checks this one', []),
   stable: timeOrZero('how long it must stay met without interruption', 0),

@@ -14,6 +14,9 @@ import { decodeText, largestFile, Source, startOfFile, type SourceText } from '.
 export const defaultFile = '/etc/muster/muster.yaml';
 export const dropInFolder = '/etc/muster/muster.d';
 
+/** Hidden files and other suffixes are leftovers, such as those of editors. */
+export const isDropIn = (name: string): boolean => /^[^.].*\.ya?ml$/s.test(name);
+
 export interface LoadOptions {
   /** An absolute path: this file alone. Undefined: the default file with its drop-ins. */
   readonly file?: string | undefined;
@@ -39,9 +42,7 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
   const paths = [file ?? defaultFile];
   try {
     const names = file === undefined ? await files.list(dropInFolder) : [];
-    // Hidden files and other suffixes are leftovers, such as those of editors.
-    for (const name of names?.toSorted() ?? [])
-      if (/^[^.].*\.ya?ml$/s.test(name)) paths.push(`${dropInFolder}/${name}`);
+    for (const name of names?.filter(isDropIn).toSorted() ?? []) paths.push(`${dropInFolder}/${name}`);
   } catch (error) {
     refuse(dropInFolder, ['unreadable-file', `the folder cannot be read: ${messageOf(error)}`]);
   }
@@ -77,10 +78,8 @@ export async function surroundings(files: LoadOptions['files']): Promise<Surroun
 async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promise<string | Problem> {
   try {
     const type = await files.type(path);
-    if (type === undefined) {
-      const init = '`muster init` writes one from the configuration of this node; to use another file: `--config FILE`';
-      return ['unreadable-file', 'there is no such file', { hint: path === defaultFile ? init : 'check the path' }];
-    }
+    if (type === undefined)
+      return ['unreadable-file', 'there is no such file', { hint: await adviceForMissing(path, files) }];
     if (type === 'block' || type === 'character') return ['unreadable-file', `this is a ${type} device, not a file`];
     // Reading a FIFO could block.
     if (type !== 'file') return ['unreadable-file', `this is a ${type}, not a file`];
@@ -91,6 +90,13 @@ async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promis
   } catch (error) {
     return ['unreadable-file', `the file cannot be read: ${messageOf(error)}`];
   }
+}
+
+async function adviceForMissing(path: string, files: Pick<Files, 'type'>): Promise<string> {
+  if (path !== defaultFile) return 'check the path';
+  const other = defaultFile.replace(/yaml$/, 'yml');
+  if (await files.type(other)) return `${other} is there, but has the wrong name: \`mv ${other} ${defaultFile}\``;
+  return '`muster init` writes one from the configuration of this node; to use another file: `--config FILE`';
 }
 
 // Checks whether root may trust a file. Anyone who can change it, or a folder above it, could run commands as root.

@@ -6,6 +6,7 @@ import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
 import * as fields from './fields.ts';
+import { asList, withUnitKinds } from './habits.ts';
 import type { Source, Span } from './source-text.ts';
 import {
   adviceForKind,
@@ -49,11 +50,17 @@ const commonKeys = allowedKeys(fields.commonFields);
 const pollingKeys = allowedKeys(fields.pollingFields);
 const sharedKeys = [...commonKeys, ...pollingKeys];
 
-export function readPrerequisites(node: Node | undefined, source: Source, kinds: KindTable): DeclaredPrerequisite[] {
+export function readPrerequisites(written: Node | undefined, source: Source, kinds: KindTable): DeclaredPrerequisite[] {
+  const node = written && withUnitKinds(written);
   // The key alone, with all its entries commented out, means no prerequisites.
   if (node && !isMap(node) && !isNothing(node)) {
     const hint = 'such as `data: { mount: /srv/data }` under it';
-    source.report(node, 'wrong-type', `\`prerequisites\` must be a mapping of names, not ${nameOf(node)}`, { hint });
+    source.report(
+      node,
+      'wrong-type',
+      `\`prerequisites\` must be a list of units or a mapping of names, not ${isSeq(node) ? 'a list of other things' : nameOf(node)}`,
+      { hint },
+    );
   }
   const entries = entriesOf(node);
   const extra = entries[fields.mostPrerequisites];
@@ -139,7 +146,12 @@ function unitStarts(node: Node, source: Source, negated = false, found: UnitStar
 }
 
 /** Leaves out the entries in which no unit can be made out. */
-export function readServices({ key, value }: Entry, source: Source, kinds: KindTable): DeclaredService[] | null {
+export function readServices(
+  { key, value: written }: Entry,
+  source: Source,
+  kinds: KindTable,
+): DeclaredService[] | null {
+  const value = asList(written);
   if (!isSeq(value) || value.items.length === 0) {
     const message = `\`services\` must be a list of units, not ${isSeq(value) ? 'an empty one' : nameOf(value)}`;
     return source.report(placeOf(value, key), 'wrong-type', message, {
@@ -202,10 +214,11 @@ function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpe
   if (!isMap(entry.value)) return reportNoMap(entry, source, 'such as `ready: { tcp: "127.0.0.1:2224" }`');
   const scope = { source, kinds, common: [], depth: 0, isReady: true };
   const kind = chooseKind(entry.value, entry.key, scope);
+  const spec = kind && readSpec(kind, entry.value, scope);
   const message = '`start` is only for prerequisites, because `ready` only checks';
   for (const { at } of unitStarts(entry.value, source))
     source.report(at, 'bad-value', message, { hint: 'remove `start`' });
-  return kind && readSpec(kind, entry.value, scope);
+  return spec;
 }
 
 /** Where a mapping with a kind stands: it is a prerequisite, `ready` of a service, or a part of a combination. */

@@ -4,9 +4,10 @@ import type * as z from 'zod/mini';
 import { kinds } from '../kinds/spec.ts';
 import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
-import { completeUnitName } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import type { Advice, DiagnosticCode } from './diagnostic.ts';
 import { defaults, serviceFields, topFields } from './fields.ts';
+import { respell } from './habits.ts';
 import type { Source } from './source-text.ts';
 import { entriesOf, entryOf, follow, nameOf, placeOf, textOf, type Entry, type Node } from './yaml.ts';
 
@@ -22,6 +23,7 @@ interface Options {
 
 export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source, options: Options = {}): T | null {
   const { only = () => true, advise } = options;
+  respell(map, schema);
   const entries = entriesOf(map).filter(({ key }) => only(key.source));
   // Both conversions treat `__proto__` as a key like any other.
   const result = schema.safeParse(Object.fromEntries(entries.map(({ key, value }) => [key.source, value.toJSON()])));
@@ -90,14 +92,11 @@ function problemOf(issue: Issue, node: Node): [DiagnosticCode, message: string, 
   return ['wrong-type', `must be ${typeNames[issue.expected] ?? issue.expected}, not ${found}`, { hint }];
 }
 
-/** How to write the word as what is wanted. YAML 1.1, which most tools still speak, had more words for true and false. */
+/** How to write the word as what is wanted. */
 function rewriting(expected: string, text: string): string | undefined {
   const word = printable(text.slice(0, 40));
   if (expected === 'string') return `put quotes around it: \`"${word}"\``;
-  if (expected === 'array') return `write \`[${word}]\``;
-  const truth = /^(?:(true|yes|on|y)|(false|no|off|n))$/i.exec(text);
-  if (expected !== 'boolean' || !truth) return undefined;
-  return `write \`${truth[1] === undefined ? 'false' : 'true'}\`${/^(true|false)$/i.test(text) ? ', without quotes' : ''}`;
+  return expected === 'array' ? `write \`[${word.split(/[ ,]+/).join(', ')}]\`` : undefined;
 }
 
 function outOfRange(issue: Issue): string | undefined {
@@ -152,6 +151,8 @@ export function adviceForPrerequisite({ key: { source: key }, value }: Entry, na
   if (isSeq(value)) return `write one prerequisite for each, or one for all: \`${name}: { all: […] }\``;
   const [, kind = '', rest = ''] = /^([\w-]+)[:= ]\s*(\S.*)$/.exec(text) ?? [];
   if (Object.hasOwn(kinds, kind)) return `write \`${name}: { ${kind}: ${rest} }\``;
+  if (isUnitName(completeUnitName(text)) && completeUnitName(text) !== text)
+    return `to wait for a unit, write its suffix: \`${name}: ${completeUnitName(text)}\`; anything else needs its kind, such as \`${name}: { link: eth0 }\``;
   return `such as \`${name}: { mount: ${text.startsWith('/') ? text : '/srv/data'} }\``;
 }
 

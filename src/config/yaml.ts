@@ -100,7 +100,7 @@ function checkSyntax({ errors, warnings, directives }: Document.Parsed, source: 
     if (isIndented && error.code === 'BLOCK_AS_IMPLICIT_KEY') {
       const hint = 'start keys of the same level in the same column';
       report(at, 'the next line is indented further, so it is read as part of this value', hint);
-    } else source.report(at, ...problemOf(error));
+    } else source.report(at, ...problemOf(error, text));
   }
   return found.length === 0 && templates.length === 0 && !isOtherVersion;
 }
@@ -110,7 +110,11 @@ function spanOf({ pos: [start, end] }: YAMLError, text: string): Span {
   return span(start + indent, end);
 }
 
-function problemOf({ code, message }: YAMLError): Problem {
+function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Problem {
+  if (/\[[\da-f.]*:[\da-f:.]+(%[\w.-]+)?\]:?$/i.test(text.slice(Math.max(0, start - 80), start))) {
+    const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
+    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint }];
+  }
   if (message.startsWith('Missing ,')) {
     const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
     return ['yaml-syntax', 'a `,` is missing before this', { hint }];

@@ -289,20 +289,20 @@ export function describeFall(unit: UnitDetails): Failure {
 }
 
 /**
- * Obeys `standby: leave` if this run has started pacemaker, and returns true if the node has left standby. This comes
+ * Obeys `standby: clear` if this run has started pacemaker, and returns true if the node has left standby. This comes
  * before the proof of later services, because they may need resources, and a node in standby gets none. A failure is
  * only a finding, because the node works and standby harms nobody. Takes a limited time, and rejects only on abort.
  */
 async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
   const { config, ports, probes, emit, done } = context;
-  const left = config.stack.standby === 'leave' && done.started.has(pacemaker) && (await probes.leaveStandby(signal));
+  const left = config.stack.standby !== 'keep' && done.started.has(pacemaker) && (await probes.leaveStandby(signal));
   if (!left) return false;
   if (left.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
     warn(context, 'standby-kept', message, await inOwnTool('do it by hand: pcs node unstandby', ports.files));
     return false;
   }
-  const message = `this node (${left.node}) was in standby, and muster took it out because of standby: leave in the prerequisites file`;
+  const message = `this node (${left.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
   const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${left.node}`;
   const remedy = await inOwnTool(`nothing to do; ${toKeep}`, ports.files);
   emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });

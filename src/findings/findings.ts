@@ -12,6 +12,7 @@ import * as cluster from './cluster.ts';
 import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkGuesses } from './guesses.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
+import { checkMisplacedFiles } from './misplaced-files.ts';
 import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { checkResourcesMayStart } from './resources.ts';
 import { fullDisk } from './space.ts';
@@ -46,6 +47,7 @@ const checks: readonly (readonly [Check, string])[] = [
   [checkIscsiLogin, 'the iSCSI login'],
   [ifConfParses(cluster.checkSbdQuorum), 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
+  [checkMisplacedFiles, 'files that muster does not read'],
   [checkSavedText, 'how the files of other programs were saved'],
   [cluster.checkGuard, 'the rejoin guard'],
   [checkSleeps, 'sleeps before the daemons'],
@@ -81,14 +83,16 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
   return run([...checks, ...byHand], node);
 }
 
-/** Only findings that explain why one of these prerequisites cannot be met at boot, even if it is met now. */
+/** Only findings that explain why one of these prerequisites cannot be met at boot, or why some are missing. */
 export async function prerequisiteFindings(
   config: Config,
   names: readonly string[],
   ports: NodeFactsPorts,
   signal?: AbortSignal,
 ): Promise<Finding[]> {
-  const ofPrerequisites = checks.filter(([check]) => check === units.checkDeadlock || check === checkCircular);
+  const ofPrerequisites = checks.filter(([check]) =>
+    [units.checkDeadlock, checkCircular, checkMisplacedFiles].some(one => one === check),
+  );
   const found = await run([...ofPrerequisites, starsAsErrors], look(config, ports, { signal }));
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }

@@ -19,7 +19,12 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
   const needs: [isNeeded: boolean, program: string, purpose: string, hint: keyof typeof installHints][] = [
     [services.includes(pacemaker), 'crm_mon', 'tell whether this node has joined the cluster', 'crmTools'],
     [config.publish, 'attrd_updater', 'publish its result in the cluster (publish: true)', 'crmTools'],
-    [config.stack.standby === 'leave', 'crm_attribute', 'take this node out of standby (standby: leave)', 'crmTools'],
+    [
+      config.stack.standby !== 'keep',
+      'crm_attribute',
+      `take this node out of standby (standby: ${config.stack.standby})`,
+      'crmTools',
+    ],
     [services.includes(corosync), 'corosync-quorumtool', 'tell whether corosync has found its peers', 'corosync'],
     [uses('corosync-config'), 'corosync', 'check corosync.conf', 'corosync'],
     [uses('link', 'address', 'route', 'peers'), 'ip', 'check link, address, route and peers prerequisites', 'ip'],

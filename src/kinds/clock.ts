@@ -9,9 +9,15 @@ import { byLastBoot, returns, unitFolder } from '../reboot/outlook.ts';
 import { startsAtBoot, unitOutlook } from '../reboot/units.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
-import { optional, withRules } from './fields.ts';
+import { mapped, optional, withRules } from './fields.ts';
 
-const synchronised = z.literal('synchronised', 'must be `synchronised`; to ask chrony itself, add `daemon: chrony`');
+const synchronised = mapped(
+  z.enum(
+    ['synchronised', 'synchronized'],
+    'must be `synchronised` or `synchronized`; to ask chrony itself, add `daemon: chrony`',
+  ),
+  () => 'synchronised' as const,
+);
 const chrony = z.literal('chrony', 'must be `chrony`: the others are asked through the kernel');
 
 const fields = z.strictObject({

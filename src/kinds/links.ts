@@ -81,18 +81,35 @@ function judgeLink(name: string, links: readonly Link[]): Observation {
 // `address: IP`: an address of this machine can be used.
 
 /** Gives the canonical form. An IPv6 address may name its interface: `fe80::1%eth1`. */
-const readAddress = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
+const readBare = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
+
+/** `ip address` prints an address with the length of its prefix, which makes no difference here. A network is no address. */
+function readAddress(text: string): string | undefined {
+  const [, bare = text, length] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
+  const address = readBare(bare);
+  if (address === undefined || length === undefined) return address;
+
+  const hostBits = (address.includes(':') ? 128 : 32) - Number(length);
+  if (hostBits < 0) return undefined;
+  // Both addresses of a /31 or /127 are those of hosts.
+  return hostBits > 1 && isNetwork(address, hostBits) ? undefined : address;
+}
+
+function isNetwork(address: string, hostBits: number): boolean {
+  if (address.includes(':')) return address.endsWith('::');
+  const number = address.split('.').reduce((sum, octet) => 256 * sum + Number(octet), 0);
+  return number % 2 ** hostBits === 0;
+}
 
 const localAddress = textField({
   error: 'must be an IP address, such as `10.77.0.11` or `fd00::11`',
   read: readAddress,
   explain(text, shown) {
-    const bare = text.split('/')[0] ?? '';
-    if (readAddress(bare) !== undefined)
-      return `\`${shown}\` has a prefix length: write the address alone, \`${bare}\``;
+    if (readBare(text.split('/')[0] ?? '') !== undefined)
+      return `\`${shown}\` is a network or has a wrong prefix length: write the address of this node (for a network there is \`route\`)`;
     return `\`${shown}\` is not an IP address: write one such as \`10.77.0.11\` or \`fd00::11\` (for names there is \`tcp\`)`;
   },
-  pattern: scopedAddressPattern,
+  pattern: scopedAddressPattern.replace(/\$$/, String.raw`(/\d{1,3})?$`),
   examples: ['10.77.0.11', 'fd00::11'],
 });
 

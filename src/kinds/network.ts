@@ -70,13 +70,13 @@ function hostAndPort({ host, port }: { host: string; port: number }): string {
 const connectTimeout = 5000;
 
 const tcpTarget = textField({
-  error: 'must be a host and a port, such as `nas.example.com:2049` or `[fd00::1]:3260`',
+  error: 'must be a host and a port, such as `nas.example.com:2049` or `"[fd00::1]:3260"`',
   read: readHostAndPort,
   explain(text, shown) {
     if (/^[a-z]+:\/\//i.test(text))
       return `\`${shown}\` is a URL: write the host and the port alone, such as \`nas.example.com:2049\``;
     if (canonicalAddress(text)?.includes(':'))
-      return `\`${shown}\`: write an IPv6 address in brackets and then the port, such as \`[fd00::1]:3260\``;
+      return `\`${shown}\`: write an IPv6 address in brackets and then the port, all in quotes, such as \`"[fd00::1]:3260"\``;
     if (/^[^:\s]+\s+\d+$/.test(text))
       return `\`${shown}\`: a colon stands between host and port: \`${shown.replace(/\s+/, ':')}\``;
     if (/^[^:\s]+:[a-z]/i.test(text))

@@ -258,10 +258,16 @@ function whyDown(details: UnitDetails, starters: string): Observation {
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
-  const hint = details.unitFileState.startsWith('enabled')
-    ? `it is enabled, so it was stopped or its target was not reached; to start it: systemctl start ${typed(name)}`
-    : `nothing starts it; to start it now: systemctl start ${typed(name)}; at each boot: systemctl enable ${typed(name)}`;
-  return unmet(`${name} is inactive`, hint);
+  return unmet(`${name} is inactive`, howToStart(details));
+}
+
+function howToStart({ name, unitFileState }: UnitDetails): string {
+  const start = `systemctl start ${typed(name)}`;
+  if (unitFileState.startsWith('enabled'))
+    return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
+  // A unit without an [Install] section cannot be enabled.
+  const enable = unitFileState === 'static' ? '' : `systemctl enable ${typed(name)}; or `;
+  return `nothing starts it; to start it now: ${start}; at each boot: ${enable}add \`start: true\` to its prerequisite`;
 }
 
 function idleByState(state: UnitState): Observation | undefined {

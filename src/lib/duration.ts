@@ -1,15 +1,33 @@
-/** A length of time in milliseconds. Written in the file as a number with a unit, never bare. */
+/** A length of time in milliseconds. */
 export type Milliseconds = number;
 
 const units: Readonly<Record<string, Milliseconds>> = { ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
 
-export const durationPattern = /^(\d{1,9}(?:\.\d{1,3})?) ?(ms|s|min|h)$/;
+/** The words of systemd.time(7) and some plurals. Months and years are left out, because `5M` may be meant as minutes. */
+const wordsByLength: readonly (readonly [Milliseconds, string])[] = [
+  [0.001, 'usec us µs'],
+  [1, 'milliseconds millisecond msecs msec ms'],
+  [1000, 'seconds second secs sec s'],
+  [60_000, 'minutes minute mins min m'],
+  [3_600_000, 'hours hour hrs hr h'],
+  [86_400_000, 'days day d'],
+  [604_800_000, 'weeks week w'],
+];
+const lengthOf = new Map(wordsByLength.flatMap(([length, words]) => words.split(' ').map(word => [word, length])));
 
-/** Reads `500ms`, `30s`, `2min`, `1h` and `1.5s`; undefined for anything else, a bare number included. */
+const amount = String.raw`\d{1,9}(?:\.\d{1,3})?`;
+const part = `(${amount}) ?(${[...lengthOf.keys()].join('|')})`;
+
+export const durationPattern = new RegExp(`^(?:${amount}|${part}(?: ?${part}){0,6})$`);
+
+/** Reads `500ms`, `1.5s`, `5m`, `2 minutes` and `1min 30s`. A bare number means seconds, as it does for systemd. */
 export function parseDuration(text: string): Milliseconds | undefined {
-  const match = durationPattern.exec(text);
-  const unit = units[match?.[2] ?? ''];
-  return match && unit ? Math.round(Number(match[1]) * unit) : undefined;
+  if (!durationPattern.test(text)) return undefined;
+  const parts = Array.from(
+    text.matchAll(/([\d.]+) ?([^\d ]*)/g),
+    ([, number, word = '']) => Number(number) * (lengthOf.get(word) ?? 1000),
+  );
+  return Math.round(parts.reduce((sum, one) => sum + one));
 }
 
 /** Prints as systemd does: `0`, `350ms`, `1.2s`, `45s`, `1min 30s`, `2h 5min`. */

@@ -27,14 +27,14 @@ export function noteOf(schema: z.core.$ZodType): SchemaNote | undefined {
   return notes.get(schema);
 }
 
-// A duration as a field of the file: text with a unit in, milliseconds out. Messages are complete sentences for the user.
+// A duration as a field of the file: text or a number of seconds in, milliseconds out. Messages are complete sentences for the user.
 
 /** No wait in the file is longer: a week, far beyond any use and far below what a timer can hold. */
 export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
 
 /** A duration of at least `least` (default: more than nothing). */
 export function duration(least: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
-  const text = z.string({ error: issue => notText(issue.input) });
+  const text = z.string({ error: 'must be a duration, such as `30s`' });
   const toMilliseconds = z.transform((value: string, context): Milliseconds => {
     const parsed = parseDuration(value);
     const problem = parsed === undefined ? unreadable(value) : outOfRange(value, parsed, least);
@@ -44,26 +44,13 @@ export function duration(least: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
   return z.pipe(noted(text, { pattern: durationPattern.source, examples: ['30s', '2min'] }), toMilliseconds);
 }
 
-function notText(input: unknown): string {
-  if (typeof input === 'number' && Number.isFinite(input)) return `\`${input}\` has no unit: write \`${input}s\``;
-  return `must be a duration, such as \`30s\``;
-}
-
-/** Other words for the units. */
-const otherUnits: readonly (readonly [RegExp, string])[] = [
-  [/^(msecs?|milli(s|secs?|seconds?))$/i, 'ms'],
-  [/^(secs?|seconds?)$/i, 's'],
-  [/^(m|mins|minutes?)$/i, 'min'],
-  [/^(hrs?|hours?)$/i, 'h'],
-];
-
 function unreadable(value: string): string {
   const shown = value.slice(0, 40);
-  if (/^\d{1,9}(\.\d{1,3})?$/.test(value)) return `\`${shown}\` has no unit: write \`${shown}s\``;
-  const [, amount = '', unit = ''] = /^(\d{1,9}(?:\.\d{1,3})?) ?([a-z]+)$/i.exec(value) ?? [];
-  const meant = otherUnits.find(([pattern]) => pattern.test(unit))?.[1];
-  if (meant !== undefined) return `\`${shown}\` has another unit: write \`${amount}${meant}\``;
-  return `\`${shown}\` is not a duration: write a number with a unit (ms, s, min or h), such as \`500ms\`, \`30s\` or \`2min\``;
+  const [, months] = /^([\d.]{1,13}) ?M$/.exec(value) ?? [];
+  if (months !== undefined) return `\`${shown}\` means months for systemd: for minutes, write \`${months}min\``;
+  if (parseDuration(value.toLowerCase()) !== undefined && !/\d ?M(?![A-Za-z])/.test(value))
+    return `\`${shown}\` has capital letters: write \`${shown.toLowerCase()}\``;
+  return `\`${shown}\` is not a duration: write a number with a unit (ms, s, min, h or d), such as \`500ms\`, \`30s\` or \`1min 30s\``;
 }
 
 function outOfRange(value: string, parsed: Milliseconds, least: Milliseconds): string | undefined {

@@ -185,11 +185,11 @@ export const findings = {
     'Declare what it waited for as a prerequisite, then remove the line. If it keeps a fenced virtual machine from returning too soon, set `rejoin: { pause: 60s }` first.',
   ),
   'standby-kept': warning(
-    'With `standby: leave`, muster could not take this node out of standby, for the reason in the message. It votes, but pacemaker places no resources on it.',
+    'With `standby: clear`, muster could not take this node out of standby, for the reason in the message. It votes, but pacemaker places no resources on it.',
     'Run `pcs node unstandby`.',
   ),
   'standby-left': note(
-    'This node was in standby, and `standby: leave` took it out after the start.',
+    'This node was in standby, and `standby: clear` took it out after the start.',
     'Nothing. To keep a node in standby when it starts, set `standby: keep` or remove the key.',
   ),
   'stop-order': warning(
@@ -316,7 +316,11 @@ export const findings = {
   ),
   'all-nodes-standby': warning(
     'Every node that is online is in standby, so no resource can start. A standby lasts through a reboot.',
-    'Run `pcs node unstandby --all`. With `stack: { standby: leave }`, muster ends the standby of a node at each start.',
+    'Run `pcs node unstandby --all`. With `stack: { standby: clear }`, muster ends the standby of a node at each start.',
+  ),
+  'file-ignored': warning(
+    'A file in /etc/muster looks like a prerequisites file or a drop-in, but muster does not read it. It reads only `muster.yaml`, and `*.yaml` and `*.yml` in `muster.d`.',
+    'Rename the file with the command in the finding. If it should not count, add `.disabled` to its name.',
   ),
   'maintenance-left-on': warning(
     'A resource is stopped or has failed, and pacemaker may not start it. The cluster, a node or the resource is in maintenance or unmanaged. After a reboot in maintenance, nothing starts.',

@@ -61,7 +61,7 @@ export const problems = {
   },
   'bad-value': {
     words: 'a value is not allowed here',
-    cause: 'It is out of range, has no unit, or is not one of the allowed words.',
+    cause: 'It is out of range, has a wrong unit, or is not one of the allowed words.',
     remedy: 'Use one of the values in the message.',
   },
   'unknown-key': {

@@ -7,7 +7,7 @@ const file = (prerequisites: string, rest = '') => `version: 1\nprerequisites:\n
 const invalid: readonly (readonly [title: string, text: string, problems: readonly (readonly [string, RegExp])[]])[] = [
   ['an unknown key', file('  data: { mount: /srv/data, requird: false }\n'), [['3:29', /unknown key `requird`/]]],
   ['an unknown key at the top', 'version: 1\ndeadlin: 5min\n', [['2:1', /unknown key `deadlin`/]]],
-  ['a bare duration', file('  data: { mount: /srv/data, timeout: 90 }\n'), [['3:38', /`90` has no unit: write `90s`/]]],
+  ['a duration in months', file('  data: { mount: /srv/data, timeout: 5M }\n'), [['3:38', /`5M` means months/]]],
   ['two kinds', file('  data: { mount: /srv/data, path: /srv/data }\n'), [['3:29', /a second kind beside `mount`/]]],
   ['an unknown kind', file('  data: { mont: /srv/data }\n'), [['3:11', /unknown kind `mont`/]]],
   ['a service twice', 'version: 1\nservices: [corosync, pacemaker, corosync]\n', [['2:33', /is listed twice/]]],
@@ -22,12 +22,12 @@ const invalid: readonly (readonly [title: string, text: string, problems: readon
   [
     'all of it at once',
     file(
-      '  data: { mount: /srv/data, requird: false }\n  san: { tcp: "10.9.0.1:3260", timeout: 90 }\n  nas: { nfs: nas }\n',
+      '  data: { mount: /srv/data, requird: false }\n  san: { tcp: "10.9.0.1:3260", timeout: 5M }\n  nas: { nfs: nas }\n',
       'services: [corosync, corosync]\n',
     ),
     [
       ['3:29', /unknown key `requird`/],
-      ['4:41', /`90` has no unit/],
+      ['4:41', /`5M` means months/],
       ['5:10', /unknown kind `nfs`/],
       ['6:22', /is listed twice/],
     ],

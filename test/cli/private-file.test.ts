@@ -72,7 +72,7 @@ async function everyWayWith(text: string, path: string): Promise<string> {
 /** Mistakes next to a secret that muster recognises. */
 const typos = [
   'a: { command: "mysqladmin -uroot -pZQXzqx ping" }',
-  'a: { command: [ipmitool, -P, ZQXzqx], every: 5m }',
+  'a: { command: [ipmitool, -P, ZQXzqx], every: 5M }',
   'a:\n    command:\n      - ipmitool\n      - -H\n      - bmc\n      - -P\n      - 7373737373',
   'a: { http: "admin:ZQXzqx@127.0.0.1:8099/" }',
   'a: { tcp: "admin:ZQXzqx@127.0.0.1:8099" }',

@@ -59,7 +59,7 @@ describe('muster rehearse', () => {
   test.each([
     [['--delay', 'dta=5s'], /no such prerequisite: dta \(did you mean data\?\)/],
     [['--delay', 'data'], /--delay needs a time with its unit, as in data=30s, not nothing/],
-    [['--delay', 'data=5'], /--delay needs a time with its unit/],
+    [['--delay', 'data=5M'], /--delay needs a time with its unit/],
     [['--fail', 'corosinc'], /no such service: corosinc \(did you mean corosync\?\)/],
     [['--fail', 'corosync:often'], /--fail needs a whole number/],
     [['--seed', 'x'], /--seed needs a whole number/],

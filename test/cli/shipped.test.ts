@@ -76,11 +76,13 @@ describe.each(forms)('the program as $form', ({ build, name }) => {
     });
 
     test('a bad file ends with 78, its problems and no stack trace', () => {
-      const path = program.write('bad.yaml', file('  san: { tcp: "10.9.0.1:3260", timeout: 90 }\n'));
+      const path = program.write('bad.yaml', file('  san: { tcp: "10.9.0.1:3260", timeout: 5M }\n'));
       for (const verb of ['up', 'check', 'plan']) {
         const { code, out, err } = program.run(verb, '--user', '-c', 'bad.yaml');
         expect([code, out]).toEqual([78, '']);
-        expect(err.split('\n')[0]).toBe(`${path}:4:41: bad-value: \`timeout\`: \`90\` has no unit: write \`90s\``);
+        expect(err.split('\n')[0]).toBe(
+          `${path}:4:41: bad-value: \`timeout\`: \`5M\` means months for systemd: for minutes, write \`5min\``,
+        );
         expect(err).not.toMatch(/^ +at /m);
       }
     });

@@ -41,7 +41,12 @@ describe('a kind brings its schema, and the file gets good messages without the 
     ],
     ['a scalar for a list', '{ ping: a, flags: fast }', '`flags`: must be a list, not text', 'write `[fast]`'],
     ['neither form of two', '{ ping: a, from: true }', '`from`: `true` is not allowed here', undefined],
-    ['a bare duration of its own', '{ ping: a, pause: 5 }', '`pause`: `5` has no unit: write `5s`', undefined],
+    [
+      'a wrong duration of its own',
+      '{ ping: a, pause: 5M }',
+      '`pause`: `5M` means months for systemd: for minutes, write `5min`',
+      undefined,
+    ],
     [
       'polling on an event kind',
       '{ bus: a, every: 5s }',

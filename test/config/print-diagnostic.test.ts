@@ -73,7 +73,7 @@ describe('secrets of the file', () => {
   it.each([
     ['prerequisites: { a: { tcp: "https://u:hunter2@h" } }'],
     ['prerequisites: { a: { command: "curl --password hunter2 h" } }'],
-    ['prerequisites: { a: { command: [curl, --password, hunter2], tryTimeout: 5 } }'],
+    ['prerequisites: { a: { command: [curl, --password, hunter2], tryTimeout: 5M } }'],
     ['prerequisites: { a: { command: [curl, "Authorization: Bearer hunter2", 1] } }'],
     ['prerequisites:\n  a:\n    command:\n      - curl\n      - --token\n      - 4711471147\n'],
   ])('are not in the messages about %j', text => {

@@ -17,10 +17,10 @@ describe('README.md', () => {
     expect(readme.split('\n').length).toBeLessThan(300);
   });
 
-  test('shows a file that is valid', () => {
+  test('shows files that are valid', () => {
     const files = blocks(readme).filter(({ language }) => language === 'yaml');
-    expect(files).toHaveLength(1);
-    expect(readConfig([{ file: 'README.md', text: files[0]?.text ?? '' }]).diagnostics).toBeUndefined();
+    expect(files).toHaveLength(2);
+    for (const { text } of files) expect(readConfig([{ file: 'README.md', text }]).diagnostics).toBeUndefined();
   });
 
   test('calls nothing missing that is there', () => {

@@ -18,11 +18,7 @@ describe('no text of the product', () => {
     ['contracts words', /\b(?:can't|won't|doesn't|isn't|don't|couldn't)\b/i],
     ['leaves the plural open', /\w\(s\)/],
     ['is unfinished', /\b(?:TODO|FIXME|XXX|TBD)\b/],
-    [
-      'shows a bare number as a time',
-      /…\s?(?:ms|sec|seconds|minutes|hours|s)\b/,
-      /has no unit: write|TimeoutStartSec=…s/,
-    ],
+    ['shows a bare number as a time', /…\s?(?:ms|sec|seconds|minutes|hours|s)\b/, /TimeoutStartSec=…s/],
     ['calls units other than systemd does', /\b(?:corosync|pacemaker|pcsd|sbd) (?:service|unit|daemon)\b/],
     ['has other words for what is fenced', /\b(?:STONITH(?:ed)?|shot|stonithed)\b/],
     ['is spelt in two ways', /(?<!--)\b(?:color|behavior|synchronize|initialize|canceled)\b/],

@@ -12,7 +12,7 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | boolean;
   readonly items?: Schema;
-  readonly if?: { readonly required: readonly [string] };
+  readonly if?: { readonly required?: readonly [string] };
   readonly then?: Schema;
   readonly else?: Schema;
   readonly definitions?: Readonly<Record<string, Schema>>;
@@ -30,8 +30,10 @@ function fieldsOf(root: Schema, path: string, schema: Schema | boolean | undefin
   const at = (step: string, below: Schema | boolean | undefined) => fieldsOf(root, `${path}${step}`, below);
   const { $ref, if: condition, then, else: other, allOf = [], anyOf = [], properties = {} } = schema;
   if ($ref === part) return [`${path}: a condition`];
+  // A prerequisite is a unit alone, or a mapping.
+  if (condition && !condition.required) return [...at('', then), ...at('', other)];
   // Case by case: each kind has its own fields. The last case is that there is none.
-  if (condition) return [...at(`{${condition.required[0]}}`, then), ...(other?.if ? at('', other) : [])];
+  if (condition?.required) return [...at(`{${condition.required[0]}}`, then), ...(other?.if ? at('', other) : [])];
   return [
     ...valuesOf(schema).map(value => `${path}: ${value}`),
     ...($ref === undefined ? [] : at('', referred(root, $ref))),

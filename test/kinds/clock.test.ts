@@ -29,10 +29,13 @@ describe('clock', () => {
   });
 
   it.each([
-    [{ clock: 'synced' }, 'must be `synchronised`; to ask chrony itself, add `daemon: chrony`'],
+    [{ clock: 'synced' }, 'must be `synchronised` or `synchronized`; to ask chrony itself, add `daemon: chrony`'],
     [{ clock: 'synchronised', daemon: 'ntpd' }, 'must be `chrony`: the others are asked through the kernel'],
     [{ clock: 'synchronised', maxOffset: '50ms' }, 'only chrony tells its offset: add `daemon: chrony`'],
-    [{ clock: 'synchronised', daemon: 'chrony', maxOffset: 50 }, '`50` has no unit: write `50s`'],
+    [
+      { clock: 'synchronised', daemon: 'chrony', maxOffset: '5M' },
+      '`5M` means months for systemd: for minutes, write `5min`',
+    ],
   ])('refuses %o', (mapping, message) => {
     const result = kinds.clock.schema.safeParse(mapping);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([message]);

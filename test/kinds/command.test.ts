@@ -53,7 +53,7 @@ describe('command', () => {
     [{ command: ['a'], exit: 256 }, 'must be an exit code from 0 to 255'],
     [{ command: ['a'], exit: 'zero' }, 'must be an exit code from 0 to 255, or a list of them'],
     [{ command: ['a'], contains: '(' }, 'must be a regular expression: '],
-    [{ command: ['a'], tryTimeout: 5 }, '`5` has no unit: write `5s`'],
+    [{ command: ['a'], tryTimeout: '5M' }, 'means months'],
   ])('refuses %j', (input, message) => {
     const result = kinds.command.schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);

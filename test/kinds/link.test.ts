@@ -137,11 +137,7 @@ describe('link and address', () => {
     ['link', { link: 'a/b' }, 'cannot be the name of a network interface'],
     ['link', { link: 'bond0.100@bond0' }, 'write `bond0.100`: what `ip link` shows after the `@`'],
     ['link', { link: ['eth1'] }, 'must be the name of a network interface, such as `eth1`'],
-    [
-      'address',
-      { address: '10.77.0.11/24' },
-      '`10.77.0.11/24` has a prefix length: write the address alone, `10.77.0.11`',
-    ],
+    ['address', { address: '10.77.0.0/24' }, '`10.77.0.0/24` is a network'],
     ['address', { address: '10.77.0' }, '`10.77.0` is not an IP address'],
     ['address', { address: '10.77.0.256' }, 'is not an IP address'],
     ['address', { address: '10.77.0.011' }, 'is not an IP address'],

@@ -29,7 +29,7 @@ describe('tcp', () => {
   it.each([
     [3260, 'must be a host and a port'],
     ['nas.example.com', '`nas.example.com` has no port: write it after a colon, such as `nas.example.com:3260`'],
-    ['fd00::1', 'write an IPv6 address in brackets and then the port, such as `[fd00::1]:3260`'],
+    ['fd00::1', 'write an IPv6 address in brackets and then the port, all in quotes, such as `"[fd00::1]:3260"`'],
     ['http://nas:80', 'is a URL: write the host and the port alone'],
     ['nas:0', 'is not a host and a port (1 to 65535)'],
     ['nas:65536', 'is not a host and a port (1 to 65535)'],

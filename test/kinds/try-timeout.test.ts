@@ -49,7 +49,9 @@ describe('tryTimeout', () => {
   });
 
   it.each(cases)('of $kind is a duration', ({ kind, main }) => {
-    const result = kinds[kind].schema.safeParse({ [kind]: main, tryTimeout: 5 });
-    expect(result.error?.issues.map(({ message }) => message)).toEqual(['`5` has no unit: write `5s`']);
+    const result = kinds[kind].schema.safeParse({ [kind]: main, tryTimeout: '5M' });
+    expect(result.error?.issues.map(({ message }) => message)).toEqual([
+      '`5M` means months for systemd: for minutes, write `5min`',
+    ]);
   });
 });

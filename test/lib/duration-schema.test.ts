@@ -8,23 +8,23 @@ describe('a duration in the file', () => {
     ['30 s', 30_000],
     ['1.5s', 1500],
     ['2min', 120_000],
+    ['30', 30_000],
+    ['1h 2m 3sec 4ms', 3_723_004],
+    ['1 week', longestDuration],
     ['168h', longestDuration],
   ])('%s', (text, expected) => {
     expect(duration().parse(text)).toBe(expected);
   });
 
   it.each<[unknown, RegExp]>([
-    [30, /^`30` has no unit: write `30s`$/],
-    [0.5, /^`0.5` has no unit: write `0.5s`$/],
-    ['30', /^`30` has no unit: write `30s`$/],
     [Number.NaN, /^must be a duration/],
     [true, /^must be a duration/],
     [null, /^must be a duration/],
     [['30s'], /^must be a duration/],
     ['', /is not a duration/],
-    ['30x', /is not a duration: write a number with a unit \(ms, s, min or h\)/],
-    ['30m', /has another unit: write `30min`/],
-    ['5 sec', /has another unit: write `5s`/],
+    ['30x', /is not a duration: write a number with a unit/],
+    ['30M', /means months/],
+    ['1min 30', /is not a duration/],
     ['-1s', /is not a duration/],
     ['1e3s', /is not a duration/],
     ['0s', /^`0s` is too short: it must be longer than nothing$/],

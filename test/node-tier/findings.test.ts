@@ -59,6 +59,15 @@ describe('a node of a cluster of three', () => {
 
   afterAll(() => lab.down());
 
+  it('is told of a drop-in that muster does not read, until that has the right name', async () => {
+    await node.write('/etc/muster/muster.d/late.conf', 'deadline: 10min\n');
+    const ignored = async () => (await plan()).findings.filter(({ code }) => code === 'file-ignored');
+    const [{ remedy = '' } = {}] = await ignored();
+    await node.execChecked(['sh', '-ec', remedy.replace(/^.*?: /, '')]);
+    expect(await ignored()).toEqual([]);
+    await node.execChecked(['rm', '/etc/muster/muster.d/late.yaml']);
+  });
+
   it('is told which prerequisites only the cluster can meet', async () => {
     const { findings } = await plan();
     const circular = findings.filter(({ code }) => code === 'circular');

@@ -45,7 +45,7 @@ test.each([
     /^s\.yaml:2:23: duplicate-service: `pcsd\.service` is already listed as `pcsd`/,
   ],
   ['seed: -99999999999999999999', /`seed`: must be a larger number/],
-  ['cluster: { quorate: no }', /`quorate`: must be `true` or `false`/],
+  ['cluster: { quorate: maybe }', /`quorate`: must be `true` or `false`/],
 ])('a mistake is told with its place: %s', (line, message) => {
   expect(problemsOf(`scenario: 1\n${line}\n`)).toMatch(message);
 });

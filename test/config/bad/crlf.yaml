@@ -1,3 +1,3 @@
 version: 1
 prerequisites:
-  data: { mount: /srv/data, timeout: 30 }
+  data: { mount: /srv/data, timeout: 5M }

@@ -52,7 +52,7 @@ export const active: readonly Explanation[] = rows('active', [
     is: { inactiveExitAt: 10, inactiveEnterAt: 20, stateChangeAt: 30, service: plainService({ type: 'oneshot' }) },
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}`,
+    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'starting',
@@ -142,7 +142,7 @@ export const active: readonly Explanation[] = rows('active', [
     timer: 'inactive',
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}`,
+    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'inactive though enabled',
@@ -227,7 +227,7 @@ export const finished: readonly Explanation[] = rows('finished', [
     is: {},
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}`,
+    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'ended with a failure',

@@ -1,0 +1,56 @@
+/** Files in /etc/muster that somebody has probably written for muster, but that it does not read. */
+import { dirname } from 'node:path';
+import { defaultFile, dropInFolder, isDropIn } from '../config/load-config.ts';
+import { printable } from '../lib/terminal-text.ts';
+import { mostNamed } from '../lib/words.ts';
+import type { Finding } from '../messages/findings.ts';
+import type { Files } from '../ports.ts';
+import { typed } from '../systemd/unit-name.ts';
+import type { NodeFacts } from './node-facts.ts';
+
+/** Editors, package managers and people who switch a file off leave these. */
+const leftover =
+  /^[.#]|~$|^readme|\.(bak|old|orig|save|swp|tmp|off|disabled|example|sample|md|txt|rpm\w+|(dpkg|ucf)-\w+)$|\.ya?ml[._-]/i;
+const likeTheFile = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
+const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
+
+interface Misplaced {
+  readonly path: string;
+  /** As a drop-in, it replaces no other file. */
+  readonly shouldBe: string;
+}
+
+export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
+  // `--config` reads one file and nothing beside it.
+  if (config.sources[0] !== defaultFile) return [];
+  return (await misplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
+    code: 'file-ignored',
+    severity: 'warning',
+    message: `muster does not read ${printable(path)}, so it waits for nothing that is in there`,
+    remedy: `make it a drop-in: mkdir -p ${dropInFolder} && mv -n ${typed(path)} ${typed(shouldBe)}`,
+  }));
+}
+
+async function misplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
+  const namesIn = async (folder: string) => ((await files.list(folder).catch(() => undefined)) ?? []).toSorted();
+  const top = dirname(defaultFile);
+  const [beside, dropIns] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
+  const otherFolders = beside.filter(name => likeTheFolder.test(name)).map(name => `${top}/${name}`);
+  const inOthers = await Promise.all(
+    otherFolders.map(async folder => (await namesIn(folder)).map(name => ({ folder, name }))),
+  );
+
+  const found = [
+    ...beside
+      .filter(name => likeTheFile.test(name) && `${top}/${name}` !== defaultFile)
+      .map(name => ({ folder: top, name })),
+    ...dropIns.filter(name => !isDropIn(name)).map(name => ({ folder: dropInFolder, name })),
+    ...inOthers.flat(),
+  ];
+  return found
+    .filter(({ name }) => !leftover.test(name))
+    .map(({ folder, name }) => ({
+      path: `${folder}/${name}`,
+      shouldBe: `${dropInFolder}/${name.replace(/\.(ya?ml|conf|cfg)$/i, '')}.yaml`,
+    }));
+}
