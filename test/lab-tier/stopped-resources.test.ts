@@ -38,7 +38,7 @@ describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('t
     if (!marks.some(mark => mark.endsWith('.slow'))) await awaitIdle(n1);
   }
 
-  it.for(played(stops))('$title', async stop => {
+  it.for(played(stops).filter(({ notOn }) => notOn !== suite))('$title', async stop => {
     const { code, level, blames = ['app'], says, repair = '', instead } = stop;
     await arrange(stop);
 
@@ -79,9 +79,11 @@ describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('t
       expect((await n1.muster(['status', '--format', 'prometheus'])).stdout).toContain(
         'muster_node_resource_stopped{resource="app",code="resource-failed",command="pcs resource cleanup app"} 1',
       );
-      const up = await n1.muster(['up']);
-      expect(up.exitCode).toBe(0);
-      expect(up.stdout).toMatch(/^READY .*, but app runs nowhere/);
+      // The boot unit asks from inside its sandbox.
+      await n1.systemctl('restart', 'muster');
+      const report = await n1.muster(['report']);
+      expect(report.exitCode).toBe(0);
+      expect(report.stdout).toMatch(/^READY .*, but app runs nowhere/);
     });
   });
 });

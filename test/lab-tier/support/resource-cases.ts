@@ -1,4 +1,5 @@
 /** The ways in which Pacemaker leaves a resource stopped. In each, `app` runs again after the remedy. */
+import type { Suite } from '../../lab/debian-tree.ts';
 import {
   avoids,
   bannedIf,
@@ -30,6 +31,8 @@ export interface Stop extends Quiet {
   /** The resources that muster blames. Default: app. */
   readonly blames?: readonly string[];
   readonly says: RegExp;
+  /** Its crm_mon does not show the reason. */
+  readonly notOn?: Suite;
   /** What an administrator does by the words of the remedy, on n1. Its command follows in any case. */
   readonly repair?: string;
   /** In the place of the command, if that has to be filled in or run elsewhere. */
@@ -98,6 +101,9 @@ export const stops: readonly Stop[] = [
   { title: 'too little capacity', code: 'resource-no-node', level: 'CRITICAL', says: /enough capacity/,
     properties: { 'placement-strategy': 'balanced' }, resources: service('app', {}, set('utilization', 'needs', { cpu: '2' })),
     repair: 'crm_attribute --utilization --node n1 --name cpu --update 2' },
+  { title: 'red health on all nodes', code: 'resource-no-node', level: 'CRITICAL', says: /health of n1 and n2 is red/, notOn: 'bullseye',
+    properties: { 'node-health-strategy': 'migrate-on-red' }, resources: app,
+    nodes: { n1: { '#health-disk': 'red' }, n2: { '#health-disk': 'red' } }, repair: "crm_attribute --node n1 --name '#health-disk' --update green" },
   { title: 'a clone that is not promoted', code: 'resource-not-promoted', level: 'WARNING', says: /^db is promoted on no node/,
     resources: database + app, constraints: withPromoted, repair: 'crm_attribute --node n1 --name master-db --update 5' },
   { title: 'a reason that pacemaker does not give', code: 'resource-stopped', level: 'CRITICAL', says: /gives no reason/,
