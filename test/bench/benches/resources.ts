@@ -2,7 +2,6 @@ import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
 import { stoppedOf, wholeResources } from '../../../src/diagnose/resources/resource-list.ts';
 import { Lab } from '../../lab/lab.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
-import { configuration } from '../../support/cib-configuration.ts';
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';
@@ -11,25 +10,27 @@ const cpu = 'cpu';
 const many = 2000;
 const cibFile = '/root/many.xml';
 
-/** Pacemaker's own simulation starts the resources in a file, which the real crm_mon then reads in the place of the cluster. */
+const agent = 'class="ocf" provider="pacemaker" type="Dummy"';
+
+function historyOf(id: string, call: number): string {
+  const key = `${call}:0:0:00000000-0000-0000-0000-000000000000`;
+  const result = `operation="start" interval="0" call-id="${call}" rc-code="0" op-status="0" transition-key="${key}" transition-magic="0:0;${key}"`;
+  return `<lrm_resource id="${id}" ${agent}><lrm_rsc_op id="${id}_last_0" ${result}/></lrm_resource>`;
+}
+
+/** The real crm_mon reads this file in the place of the cluster, because that would need many minutes to start so many. */
 async function writeRunningResources(node: LabNode): Promise<void> {
-  const each = Array.from(
-    { length: many },
-    (_, place) => `<primitive id="r${place}" class="ocf" provider="pacemaker" type="Dummy"/>`,
-  );
+  const ids = Array.from({ length: many }, (_, place) => `r${place}`);
+  const resources = ids.map(id => `<primitive id="${id}" ${agent}/>`).join('');
+  const histories = ids.map((id, place) => historyOf(id, place + 1)).join('');
   const live = await node.execChecked(['cibadmin', '--query']);
-  await node.write(
-    cibFile,
-    live.replace(/<configuration>.*<\/configuration>/s, configuration({ resources: each.join('') })),
-  );
-  await node.execChecked(['crm_simulate', '--quiet', '--simulate', '--xml-file', cibFile, '--save-output', cibFile], {
-    timeout: 300_000,
-  });
+  const configured = live.replace('<resources/>', `<resources>${resources}</resources>`);
+  await node.write(cibFile, configured.replace('<lrm_resources/>', `<lrm_resources>${histories}</lrm_resources>`));
 }
 
 /** With that of all its tools. */
 async function cpuOfCheck(node: LabNode): Promise<number> {
-  const script = `TIMEFORMAT='%3U %3S'; { time CIB_file=${cibFile} muster status --check >/dev/null; } 2>&1 || true`;
+  const script = `TIMEFORMAT='%3U %3S'; { time CIB_file=${cibFile} muster status --check >/dev/null; } 2>&1`;
   const [user = NaN, system = NaN] = (await node.execChecked(['bash', '-c', script])).trim().split(' ').map(Number);
   return 1000 * (user + system);
 }
