@@ -26,11 +26,15 @@ async function writeRunningResources(node: LabNode): Promise<void> {
   const live = await node.execChecked(['cibadmin', '--query']);
   const configured = live.replace('<resources/>', `<resources>${resources}</resources>`);
   await node.write(cibFile, configured.replace('<lrm_resources/>', `<lrm_resources>${histories}</lrm_resources>`));
+
+  // muster passes no variables on to its tools.
+  await node.execChecked(['mv', '/usr/sbin/crm_mon', '/root/crm_mon']);
+  await node.write('/usr/sbin/crm_mon', `#!/bin/sh\nCIB_file=${cibFile} exec /root/crm_mon "$@"\n`, 0o755);
 }
 
 /** With that of all its tools. */
 async function cpuOfCheck(node: LabNode): Promise<number> {
-  const script = `TIMEFORMAT='%3U %3S'; { time CIB_file=${cibFile} muster status --check >/dev/null; } 2>&1`;
+  const script = `TIMEFORMAT='%3U %3S'; { time muster status --check >/dev/null; } 2>&1`;
   const [user = NaN, system = NaN] = (await node.execChecked(['bash', '-c', script])).trim().split(' ').map(Number);
   return 1000 * (user + system);
 }
@@ -48,7 +52,7 @@ export const resources: Bench = {
     await (await runOn(node, 'muster', 'up')).took();
     await writeRunningResources(node);
 
-    const answer = await node.exec(['env', `CIB_file=${cibFile}`, ...crmMonCommand]);
+    const answer = await node.exec(crmMonCommand);
     const view = readCrmMon({ ...answer, spawnError: undefined });
     if ('reason' in view || view.resources.length !== many) throw new Error('crm_mon does not show the resources');
     const began = process.cpuUsage();
