@@ -31,11 +31,6 @@ prerequisites:
 services:
   pacemaker: { ready: 21s }
 `,
-  'timeline-failed': `scenario: 1
-prerequisites: { ring0: 3s, san: 11s, data: 19s, clock: never, dns: 2s }
-services:
-  corosync: { fails: always, takes: 2s }
-`,
 };
 
 const config = readConfig([{ file: 'muster.yaml', text: file }]).config;

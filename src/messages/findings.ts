@@ -304,7 +304,7 @@ export const findings = {
   ),
   'peer-silent': warning(
     'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
-    'Start the nodes, or repair the network. If a node is gone for good, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step. The next boot waits for that node again, unless you remove it. Run `pcs cluster node remove NODE --skip-offline --force` for that.',
+    'Start the nodes, or repair the network. If a node is gone for good, run `stonith_admin --fence NODE`. If no fence device works, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step. The next boot waits for that node again, unless you remove it. Run `pcs cluster node remove NODE --skip-offline --force` for that.',
   ),
   'peer-unclean': warning(
     'The cluster must fence a node that it has lost or that has failed. The fencing is still running or has failed. Until it succeeds, pacemaker starts no resources that may still run there.',

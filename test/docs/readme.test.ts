@@ -14,7 +14,7 @@ const verbs = program.commands.map(command => command.name());
 
 describe('README.md', () => {
   test('is short enough to be read', () => {
-    expect(readme.split('\n').length).toBeLessThan(300);
+    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(800);
   });
 
   test('shows files that are valid', () => {

@@ -1,5 +1,5 @@
 /** The node of the documentation: what the program prints there is what the pages show. */
-import { node, type CliNode } from '../../cli/support/node.ts';
+import { node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 
 const file = `version: 1
 prerequisites:
@@ -9,9 +9,10 @@ prerequisites:
 `;
 
 /** Its mount comes after 6 s, its SAN after `sanAfter` (ms), and Pacemaker takes 12 s to join. */
-export function sampleNode(sanAfter: number): CliNode {
+export function sampleNode(sanAfter: number, daemons: NodeOptions['daemons'] = {}): CliNode {
   const sample = node({
     file,
+    daemons,
     units: [
       { name: 'srv-data.mount', starts: [{ takes: 6000 }], initially: 'starting' },
       { name: 'resource-agents-deps.target', initially: 'active', after: ['srv-data.mount'] },
@@ -27,11 +28,15 @@ export function sampleNode(sanAfter: number): CliNode {
 
 /** What each verb prints on it. */
 export async function sampleOutputs(): Promise<Readonly<Record<'check' | 'status' | 'up', string>>> {
-  const sample = sampleNode(9000);
+  const enabled = { unitFileState: 'enabled' };
+  const sample = sampleNode(9000, { corosync: enabled, pacemaker: enabled, pcsd: enabled });
   const running = await sample.begin('up');
   await sample.world.host.clock.advance(7000);
   const check = await sample.run('check');
   const status = await sample.run('status');
-  const up = await running.end();
+  await running.end();
+
+  // The sample has no gate, so its report would warn of the enabled daemons.
+  const up = await sampleNode(9000).run('up');
   return { check: check.out, status: status.out, up: up.out };
 }
