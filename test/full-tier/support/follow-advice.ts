@@ -1,5 +1,6 @@
 /** Breaks a new node, runs muster and follows its advice as an administrator would. */
 import { expect } from 'vitest';
+import { story } from '../../lab-tier/support/story.ts';
 import { Lab, type LabOptions } from '../../lab/lab.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { poll } from '../../lab/poll.ts';
@@ -60,7 +61,9 @@ export async function followAdvice(code: string, trial: Trial): Promise<void> {
   for (const step of steps) {
     const [words, action] = typeof step === 'string' ? [step, step] : step;
     expect(advice).toContain(words);
-    await act(action);
+    await act(action).catch(async (error: unknown) => {
+      throw new Error(`${String(error)}\n${await story(node)}`, { cause: error });
+    });
   }
   // Whether a unit reaches its limit depends on the speed of the machine.
   const reset = /reset the start limit: ([^;]+)/.exec(advice)?.[1];

@@ -47,7 +47,9 @@ const newKey = `head -c 256 /dev/urandom | base64 >${key}`;
 const controld = '/usr/lib/pacemaker/pacemaker-controld';
 const signalDaemon = (name: string, signal: string): string =>
   `kill -${signal} $(pgrep -P $(systemctl show --value -p MainPID pacemaker) -f pacemaker-${name})`;
-const controllerExits = (status: number): Action => write(controld, `#!/bin/sh\nexit ${status}\n`);
+/** As a real controller, it first reaches the CIB, so the other daemons have started by then. */
+const controllerExits = (status: number): Action =>
+  write(controld, `#!/bin/sh\nuntil cibadmin --query >/dev/null 2>&1; do sleep 0.1; done\nexit ${status}\n`);
 const addAddress = 'ip address add 10.99.0.1/24 dev host0';
 const stopTaker: Step = ['stop it', 'systemctl stop taker'];
 

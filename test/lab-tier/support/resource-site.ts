@@ -61,8 +61,12 @@ export async function reset(lab: Lab): Promise<void> {
   const n1 = lab.node('n1');
   for (const node of lab.nodes) await sh(node, 'rm -f /run/lab/*.*; systemctl start pacemaker');
   await configure(n1, {});
-  await sh(n1, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done; crm_resource --cleanup');
-  for (const node of lab.nodes) await sh(node, 'while ls /run/lab | grep -q .; do sleep 0.3; done');
+  await sh(n1, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
+  await awaitIdle(n1);
+
+  // Pacemaker may forget a resource that is removed during its start, and so never stop it.
+  for (const node of lab.nodes) await sh(node, 'rm -f /run/lab/*');
+  await sh(n1, 'crm_resource --cleanup');
   await awaitIdle(n1);
 }
 
