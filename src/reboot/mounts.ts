@@ -137,6 +137,8 @@ async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: 
   const hasOtherSource =
     types.some(({ type }) => mountedByDaemons.test(type)) || (await isMountedByService(unit, node));
   const dependsOn = [fstabPath, unitFolder];
+  // After many mounts, systemd reads the kernel's table only once a second.
+  const isMounted = isUp(unit) || types.some(mount => mount.path === path);
   // What is not mounted now may have a daemon that is down, too.
-  return hasOtherSource || !isUp(unit) ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
+  return hasOtherSource || !isMounted ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
 }

@@ -62,6 +62,7 @@ it.each<[string, string, Setup]>([
   ['noauto, and a script may mount it', 'unknown', { ...noauto, ...mountScript }],
   ['an automount', 'mount-not-at-boot', withLine('/dev/sdb /data xfs x-systemd.automount')],
   ['by hand', 'mount-not-at-boot', withLine('')],
+  ['by hand, before systemd has noticed', 'mount-not-at-boot', { ...withLine(''), units: {} }],
   ['without a line, but there in the last boot', 'starts', { ...withLine(''), lastBoot: 'met' }],
   [
     'by a line that is gone',
