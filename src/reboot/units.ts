@@ -143,7 +143,7 @@ function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
 }
 
 /** A daemon may make its files a moment after systemd calls it active. */
-const afterStart: Milliseconds = 2000;
+export const afterStart: Milliseconds = 2000;
 
 /** A service of the boot that was starting at that time of the monotonic clock, and so may have made a thing. */
 export async function serviceStartingAt(time: Milliseconds, node: RunningNode): Promise<string | undefined> {

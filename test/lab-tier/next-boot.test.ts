@@ -1,12 +1,14 @@
 /** muster predicts the next boot of a changed node, the node reboots, and the test compares. */
 import { describe, expect, it } from 'vitest';
 import type { NextBoot } from '../../src/reboot/next-boot.ts';
+import { afterStart } from '../../src/reboot/units.ts';
 import { isFull } from '../lab/debian-tree.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { patience, poll } from '../lab/poll.ts';
 import { harmful, harmless, type Change } from './support/next-boot/changes.ts';
 import { file, reboot, setUpSite } from './support/next-boot/site.ts';
+import { monotonic } from './support/story.ts';
 
 interface Played {
   readonly nextBoot: NextBoot;
@@ -24,6 +26,10 @@ async function play({ script, isOfDaemons }: Change, deadline: string): Promise<
   await setUpSite(node);
   await node.boot();
   await node.waitForUnit('muster.service', 'active', patience);
+  await node.waitForBoot(patience);
+  // muster takes what appears just after the start of a service for the work of that service.
+  const bootedAt = monotonic();
+  await poll('the boot is past', patience, () => monotonic() > bootedAt + afterStart);
 
   await node.execChecked(['sh', '-ec', script]);
   const { nextBoot } = JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { nextBoot: NextBoot };

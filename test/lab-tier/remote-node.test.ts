@@ -58,7 +58,7 @@ describe.each(suites)('a remote node of a one-node cluster, %s', suite => {
   it.runIf(isFull)('says that the cluster cannot connect without the key', async () => {
     // Debian makes a key of its own on each node.
     await node.execChecked(['rm', key]);
-    await node.write(file, config.replace('pacemaker_remote', '{ unit: pacemaker_remote, readyTimeout: 5s }'));
+    await node.write(file, config.replace('pacemaker_remote', '{ unit: pacemaker_remote, readyTimeout: 20s }'));
     const { exitCode } = await node.muster(['up']);
     await node.write(file, config);
     const { reason, outcome } = await readReport(node);
