@@ -12,6 +12,8 @@ import { unitsOf, type RunContext } from './context.ts';
 
 /** Linux refuses one datagram a second, and drops the others in silence. */
 const pause: Milliseconds = 1500;
+/** Enough to see a prerequisite that is met already. A peer that runs takes as long to show, by its silence. */
+const oneLook: Milliseconds = 1000;
 
 export class PeerFollower {
   /** True once the optional prerequisites have had all the time that is safe. */
@@ -51,14 +53,14 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
   const cib = await readCib(files).catch(() => undefined);
   if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
 
-  // A peer may have started at any time since muster last knew that none ran.
-  let quietAt = began;
+  // A peer may have started at any time since muster last knew that none ran. Before that, it may be about to fence.
+  let startBy = began + oneLook;
   for (;;) {
     const askedAt = clock.now();
     const answers = await askPeers(conf, ports, signal);
-    if (answers.every(answer => answer === 'not-running')) quietAt = askedAt;
+    if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
     // One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the quorum.
-    const left = answers.includes('may-run') ? quietAt + safeDelay(cib) - clock.now() : Infinity;
+    const left = answers.includes('may-run') ? startBy - clock.now() : Infinity;
     await clock.sleep(Math.max(0, Math.min(pause, left)), signal);
     if (left <= pause) return true;
   }

@@ -48,6 +48,15 @@ describe('followPeers', () => {
       tells: ['prerequisite-late san 27.5s'],
     },
     {
+      ...site(),
+      title: 'does not wait behind a peer that ran first, whose dc-deadtime may be nearly over',
+      earlier: async world => {
+        await site().earlier?.(world);
+        startsOn(n2)(world);
+      },
+      comes: startsAt(1, 'degraded'),
+    },
+    {
       ...site(corosyncConf(3), { 'dc-deadtime': '8s' }),
       title: 'starts sooner with a short dc-deadtime',
       happens: peerStarts,
@@ -92,7 +101,7 @@ describe('followPeers', () => {
     {
       ...site(corosyncConf(3).replace('totem {', 'totem {\ninterface {\nknet_transport: sctp\n}')),
       title: 'takes peers that it cannot ask as running',
-      comes: startsAt(10, 'degraded'),
+      comes: startsAt(1, 'degraded'),
     },
     { ...site(), title: 'is off unless the file asks', stack: {}, happens: peerStarts, comes: withTheStorage },
     {

@@ -1,4 +1,4 @@
-/** Three nodes boot together and wait for their storage, which then comes on two of them. */
+/** Three nodes boot, and the storage comes on only two of them. */
 import { describe, expect, it } from 'vitest';
 import { knownCib } from '../lab/cluster-files.ts';
 import { suites, type Suite } from '../lab/debian-tree.ts';
@@ -12,22 +12,27 @@ const cib = knownCib(3)
   .replace('name="stonith-enabled" value="false"', 'name="stonith-enabled" value="true"')
   .replace('<resources/>', `<resources>${fenceDevice('n3')}</resources>`);
 
-/** The end of `clock` shows that the node has waited for longer than it would behind a running peer. */
-const file = (followPeers: boolean) => `version: 1
+/** `clock` never comes, so the way in which it ends shows how long the node was ready to wait. */
+const file = (followPeers: boolean, clockTimeout: string) => `version: 1
 stack: { followPeers: ${followPeers} }
 services: [corosync, pacemaker]
 prerequisites:
   san: { path: /run/san, timeout: 5min, required: false }
-  clock: { path: /run/never, timeout: 15s, required: false }
+  clock: { path: /run/never, timeout: ${clockTimeout}, required: false }
 `;
 
-async function withoutStorageOnN3(suite: Suite, followPeers: boolean): Promise<Lab> {
+async function threeNodes(suite: Suite, config: string): Promise<Lab> {
   const lab = await Lab.create({ nodes: 3, suite, quick: false, daemons: 'dummy-pcsd' });
   for (const node of lab.nodes) {
     await placeCib(node, cib);
     await installFenceAgent(node);
-    await deploy(node, { config: file(followPeers) });
+    await deploy(node, { config });
   }
+  return lab;
+}
+
+async function withoutStorageOnN3(suite: Suite, followPeers: boolean): Promise<Lab> {
+  const lab = await threeNodes(suite, file(followPeers, '15s'));
   await Promise.all(lab.nodes.map(node => node.boot()));
 
   for (const node of lab.nodes) await awaitJournal(node, 'clock: late');
@@ -54,6 +59,19 @@ describe.each(suites)('the third node of %s', suite => {
     expect(await n3.journal()).toMatch(/san: late.*had to follow its peers/);
     expect(await n3.execChecked(['crm_mon', '--one-shot'])).toContain('Online: [ n1 n2 n3 ]');
     expect(await fencings(lab)).toBe(0);
+  });
+
+  it('does not wait if it boots after its peers', async () => {
+    await using lab = await threeNodes(suite, file(true, '8s'));
+    const peers = [lab.node('n1'), lab.node('n2')];
+    await Promise.all(peers.map(node => node.boot()));
+    for (const node of peers) await node.write('/run/san', '');
+    for (const node of peers) await awaitJournal(node, ': ready at');
+
+    const n3 = lab.node('n3');
+    await n3.boot();
+    await awaitJournal(n3, 'clock: late');
+    expect(await n3.journal()).toMatch(/clock: late.*had to follow its peers/);
   });
 
   it('is fenced without it', async () => {
