@@ -202,10 +202,10 @@ function courseOf({ scenario }: Evidence, name: string): Course {
   return scenario.prerequisites.get(name) ?? metAtOnce;
 }
 
-/** Met at `until`, and without a break since `from`. */
+/** Met at `until`, and without a break since `from`. A change at that very instant may have come before it or after it. */
 function heldSince(course: Course, from: number, until: number): boolean {
-  const last = course.findLast(({ at }) => at <= until);
-  return last?.met === true && last.at <= Math.max(0, from);
+  const candidates = [course.findLast(({ at }) => at < until), ...course.filter(({ at }) => at === until)];
+  return candidates.some(last => last?.met === true && last.at <= Math.max(0, from));
 }
 
 interface Request {
