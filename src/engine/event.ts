@@ -33,6 +33,7 @@ export interface ClusterView {
 export interface PlannedPrerequisite {
   readonly name: string;
   readonly kind: string;
+  readonly description?: string;
   /** The kind and its main setting in one line. */
   readonly text: string;
   readonly required: boolean;

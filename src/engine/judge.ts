@@ -47,7 +47,7 @@ export interface Judgement {
 const firstLooksWithin: Milliseconds = 2000;
 
 export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
-const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
+export const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
 export const isUnmet = (verdict: Judgement['verdict']): verdict is Unmet => isGivenUp(verdict.is);
 
 /**
@@ -110,7 +110,7 @@ export function isSettled(one: Pick<Standing, 'required'> | undefined, point: St
   return point?.is === 'holds' || point?.is === 'skipped' || (!one?.required && isGivenUp(point?.is));
 }
 
-function standpointOf(standing: Standing, now: Milliseconds, deadlineAt: Milliseconds): Standpoint {
+export function standpointOf(standing: Standing, now: Milliseconds, deadlineAt: Milliseconds): Standpoint {
   if (standing.leftOut === true) return { is: 'skipped' };
   if (standing.status === 'broken') return { is: 'broken' };
   const { metSince = Infinity } = standing;

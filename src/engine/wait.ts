@@ -5,7 +5,7 @@
  * The gate is the last point before muster requests the cluster. gate.ts tells whether systemd's jobs keep it shut.
  */
 import { behindTheCluster, corosync } from '../cluster/units.ts';
-import type { Config, Service } from '../config/config.ts';
+import type { Config, Prerequisite, Service } from '../config/config.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
 import { describeSpec } from '../kinds/spec.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -85,6 +85,9 @@ export class Waits {
     const all = new Set(ofTheGate.map(({ name }) => name));
     // The failed start has cost time, so a retry does not wait for an optional prerequisite that was lost meanwhile.
     const awaited = isFirst ? all : new Set(ofTheGate.filter(({ required }) => required).map(({ name }) => name));
+    // In a chain, the last one stays open longest, so each search below ends at its first step.
+    const lastFirst = ofTheGate.filter(({ name }) => awaited.has(name)).toReversed();
+    const optional = lastFirst.filter(({ required }) => !required);
     // Only the first wait is staggered.
     let startAt = isFirst ? undefined : 0;
     let wokenAt = ports.clock.now();
@@ -99,10 +102,8 @@ export class Waits {
       if (hopeless) return hopeless;
 
       const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited, this.#peers);
-      this.#peers.watchIf(
-        ofTheGate.some(({ name, required }) => isFirst && !required && isOpen(standpoints.get(name)?.is)),
-      );
-      this.queue.cannotStartAnyway = this.#cannotStartAnyway(awaited, standpoints);
+      this.#peers.watchIf(optional.some(({ name }) => isOpen(standpoints.get(name)?.is)));
+      this.queue.cannotStartAnyway = this.#cannotStartAnyway(lastFirst, standpoints);
       if (isUnmet(verdict))
         return {
           ...this.#unmetEnding(verdict, standpoints),
@@ -147,14 +148,15 @@ export class Waits {
    * True if only muster's own test of corosync.conf is missing, which nobody has asked for. A ring address is often just
    * late, so it gets one deadline.
    */
-  #cannotStartAnyway(awaited: ReadonlySet<string>, standpoints: Standpoints): boolean {
-    const { prerequisites } = this.#context.config;
+  #cannotStartAnyway(awaited: readonly Prerequisite[], standpoints: Standpoints): boolean {
     // An optional prerequisite that the run has given up, or one that is skipped, keeps nothing waiting.
-    const [missing, ...others] = prerequisites.filter(({ name, required }) => {
+    const isMissing = ({ name, required }: Prerequisite) => {
       const is = standpoints.get(name)?.is;
-      return awaited.has(name) && (required ? is !== 'holds' && is !== 'skipped' : isOpen(is));
-    });
-    if (others.length > 0 || !missing?.implicit) return false;
+      return required ? is !== 'holds' && is !== 'skipped' : isOpen(is);
+    };
+    if (awaited.some(one => !one.implicit && isMissing(one))) return false;
+    const missing = awaited.find(isMissing);
+    if (!missing) return false;
     const { status, why } = this.watchlist.observationOf(missing.name);
     if (status !== 'unmet' && status !== 'broken') return false;
     return why !== 'no-ring-address' || isRestarted(this.#context);
@@ -344,9 +346,18 @@ function reload(context: RunContext, watchlist: Watchlist, config: Config): void
 
 export function describePlan(config: Config): Plan {
   const behind = behindTheGate(config);
-  const prerequisites = config.prerequisites.map(({ name, spec, required, timeout, after }) => {
+  const prerequisites = config.prerequisites.map(({ name, description, implicit, spec, required, timeout, after }) => {
     const requiredBy = behind.get(name) ?? [];
-    return { name, kind: spec.kind, text: describeSpec(spec), required, timeout, after, requiredBy };
+    return {
+      name,
+      kind: spec.kind,
+      text: describeSpec(spec),
+      required,
+      timeout,
+      after,
+      requiredBy,
+      ...(description && !implicit && { description }),
+    };
   });
   return { sources: config.sources, deadline: config.deadline, prerequisites };
 }

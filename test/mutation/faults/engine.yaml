@@ -539,7 +539,7 @@ src/engine/state.ts:
     code: "status: 'retrying',"
     becomes: "status: 'ended',"
 
-src/engine/watchlist.ts:
+src/engine/watch.ts:
   test: test/engine/watchlist.test.ts
   late-news-believed:
     test: test/engine/gate.test.ts
@@ -566,17 +566,19 @@ src/engine/watchlist.ts:
     becomes: this.#seen.at < freshFor
   change-wakes-nobody:
     means: what is met is noticed at the deadline
-    code: if (isNews) wakeup.poke();
-    becomes: ''
-  after-ignored:
-    means: a mount is tried before its server answers
-    code: '&& one.prerequisite.after.every(isPast)'
-    becomes: ''
+    code: this.#onNews(this); wakeup.poke();
+    becomes: this.#onNews(this);
   watched-before-started:
     test: test/engine/prompting.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
     code: else this.#start(
     becomes: else watch(), this.#start(
+src/engine/watchlist.ts:
+  test: test/engine/watchlist.test.ts
+  after-ignored:
+    means: a mount is tried before its server answers
+    code: '&& one.prerequisite.after.every(isPast)'
+    becomes: ''
   watched-for-ever:
     test: test/engine/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends

@@ -1,0 +1,212 @@
+/** Watches one prerequisite, keeps its latest observation for the judge, and reports changes as events. */
+import type { Prerequisite } from '../config/config.ts';
+import { withHint, type Condition, type Observation } from '../kinds/condition.ts';
+import { ignoreAbort, untilAborted } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { isBoot, isRestarted, type RunContext } from './context.ts';
+import type { Standing, Standpoint } from './judge.ts';
+import { repeatAction, startPrerequisite } from './prompting.ts';
+
+export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
+/** A met prerequisite may show a new offset or count at each check, and a wait may last for hours. */
+const detailsEvery: Milliseconds = 60_000;
+
+/** One prerequisite: what was seen of it, and what of that has been reported. */
+export class Watch {
+  readonly name: string;
+  readonly prerequisite: Prerequisite;
+  /** The latest observation, with the notes. */
+  observation = notYet;
+  watchedAt: Milliseconds | undefined;
+  /** The standpoint that was reported last. */
+  told: Standpoint['is'] = 'pending';
+  /** A hushed prerequisite is still watched, but not reported. */
+  hushed = false;
+  /** A dry run has skipped it, because only a start would meet it. */
+  needsStart = false;
+  readonly #context: RunContext;
+  readonly #onNews: (watch: Watch) => void;
+  readonly #condition: Condition;
+  readonly #end = new AbortController();
+  /** Why the start of its units failed. */
+  readonly #notes = new Set<string>();
+  #seen = { observation: notYet, at: -Infinity };
+  #reported = { observation: notYet, at: -Infinity };
+  #caughtUpAt = -Infinity;
+  #metSince: Milliseconds | undefined;
+  #firstMetAt: Milliseconds | undefined;
+  /** The last reason why it was not met. */
+  #lostBy = '';
+  /** An optional unit that has failed. muster starts it again, but nothing waits for that. */
+  #failure: Observation | undefined;
+
+  /** `onNews` is called whenever the judge might come to another standpoint, unless only time has passed. */
+  constructor(context: RunContext, prerequisite: Prerequisite, onNews: (watch: Watch) => void) {
+    this.#onNews = onNews;
+    this.name = prerequisite.name;
+    this.prerequisite = prerequisite;
+    this.#context = context;
+    const { spec, polling, required } = prerequisite;
+    // An optional combination is given up when it is broken, so its failed part has to count as that.
+    const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
+    this.#condition = context.probes.condition(spec, { ...polling, startsAgain });
+  }
+
+  get isLeftOut(): boolean {
+    return this.#context.done.leftOut.has(this.name);
+  }
+
+  get isOver(): boolean {
+    return this.#end.signal.aborted || this.isLeftOut;
+  }
+
+  standing(awaited: boolean, mustStart: boolean): Standing {
+    const { name, required, after, timeout, stable } = this.prerequisite;
+    const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
+    const { status } = this.observation;
+    const looked = this.#seen.at !== -Infinity;
+    const waiting = { awaited, leftOut: this.isLeftOut, isCutShort: mustStart && awaited && !required };
+    return { name, required, after, timeout, stable, status, looked, ...waiting, ...times };
+  }
+
+  /** Starts its units, if it has any, and watches it. `unproved` is an earlier prerequisite with `needsStart`. */
+  begin(unproved: string | undefined, isAwaited: () => boolean): void {
+    const { signal } = this.#end;
+    const watch = () => signal.aborted || this.#condition.watch((seen, at) => this.#observe(seen, at), signal);
+    this.watchedAt = this.#context.ports.clock.now();
+    this.#context.emit({ type: 'prerequisite-watched', name: this.name });
+    const { starts = [], actions = [] } = this.#condition;
+    if (starts.length + actions.length === 0 && unproved === undefined) watch();
+    // Watch only once systemd has the job, because an earlier failure of the unit is no reason to give up.
+    else this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
+  }
+
+  async #start(unproved: string | undefined, isAwaited: () => boolean, signal: AbortSignal): Promise<void> {
+    const note = (text: string) => {
+      this.#notes.add(text);
+      if (this.observation.status !== 'met' && !signal.aborted) this.#observe(this.#seen.observation, this.#seen.at);
+    };
+    const prompted = { note, isAwaited, signal };
+    const { dryRun } = this.#context;
+    const { starts = [], actions = [] } = this.#condition;
+    if (actions.length > 0 && !dryRun) {
+      const isMet = (await this.#condition.look(signal)).status === 'met';
+      for (const action of actions) repeatAction(this.#context, action, prompted, isMet).catch(ignoreAbort(signal));
+    }
+    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, prompted)));
+    const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
+    const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
+    const why = wouldStart ? 'would be started by muster, so it is not waited for' : follows;
+    if (why === undefined) return;
+    // A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway.
+    const { status, reason } = await this.#condition.look(signal);
+    if (signal.aborted || status === 'met' || status === 'broken') return;
+    this.needsStart = true;
+    this.leaveOut({ reason: `${why}: ${reason}` });
+    this.#context.wakeup.poke();
+  }
+
+  /** Further starts of an optional unit that has failed must not open the wait for it again. */
+  #unlessGivenUp(seen: Observation): Observation {
+    if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
+    if (seen.status === 'met') this.#failure = undefined;
+    else if (seen.status === 'broken' || seen.why === 'started-again') this.#failure = { ...seen, status: 'broken' };
+    return this.#failure ?? seen;
+  }
+
+  #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
+    const { ports, done, wakeup } = this.#context;
+    const seen = this.#unlessGivenUp(observed);
+    // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
+    const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && done.isUntouched;
+    const status = seen.status === 'broken' && mayBeMended ? 'unmet' : seen.status;
+    const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
+    this.#seen = { observation: { ...seen, status }, at };
+    if (status === 'met') {
+      this.#metSince ??= ports.clock.now();
+      this.#firstMetAt ??= this.#metSince;
+      this.observation = seen;
+    } else {
+      this.#metSince = undefined;
+      this.#lostBy = [seen.reason, ...this.#notes].join('; ');
+      this.observation = { ...seen, status, reason: this.#lostBy };
+    }
+    this.tellObservation();
+    // A new reason alone does not matter to the judge, and many polled prerequisites bring one all the time.
+    if (!isNews) return;
+    this.#onNews(this);
+    wakeup.poke();
+  }
+
+  tellObservation(): void {
+    const { status, reason, hint } = this.observation;
+    const { observation: last, at } = this.#reported;
+    const now = this.#context.ports.clock.now();
+    if (this.hushed || (status === last.status && reason === last.reason && hint === last.hint)) return;
+    if (status === 'met' && last.status === 'met' && now - at < detailsEvery) return;
+    this.#reported = { observation: this.observation, at: now };
+    this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
+  }
+
+  tellStandpoint(point: Standpoint | undefined): void {
+    const { name, told: before } = this;
+    if (!point || point.is === before) return;
+    const { emit } = this.#context;
+    const { status, reason } = this.observation;
+    this.told = point.is;
+    // With `stable`, a lost prerequisite may be back already, but it must stay met for that time again.
+    const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
+    if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
+    if (point.is === 'holds') emit({ type: 'prerequisite-met', name });
+    if (point.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
+    if (point.is === 'late') emit({ type: 'prerequisite-late', name, limit: point.limit });
+  }
+
+  /** A check after `since` counts as fresh, because slow checks would otherwise repeat endlessly. */
+  needsRefresh(since: Milliseconds): boolean {
+    if (this.isLeftOut || this.observation.status !== 'met') return false;
+    if (this.#condition.catchUp && this.#caughtUpAt < since) return true;
+    return this.#isOld() && this.#seen.at < since;
+  }
+
+  async refresh(): Promise<void> {
+    const { ports, stop } = this.#context;
+    const { catchUp } = this.#condition;
+    this.#caughtUpAt = ports.clock.now();
+    if (catchUp) await untilAborted(catchUp(), stop.signal);
+    if (this.#isOld()) this.#observe(await this.#condition.look(stop.signal));
+  }
+
+  #isOld(): boolean {
+    const { freshFor } = this.#condition;
+    // A single check cannot prove that something is `stable`.
+    const isSingle = this.prerequisite.stable > 0 && this.#seen.at <= (this.#metSince ?? 0);
+    return freshFor !== undefined && (this.#context.ports.clock.now() - this.#seen.at > freshFor || isSingle);
+  }
+
+  async lookOnce(turn: Promise<void>): Promise<void> {
+    const { emit, stop } = this.#context;
+    if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
+    // This includes a prerequisite whose watch has ended during its first check.
+    if (this.#seen.at === -Infinity) {
+      await turn;
+      this.#observe(await this.#condition.look(stop.signal));
+    }
+    const reason = 'not waited for, because the cluster is already running';
+    if (this.observation.status === 'met') this.tellStandpoint({ is: 'holds' });
+    else emit({ type: 'prerequisite-skipped', name: this.name, reason });
+  }
+
+  leaveOut(left: { readonly reason: string; readonly by?: string }): void {
+    this.#context.done.leftOut.set(this.name, left);
+    Watch.end([this]);
+    this.#onNews(this);
+    this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });
+  }
+
+  /** All share one reason, because it is slow to construct an Error for each of a thousand watches. */
+  static end(watches: Iterable<Watch>): void {
+    const reason = new Error('nothing waits for it');
+    for (const watch of watches) watch.#end.abort(reason);
+  }
+}
