@@ -1,6 +1,7 @@
-// Builds the program as one executable that needs no Node: node scripts/build-exe.mjs [FILE] (default: dist/muster)
+// Builds the program as one executable that needs no Node: node scripts/build-exe.mjs [FILE [ARCHITECTURE]]
+// (default: dist/muster, for this machine)
 //
-// A copy of the Node binary that runs this script, with a V8 snapshot in it: the memory of a process that has loaded all
+// A copy of the pinned Node binary, with a V8 snapshot in it: the memory of a process that has loaded all
 // of src/executable.ts, from which each start goes on. Nothing is done when nothing it is made from has changed.
 // A start takes less than half the CPU time of the bundle. It also runs on older processors (tried down to SSE3).
 import { execFile } from 'node:child_process';
@@ -10,9 +11,12 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
 import { bundle, putInPlace, root } from './bundling.mjs';
+import { toolchainOf } from './packages/architectures.ts';
 
 const run = promisify(execFile);
 const output = resolve(process.argv[2] ?? `${root}dist/muster`);
+const architecture = process.argv[3] ?? process.arch;
+const { node, emulator, strip } = toolchainOf(architecture);
 const keyFile = join(dirname(output), `.${basename(output)}.made-from`);
 
 /** Switches off what V8 does for the sake of other programs. */
@@ -46,13 +50,13 @@ try {
     logOverride: { 'empty-import-meta': 'silent' },
   });
   refuseWide(await readFile(script));
-  const canStrip = await isInstalled('strip');
+  const canStrip = await isInstalled(strip);
   const key = await keyOf(script, canStrip);
   if (!(await isMadeFrom(key))) {
     await putInPlace(output, async unfinished => {
       // Without its symbols (18 of 127 MB), which nothing reads.
-      if (canStrip) await run('strip', ['--strip-all', '-o', unfinished, process.execPath]);
-      else await copyFile(process.execPath, unfinished);
+      if (canStrip) await run(strip, ['--strip-all', '-o', unfinished, node]);
+      else await copyFile(node, unfinished);
       await addSnapshot(unfinished, await snapshotOf(basename(script)));
     });
     await writeFile(keyFile, key);
@@ -78,7 +82,7 @@ async function keyOf(script, canStrip) {
   const hash = createHash('sha256');
   hash.update(await readFile(script)).update(await readFile(import.meta.filename));
   hash.update(await readFile(`${root}node_modules/postject/package.json`));
-  hash.update(`${process.version} ${process.arch} ${(await stat(process.execPath)).size} ${canStrip}`);
+  hash.update(`${process.version} ${architecture} ${(await stat(node)).size} ${canStrip}`);
   return hash.digest('hex');
 }
 
@@ -114,7 +118,8 @@ async function snapshotOf(script) {
   };
   await writeFile(join(work, 'sea.json'), JSON.stringify(options));
   // With other options V8 would not take the compiled modules of Node that are in there, too.
-  await run(process.execPath, [...v8Flags, '--no-warnings', '--experimental-sea-config', `${here}/sea.json`], {
+  const [program, ...words] = [...emulator, node];
+  await run(program, [...words, ...v8Flags, '--no-warnings', '--experimental-sea-config', `${here}/sea.json`], {
     cwd: work,
     env: {},
   });

@@ -59,14 +59,14 @@ rpm:
     - graphviz
 
 # What goes where. `from` is below the root of the project, or, as `made:`, what the build of the packages makes. A folder
-# is taken with all that is in it. `only`: one of the two packages.
+# is taken with all that is in it, but for `except`. `only`: one of the two packages.
 files:
   # rpm removes only the folders that a package names.
   - { to: /etc/muster, kind: folder }
   - { to: /usr/lib/muster, kind: folder }
   - { to: /usr/share/muster, kind: folder }
   - { to: /usr/share/doc/muster, kind: folder }
-  - { to: /usr/sbin/muster, from: dist/muster, mode: '755' }
+  - { to: /usr/sbin/muster, from: 'made:muster', mode: '755' }
   - { to: /usr/lib/muster/muster-guard, from: units/muster-guard, mode: '755' }
   - { to: /usr/lib/muster/muster-fallback, from: units/muster-fallback, mode: '755' }
   - { to: /usr/lib/systemd/system/muster.service, from: 'made:units/muster.service' }
@@ -80,7 +80,9 @@ files:
   - { to: /usr/lib/systemd/system/muster-wanted.target, from: 'made:units/muster-wanted.target' }
   - { to: /usr/lib/tmpfiles.d/muster.conf, from: deploy/packages/tmpfiles.conf }
   - { to: /usr/share/muster/schema.json, from: 'made:schema.json' }
-  - { to: /etc/muster/muster.yaml, from: 'made:muster.yaml', kind: config }
+  - { to: /usr/share/muster/muster.cdx.json, from: 'made:muster.cdx.json' }
+  - { to: /etc/muster/muster.yaml, from: 'made:muster.yaml', kind: config, only: rpm }
+  - { to: /usr/share/muster/muster.yaml, from: 'made:muster.yaml' }
   - { to: /etc/muster/muster.d, kind: folder }
   - { to: /usr/share/bash-completion/completions/muster, from: 'made:completion.bash' }
   - { to: /usr/share/zsh/vendor-completions/_muster, from: 'made:completion.zsh', only: deb }
@@ -92,12 +94,13 @@ files:
   - { to: /usr/share/doc/muster/changelog.gz, from: 'made:changelog', kind: doc, only: deb }
   - { to: /usr/share/doc/muster/CHANGELOG.md, from: CHANGELOG.md, kind: doc }
   - { to: /usr/share/doc/muster/README.md, from: README.md, kind: doc }
-  - { to: /usr/share/doc/muster/docs, from: docs, kind: doc }
+  - { to: /usr/share/doc/muster/docs, from: docs, kind: doc, except: [design.md, testing.md, wording.md] }
   - { to: /usr/share/doc/muster/examples, from: examples, kind: doc }
   - { to: /usr/share/lintian/overrides/muster, from: deploy/packages/lintian-overrides, only: deb }
 
 # Shell, run by root at these moments: see deploy/packages/scripts.
 scripts:
+  first: deploy/packages/scripts/first
   placed: deploy/packages/scripts/placed
   leaving: deploy/packages/scripts/leaving
   gone: deploy/packages/scripts/gone

@@ -21,20 +21,7 @@ export function buildDeb(description: Description, release: Release, { made, wor
     chmodSync(join(control, name), mode);
   };
   write('control', controlFile(description, release, installedSize(files, tree)));
-  write(
-    'conffiles',
-    files
-      .filter(({ kind }) => kind === 'config')
-      .map(({ path }) => `${path}\n`)
-      .join(''),
-  );
-  write(
-    'md5sums',
-    files
-      .filter(({ kind }) => kind !== 'config')
-      .map(({ path }) => `${md5(join(tree, path))}  ${path.slice(1)}\n`)
-      .join(''),
-  );
+  write('md5sums', files.map(({ path }) => `${md5(join(tree, path))}  ${path.slice(1)}\n`).join(''));
   for (const [name, text] of Object.entries(debScripts(description.scripts))) write(name, text, 0o755);
   setTimes(tree, release.date);
   const target = join(out, `${description.name}_${release.deb}_${release.architecture.deb}.deb`);

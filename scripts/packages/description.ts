@@ -14,6 +14,7 @@ const entry = z.strictObject({
   mode: z._default(z.enum(['644', '755']), '644'),
   /** `config` is kept as an administrator has changed it. */
   kind: z._default(z.enum(['file', 'folder', 'config', 'doc', 'licence']), 'file'),
+  except: z.optional(list),
   only: z.optional(z.enum(['deb', 'rpm'])),
 });
 const description = z.strictObject({
@@ -25,7 +26,13 @@ const description = z.strictObject({
   deb: z.strictObject({ section: z.string(), depends: list, recommends: list, suggests: list, enhances: list }),
   rpm: z.strictObject({ requires: list, recommends: list, suggests: list }),
   files: z.array(entry),
-  scripts: z.strictObject({ placed: z.string(), leaving: z.string(), gone: z.string(), purged: z.string() }),
+  scripts: z.strictObject({
+    first: z.string(),
+    placed: z.string(),
+    leaving: z.string(),
+    gone: z.string(),
+    purged: z.string(),
+  }),
 });
 
 export type Entry = z.infer<typeof entry>;

@@ -1,6 +1,6 @@
 /** The files of the packages that are no files of the project: what the executable and its sources print. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { example } from '../../src/setup/embedded.ts';
 import { packaged, starterFile } from '../../src/setup/layout.ts';
 import { writeUnits } from '../write-units.ts';
@@ -13,12 +13,14 @@ export async function makeFiles(folder: string, { name, maintainer }: Descriptio
   mkdirSync(folder, { recursive: true });
   const muster = (...argv: string[]) => execFileSync(`${root}dist/muster`, argv, { encoding: 'utf8' });
   writeUnits('packaged', `${folder}/units`);
+  copyFileSync(release.executable, `${folder}/muster`);
   const files = {
     'completion.bash': muster('completion', 'bash'),
     'completion.zsh': muster('completion', 'zsh'),
     'completion.fish': muster('completion', 'fish'),
     'schema.json': muster('schema'),
     'muster.yaml': starterFile(example, packaged),
+    'muster.cdx.json': billOfMaterials(release),
     copyright: await copyrightFile(),
     changelog: [
       `${name} (${release.deb}) unstable; urgency=medium`,
@@ -30,4 +32,26 @@ export async function makeFiles(folder: string, { name, maintainer }: Descriptio
     ].join('\n'),
   };
   for (const [file, text] of Object.entries(files)) writeFileSync(`${folder}/${file}`, text);
+}
+
+interface Bill {
+  readonly components: readonly { readonly 'bom-ref': string; readonly type: string; readonly name: string }[];
+  readonly dependencies: readonly { readonly ref: string; readonly dependsOn?: readonly string[] }[];
+}
+
+/** That of the bundle names the Node.js of each architecture as optional. The executable contains exactly one. */
+function billOfMaterials({ architecture }: Release): string {
+  const bill = JSON.parse(readFileSync(`${root}dist/muster.cdx.json`, 'utf8')) as Bill;
+  const foreign = bill.components.filter(
+    ({ type, name }) => type === 'platform' && name !== `node-linux-${architecture.node}`,
+  );
+  const isInside = (ref: string) => !foreign.some(component => component['bom-ref'] === ref);
+  const components = bill.components
+    .filter(one => isInside(one['bom-ref']))
+    .map(one => ({ ...one, scope: 'required' }));
+  const dependencies = bill.dependencies
+    .filter(({ ref }) => isInside(ref))
+    .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn?.filter(isInside) }));
+  // The serial number belongs to the document of the bundle.
+  return `${JSON.stringify({ ...bill, serialNumber: undefined, components, dependencies }, undefined, 2)}\n`;
 }

@@ -1,6 +1,7 @@
 /** Which version is packaged, for which machine, and of when it is. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
+import { architectures, executableOf, ownArchitecture, type Architecture } from './architectures.ts';
 import { root } from './description.ts';
 
 export interface Release {
@@ -9,26 +10,29 @@ export interface Release {
   /** As both package managers sort it: `1.0.0~rc.1` is before `1.0.0`. */
   readonly deb: string;
   readonly rpm: string;
-  readonly architecture: { readonly deb: string; readonly rpm: string };
+  readonly architecture: Readonly<Record<'node' | 'deb' | 'rpm', string>>;
+  /** The program that goes into the packages. */
+  readonly executable: string;
   /** The time of everything in the packages: the same source makes the same bytes. */
   readonly date: Date;
 }
 
-const architectures: Readonly<Record<string, Release['architecture']>> = {
-  x64: { deb: 'amd64', rpm: 'x86_64' },
-  arm64: { deb: 'arm64', rpm: 'aarch64' },
-};
-
-export function currentRelease(): Release {
+export function currentRelease(machine?: Architecture): Release {
   const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string };
-  return releaseOf(version);
+  return releaseOf(version, machine);
 }
 
-export function releaseOf(version: string): Release {
-  const architecture = architectures[process.arch];
-  if (!architecture) throw new Error(`there is no package for ${process.arch}`);
+export function releaseOf(version: string, machine: Architecture = ownArchitecture()): Release {
+  const architecture = { node: machine, ...architectures[machine] };
   const sorted = version.replace('-', '~');
-  return { version, deb: sorted, rpm: sorted.replaceAll('-', '.'), architecture, date: sourceDate() };
+  return {
+    version,
+    deb: sorted,
+    rpm: sorted.replaceAll('-', '.'),
+    architecture,
+    executable: executableOf(machine),
+    date: sourceDate(),
+  };
 }
 
 /** https://reproducible-builds.org/docs/source-date-epoch/, else the time of the last commit. */

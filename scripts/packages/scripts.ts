@@ -9,9 +9,11 @@ type Moments = Description['scripts'];
  * Without deb-systemd-helper: a reinstallation would enable muster again after its removal gave the boot back to the daemons.
  */
 export function debScripts(moments: Moments): Readonly<Record<'postinst' | 'prerm' | 'postrm', string>> {
+  // dpkg names the version that was configured last, if there is one.
+  const first = ['if [ "$1" = configure ] && [ -z "$2" ]; then', indented(moments.first, 2), 'fi'];
   return {
     // abort-*: what was about to go stays.
-    postinst: script({ 'configure | abort-upgrade | abort-remove | abort-deconfigure': moments.placed }),
+    postinst: script({ 'configure | abort-upgrade | abort-remove | abort-deconfigure': moments.placed }, first),
     prerm: script({ remove: moments.leaving }),
     postrm: script({ remove: moments.gone, purge: moments.purged }),
   };
@@ -23,9 +25,9 @@ export function rpmScripts(moments: Moments): Readonly<Record<'post' | 'preun' |
   return { post: body(moments.placed), preun: last(moments.leaving), postun: last(moments.gone) };
 }
 
-function script(cases: Readonly<Record<string, string>>): string {
+function script(cases: Readonly<Record<string, string>>, before: readonly string[] = []): string {
   const branches = Object.entries(cases).map(([words, path]) => `  ${words})\n${indented(path, 4)}\n    ;;`);
-  return ['#!/bin/sh', 'set -e', 'case "$1" in', ...branches, 'esac', ''].join('\n');
+  return ['#!/bin/sh', 'set -e', ...before, 'case "$1" in', ...branches, 'esac', ''].join('\n');
 }
 
 function body(path: string): string {

@@ -48,9 +48,9 @@ function place(entry: Entry, source: string | undefined, format: Format, tree: s
   if (source === undefined || lstatSync(source).isDirectory()) {
     folder(join(tree, entry.to));
     const inside = source === undefined ? [] : readdirSync(source).sort();
-    const below = inside.flatMap(name =>
-      place({ ...entry, to: `${entry.to}/${name}` }, join(source ?? '', name), format, tree),
-    );
+    const below = inside
+      .filter(name => !entry.except?.includes(name))
+      .flatMap(name => place({ ...entry, to: `${entry.to}/${name}` }, join(source ?? '', name), format, tree));
     return [{ path: entry.to, kind: 'folder', mode: '755' }, ...below];
   }
   const content = readFileSync(source);

@@ -102,8 +102,11 @@ describe('the list of what is in the bundle', () => {
 });
 
 describe('what npm installs', () => {
-  it('runs no program of a package, and none that is needed has one', () => {
-    expect(read('.npmrc')).toMatch(/^ignore-scripts=true$/m);
+  it('runs no program of a package in the set-up, and only esbuild has one', () => {
+    const { packages } = JSON.parse(read('package-lock.json')) as { packages: Record<string, object> };
+    const withScript = Object.entries(packages).filter(([, locked]) => 'hasInstallScript' in locked);
+    expect(withScript.map(([folder]) => folder)).toEqual(['node_modules/esbuild']);
+    expect(read('scripts/setup')).toContain('npm ci --ignore-scripts');
   });
 
   it('is built from a git URL, for which npm runs `prepare` and nothing else', () => {

@@ -1,8 +1,8 @@
 /** The packages that `npm run build:packages` has made (scripts/setup distribution, where they are older than what they are of). */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildPackages } from '../../scripts/build-packages.ts';
 import { root } from '../../scripts/packages/description.ts';
@@ -49,12 +49,32 @@ describe('the packages', () => {
     ]);
   });
 
+  it('have their checksums beside them, like the executables', () => {
+    const checked = run('sh', '-c', `cd ${root}dist && sha256sum --check SHA256SUMS`);
+    for (const path of [deb, rpm, `muster-${release.version}-linux-arm64`])
+      expect(checked).toContain(`${basename(path)}: OK`);
+  });
+
+  it('list what is in the executable, with the one Node.js of their architecture', () => {
+    const path = './usr/share/muster/muster.cdx.json';
+    const bill = run('sh', '-c', `dpkg-deb --fsys-tarfile ${deb} | tar --extract --to-stdout ${path}`);
+    const names = (JSON.parse(bill) as { components: { name: string }[] }).components.map(({ name }) => name);
+    expect(names.filter(name => name.startsWith('node-linux-'))).toEqual([`node-linux-${process.arch}`]);
+    expect(names).toEqual(expect.arrayContaining(['commander', 'yaml']));
+  });
+
+  it('have the manual without the pages for developers', () => {
+    const pages = filesOf('rpm').map(path => basename(path));
+    expect(pages).toContain('install.md');
+    expect(pages).not.toContain('testing.md');
+  });
+
   it('have the same in them, but for what each distribution wants elsewhere', () => {
     const onlyDeb = new Set(filesOf('deb').map(path => path.replace(/\.md\.gz$/, '.md')));
     const both = filesOf('rpm').filter(path => onlyDeb.delete(path));
     expect(both).toEqual(
       expect.arrayContaining([
-        '/etc/muster/muster.yaml',
+        '/usr/share/muster/muster.yaml',
         ...readdirSync(join(root, 'units')).map(name =>
           name.includes('.') ? `/usr/lib/systemd/system/${name}` : `/usr/lib/muster/${name}`,
         ),
@@ -71,7 +91,10 @@ describe('the packages', () => {
       '/usr/share/lintian/overrides/muster',
       '/usr/share/zsh/vendor-completions/_muster',
     ]);
-    expect(filesOf('rpm').filter(path => !both.includes(path))).toEqual(['/usr/share/zsh/site-functions/_muster']);
+    expect(filesOf('rpm').filter(path => !both.includes(path))).toEqual([
+      '/etc/muster/muster.yaml',
+      '/usr/share/zsh/site-functions/_muster',
+    ]);
   });
 
   it('ask for the C library that the executable was linked with, not for that of this machine', () => {
@@ -89,7 +112,7 @@ describe('the packages', () => {
   });
 
   it('keep the prerequisites file as an administrator has changed it', () => {
-    expect(run('dpkg-deb', '--info', deb, 'conffiles')).toBe('/etc/muster/muster.yaml\n');
+    expect(filesOf('deb').filter(path => path.startsWith('/etc/'))).toEqual([]);
     expect(run('rpm', '-qp', '--configfiles', rpm)).toBe('/etc/muster/muster.yaml\n');
     // `n`: noreplace.
     expect(run('rpm', '-qp', '--queryformat', '[%{FILEFLAGS:fflags} %{FILENAMES}\n]', rpm)).toMatch(
@@ -136,8 +159,11 @@ describe('the packages', () => {
 });
 
 describe('the npm package', () => {
-  it('is installed without a network, needs nothing beside itself, and has the command and its man pages', () => {
-    run('npm', 'pack', root, '--ignore-scripts', '--pack-destination', scratch);
+  it('is built by npm pack in a clean checkout, needs nothing beside itself, and has the command and its man pages', () => {
+    const checkout = join(scratch, 'checkout');
+    mkdirSync(checkout);
+    run('sh', '-c', `cd ${root} && git ls-files -z | xargs -0 cp --parents -t ${checkout}`);
+    run('sh', '-c', `cd ${checkout} && npm pack --pack-destination ${scratch}`);
     const folder = join(scratch, 'npm');
     const packed = join(scratch, `muster-${release.version}.tgz`);
     run('npm', 'install', '--offline', '--no-audit', '--no-fund', '--prefix', folder, packed);
