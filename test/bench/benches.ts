@@ -1,5 +1,6 @@
 import type { Bench } from './bench.ts';
 import { boot } from './benches/boot.ts';
+import { chain } from './benches/chain.ts';
 import { coldStart } from './benches/cold-start.ts';
 import { online } from './benches/online.ts';
 import { polled } from './benches/polled.ts';
@@ -22,5 +23,6 @@ export const benches: readonly Bench[] = [
   online,
   waiting,
   units,
+  chain,
   polled,
 ];

@@ -47,9 +47,17 @@ export const boot: Bench = {
       unit: 'times' as const,
       ...(atMost === undefined ? {} : { atMost }),
     });
+    const besideScript = (what: string, contestant: string) => ({
+      what: `${what}, beside the script with sleep 0.1`,
+      value: ratio(turns.of(contestant, reaction), turns.of('script with sleep 0.1', reaction)),
+      unit: 'times' as const,
+      atMost: 1,
+    });
     return {
       series: turns.all(),
       checks: [
+        besideScript('storage -> corosync', 'muster'),
+        besideScript('parked: storage -> corosync', 'muster, after parking'),
         beside('storage -> corosync', 'muster', reaction),
         beside('corosync -> pacemaker', 'muster', gap, 1.2),
         beside('parked: storage -> corosync', 'muster, after parking', reaction),

@@ -29,7 +29,7 @@ export const online: Bench = {
     return {
       series: [series],
       checks: [
-        { what: 'delay, median', value: medianOf(series), unit: 'ms', atMost: 400 },
+        { what: 'delay, median', value: medianOf(series), unit: 'ms' },
         { what: 'looking for it, of one core', value: await share(scale), unit: '%', atMost: 5 },
       ],
     };

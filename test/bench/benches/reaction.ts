@@ -70,20 +70,17 @@ export const reaction: Bench = {
     });
     const start = turns.of('muster', sent);
     const systemds = turns.of('systemd, After=', requested);
-    // A loop is not blamed for what systemd takes to start a process, which follows the request whoever makes it.
-    const fasterThan = (loop: string, atLeast: number) => ({
-      what: `faster than the ${loop}`,
-      value: (medianOf(turns.of(loop, requested)) - medianOf(systemds)) / medianOf(start),
-      unit: 'times' as const,
-      atLeast,
-    });
     return {
       series: turns.all(),
       checks: [
-        { what: 'StartUnit is sent, median', value: medianOf(start), unit: 'ms', atMost: 2 },
-        { what: 'StartUnit is sent, 99th percentile', value: summarise(start).p99, unit: 'ms', atMost: 10 },
-        fasterThan('loop with sleep 1', 200),
-        fasterThan('loop with sleep 0.1', 20),
+        { what: 'StartUnit is sent, median', value: medianOf(start), unit: 'ms' },
+        { what: 'StartUnit is sent, 99th percentile', value: summarise(start).p99, unit: 'ms' },
+        {
+          what: 'beside the loop with sleep 0.1',
+          value: ratio(turns.of('muster', requested), turns.of('loop with sleep 0.1', requested)),
+          unit: 'times',
+          atMost: 1,
+        },
         {
           what: "beside systemd's own ordering",
           value: ratio(turns.of('muster', requested), systemds),

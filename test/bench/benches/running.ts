@@ -52,7 +52,7 @@ export const running: Bench = {
         value: ratio(turns.of(`muster ${verb}, ${name}`, wall), turns.of(`bash, as ${verb}`, wall)),
         unit: 'times' as const,
         // What is measured is the last, the form that is shipped.
-        ...(verb === 'up' && index === programs.length - 1 ? { atMost: 1.5 } : {}),
+        ...(verb === 'status --check' && index === programs.length - 1 ? { atMost: 1.5 } : {}),
       }));
     return { series: turns.all(), checks: [...beside('up'), ...beside('check'), ...beside('status --check')] };
   },

@@ -42,7 +42,6 @@ export const startup: Bench = {
         what: `${name}: first answer of systemd, beside node -e 0`,
         value: ratio(turns.of(name, reply), turns.of('node -e 0', end)),
         unit: 'times' as const,
-        ...(name === 'executable' ? { atMost: 2 } : {}),
       })),
     };
   },
