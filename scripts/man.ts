@@ -17,6 +17,7 @@ import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
 const description = [
   '`muster` starts a Linux HA cluster node in order. The file `muster.yaml`(5) lists what the node needs first, such as its storage and its ring address. muster waits for exactly that, starts corosync, pacemaker and pcsd, checks that each one works, and reports what happened and what to do.',
   'After `muster install`, `muster.service` runs `muster up` at every boot. You can also run `muster up` by hand. It does not restart services that already run, but checks them.',
+  'At boot, muster keeps trying until every required prerequisite is met. To see what it waits for, run `muster status`. To end the wait for one, run `muster skip`. A waiting boot uses a changed file after 5 seconds, or at once after SIGHUP.',
   'Results go to stdout, everything else goes to stderr. With `--format json`, stdout is a single JSON document. Write options after the verb.',
 ];
 
@@ -26,6 +27,7 @@ const files: readonly (readonly [path: string, what: string])[] = [
     '/etc/muster/muster.d/*.yaml',
     'more settings, read in the order of their names; a later file overrides an earlier one',
   ],
+  ['/usr/share/doc/muster/', 'the manual and the examples, if muster comes from a package'],
   ['/run/muster/state.json', 'the current run, or the last one of this boot'],
   ['/var/lib/muster/boots/', 'the runs of the last 50 boots, one file per boot'],
   ['/var/lib/muster/install.json', 'what `muster install` changed, for `muster uninstall`'],
@@ -175,7 +177,8 @@ export function filePage(version: string, date: string): string {
     ...section(
       'EXAMPLES',
       prose('This is the file that `muster install` writes if there is none:'),
-      ...verbatim(readFileSync(new URL('../examples/muster.yaml', import.meta.url), 'utf8')),
+      // Its first lines name the schema, whose place depends on the way of installation.
+      ...verbatim(readFileSync(new URL('../examples/muster.yaml', import.meta.url), 'utf8').replace(/^.*\n#\n/, '')),
     ),
     ...section('SEE ALSO', ['muster(8)', 'corosync.conf(5)', 'systemd.unit(5)'].toSorted().map(reference).join(',\n')),
   );

@@ -4,8 +4,19 @@ import { writeFileSync } from 'node:fs';
 import { codeGroups, type CodeEntry } from '../src/cli/explain.ts';
 
 export function messagesPage(): string {
-  const groups = codeGroups().map(({ title, intro, entries }) =>
-    [`## ${title}`, intro, ...entries.map(sectionOf)].join('\n\n'),
+  const all = codeGroups();
+  const byCode = Map.groupBy(
+    all.flatMap(({ entries }) => entries),
+    ({ code }) => code,
+  );
+  // A link reaches only one heading, so a code of several kinds has all its entries under the first.
+  const sectionOf = (entry: CodeEntry): string[] => {
+    const same = byCode.get(entry.code) ?? [];
+    if (same[0] !== entry) return [];
+    return [`### ${entry.code}`, ...same.flatMap(one => paragraphsOf(one, same.length > 1))];
+  };
+  const groups = all.map(({ title, intro, entries }) =>
+    [`## ${title}`, intro, ...entries.flatMap(sectionOf)].join('\n\n'),
   );
   return `${[head, ...groups].join('\n\n')}\n`;
 }
@@ -17,10 +28,10 @@ const head = `# Messages
 Every code that muster prints, with its cause and what to do. Codes never change their meaning. \`muster explain CODE\` prints the same on
 the node. Words in capitals stand for facts, such as the name of a unit.`;
 
-function sectionOf({ code, kind, words, says, cause, remedy }: CodeEntry): string {
-  const note = kind.replace(/^[^,]*(?:, )?/, '');
+function paragraphsOf({ kind, words, says, cause, remedy }: CodeEntry, namesKind: boolean): string[] {
+  const note = namesKind ? kind : kind.replace(/^[^,]*(?:, )?/, '');
   const first = [note && `*${note}*`, words && escaped(words)].filter(Boolean).join(': ');
-  return [`### ${code}`, first, `${says}: ${escaped(cause)}`, `To do: ${escaped(remedy)}`].filter(Boolean).join('\n\n');
+  return [first, `${says}: ${escaped(cause)}`, `To do: ${escaped(remedy)}`].filter(Boolean);
 }
 
 /** Outside of backticks, so that a page shows these characters as they are. */

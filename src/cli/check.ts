@@ -39,7 +39,8 @@ function choose(all: readonly Prerequisite[], names: readonly string[]): readonl
 }
 
 async function lookAt(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {
-  const { name, spec, polling, required } = prerequisite;
+  const { name, implicit, spec, polling, required } = prerequisite;
+  const description = implicit ? '' : (prerequisite.description ?? '');
   const { status, reason, hint } = await conditionOf(spec, polling, ports).look(signal);
-  return { name, kind: spec.kind, text: describeSpec(spec), required, status, reason, ...withHint(hint) };
+  return { name, kind: spec.kind, description, text: describeSpec(spec), required, status, reason, ...withHint(hint) };
 }

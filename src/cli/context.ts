@@ -3,12 +3,14 @@ import type { Sign } from '../boot/signs-of-life.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import type { Identity } from '../engine/event.ts';
 import { Stop, Stopped } from '../engine/context.ts';
+import { withSteps } from '../lib/advice.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printableLines } from '../lib/terminal-text.ts';
 import { labelled, ToldError, type Said } from '../messages/catalogue.ts';
 import type { Ports, Program } from '../ports.ts';
 import type { History } from '../report/history.ts';
+import { foldLine } from '../report/text/steps.ts';
 import type { Patience, Systemd } from '../systemd/systemd.ts';
 
 /** run-process.ts makes the real one, tests a virtual one. */
@@ -83,9 +85,17 @@ export function withConsole(context: CliContext, changes: Partial<Console>): Cli
   };
 }
 
+/** A terminal would break a long line inside a word. Elsewhere a message stays one line, for grep. */
+export function fitted(text: string, console: Console): string[] {
+  const lines = printableLines(text).split('\n');
+  if (!console.errIsTerminal) return lines;
+  const isQuotedSource = (line: string) => /^ *\d* \| /.test(line);
+  return lines.flatMap(line => (isQuotedSource(line) ? line : foldLine(line, console.columns())));
+}
+
 /** Prints what went wrong, to the journal as errors. */
 export function complain({ console }: CliContext, text: string): void {
-  const lines = printableLines(text).split('\n');
+  const lines = fitted(text, console);
   const told = console.errIsJournal ? lines.filter(line => line !== '').map(line => `<3>${line}`) : lines;
   console.err(`${told.join('\n')}\n`);
 }
@@ -173,17 +183,21 @@ export class Call<Options = object> implements CliContext {
     const { format, quiet } = this.options;
     if (format === 'text' && (quiet || !renderers[format])) return;
     const shown = renderers[format]?.(result, this.style) ?? result;
-    this.console.out(typeof shown === 'string' ? shown : `${JSON.stringify(shown, null, 2)}\n`);
+    this.console.out(typeof shown === 'string' ? shown : `${JSON.stringify(withSteps(shown), null, 2)}\n`);
   }
 
   /** Prints a line of progress. */
   readonly say = (line: string): void => {
-    if (!this.options.quiet) this.console.err(`${line}\n`);
+    if (!this.options.quiet) this.#printLines(line);
   };
 
   /** Prints a message under its code, to the journal as a warning. */
   readonly notice = (...said: Said): void =>
-    this.console.err(`${this.console.errIsJournal ? '<4>' : 'muster: '}${printableLines(labelled(...said))}\n`);
+    this.#printLines((this.console.errIsJournal ? '<4>' : 'muster: ') + labelled(...said));
+
+  #printLines(text: string): void {
+    this.console.err(`${fitted(text, this.console).join('\n')}\n`);
+  }
 
   /** Prints a message under its code, to the journal as an error. */
   error(...said: Said): void {

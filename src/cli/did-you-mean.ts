@@ -3,6 +3,7 @@ import { nearest } from '../lib/nearest.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { count } from '../lib/words.ts';
 import { ToldError, type Said } from '../messages/catalogue.ts';
+import { typed } from '../systemd/unit-name.ts';
 import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
 /** What other tools call muster's verbs and options. */
@@ -23,7 +24,6 @@ const otherVerbs = {
 };
 const otherOptions = {
   '--format json': ['--json', '--xml'],
-  '--format': ['--output', '-o'],
   '--config': ['--file', '-f'],
   '--color never': ['--no-color'],
   '--color': ['--colour'],
@@ -31,6 +31,16 @@ const otherOptions = {
   '--quiet': ['--silent'],
   '--dry-run': ['--simulate', '-n', '--noop'],
   '--without': ['--skip', '--exclude'],
+};
+
+const toAFile = 'choose the output with --format, and save it with >FILE';
+const inTheFile = 'set `deadline:` or `timeout:` in the prerequisites file';
+/** Options of other tools, for which muster has no option. */
+const inOtherWays: Readonly<Record<string, string>> = {
+  '-o': toAFile,
+  '--output': toAFile,
+  '--timeout': inTheFile,
+  '--deadline': inTheFile,
 };
 
 function translate(word: string, others: Readonly<Record<string, readonly string[]>>): string | undefined {
@@ -51,17 +61,19 @@ export function unknownNames(what: string, names: readonly string[], known: stri
 export function expectNames(names: readonly string[], among: readonly { name: string }[], whose = 'the file'): void {
   const known = among.map(({ name }) => name);
   const unknown = names.filter(name => !known.includes(name));
-  if (unknown.length > 0)
-    throw unknownNames('prerequisite', unknown, known, `${whose} has: ${known.join(', ') || 'none'}`);
+  if (unknown.length === 0) return;
+  const isFile = unknown.some(name => /\.ya?ml$/i.test(name));
+  const otherwise = isFile ? 'a file follows --config' : `${whose} has: ${known.join(', ') || 'none'}`;
+  throw unknownNames('prerequisite', unknown, known, otherwise);
 }
 
 /** Throws for `-config`. commander would read it as `-c onfig`, and report a missing file. */
 export function expectTwoDashes([name, ...words]: readonly string[]): void {
   const verb = verbs.find(one => one.name === name);
   const known = verb ? visibleOptions(verb).map(({ long }) => long) : [];
-  const typed = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
-  if (typed)
-    throw new ToldError('unknown-name', { what: `option of muster ${name}`, names: withGuess(typed, `-${typed}`) });
+  const given = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
+  if (given)
+    throw new ToldError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
 }
 
 /** `message` is commander's text, including `error: `. */
@@ -86,10 +98,10 @@ export function explainUsage(message: string, verb?: VerbDefinition, argv: reado
 
 /** Finds `-wach`. commander would read it as `-w -ach`, and report `-ach`. */
 function dashMissing(word: string, verb: VerbDefinition | undefined, argv: readonly string[]): string | undefined {
-  const typed = argv.find(one => /^-[^-]/.test(one) && one.endsWith(word.slice(1)));
-  if (word.startsWith('--') || typed === undefined) return undefined;
-  const guess = nearest(`-${typed}`, verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version']);
-  return guess && withGuess(typed, guess);
+  const written = argv.find(one => /^-[^-]/.test(one) && one.endsWith(word.slice(1)));
+  if (word.startsWith('--') || written === undefined) return undefined;
+  const guess = nearest(`-${written}`, verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version']);
+  return guess && withGuess(written, guess);
 }
 
 function unknownOption(word: string, guess: string | undefined, verb: VerbDefinition | undefined): string {
@@ -97,6 +109,8 @@ function unknownOption(word: string, guess: string | undefined, verb: VerbDefini
     visibleOptions(one).some(({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag));
   const takers = verbs.filter(one => takes(one, word)).map(({ name }) => name);
   if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : withGuess(word, guess);
+  const advice = Object.hasOwn(inOtherWays, word) ? inOtherWays[word] : undefined;
+  if (advice !== undefined) return withGuess(word, undefined, advice);
   const own = translate(word, otherOptions);
   if (takes(verb, own?.split(' ')[0])) return withGuess(word, own);
   if (takers.length > 0) return `${word} (it is one of: ${takers.join(', ')})`;
@@ -106,10 +120,10 @@ function unknownOption(word: string, guess: string | undefined, verb: VerbDefini
 function wrongChoice(message: string, command: string): Said | undefined {
   const pattern =
     /(?:option '[^']*?(--[\w-]+)[^']*' argument|command-argument value) '([^']*)' is invalid(?: for argument '[^']*')?\. Allowed choices are ([^\n]*)\.\n?$/;
-  const [, option = command, typed = '', choices] = pattern.exec(message) ?? [];
+  const [, option = command, written = '', choices] = pattern.exec(message) ?? [];
   if (choices === undefined) return undefined;
-  const guess = nearest(typed, choices.split(', '));
-  const given = guess ? withGuess(typed, guess) : printable(typed);
+  const guess = nearest(written, choices.split(', '));
+  const given = guess ? withGuess(written, guess) : printable(written);
   return ['option-value', { option, what: choices.replace(/, (\S+)$/, ' or $1'), given }];
 }
 
@@ -117,5 +131,6 @@ function tooMany(message: string, verb: string): Said | undefined {
   const [, most, words] = /^error: too many .* Expected (\d+) arguments? but got \d+: (.*)\.\n?$/.exec(message) ?? [];
   if (words === undefined) return undefined;
   const extra = words.split(', ').slice(Number(most)).map(printable).join(' ');
+  if (/^\S+\.ya?ml$/i.test(extra)) return ['file-as-argument', { verb, file: typed(extra) }];
   return ['arguments-left', { verb, most: most === '0' ? 'no argument' : count(Number(most), 'argument'), extra }];
 }

@@ -1,19 +1,22 @@
 /** `muster down`, and the steps of a stop that `muster up --recover` shares. None leaves corosync without pacemaker. */
 import type { Services } from '../boot/behind-the-gate.ts';
 import { keepClusterDown } from '../boot/parking.ts';
+import { removeLoginMessage } from '../boot/pointers.ts';
 import { bootUnit } from '../boot/units.ts';
-import { pcsd } from '../cluster/units.ts';
+import { pacemaker, pcsd } from '../cluster/units.ts';
 import { readLastValid } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
 import { Stop, Stopped } from '../engine/context.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { shortList } from '../lib/words.ts';
 import { labelled, ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
+import { wrapSteps } from '../report/text/steps.ts';
+import { objectionsToStop, resourcesWithoutOtherNode, type Objection } from '../services/stop-objections.ts';
 import type { UnitState } from '../systemd/systemd.ts';
 import { complain, type Call } from './context.ts';
 import { load } from './load.ts';
@@ -98,18 +101,31 @@ async function stopNode(call: DownCall, toStop: Services, ports: Ports, signal: 
   if (!dryRun && (await endBootRun(ports))) call.notice('boot-run-ended');
   // Nor may the fallback start the cluster, if muster.service could not run.
   if (!dryRun && !user) call.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
+  if (!dryRun && !user) await withdraw(ports);
   if (isAllDown) {
     call.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
     return { exitCode: 0, objections, services: states.toReversed().map(wasDown) };
   }
   if (dryRun && !stuck) {
     call.say(`muster down would stop ${up.toReversed().join(', then ')}`);
+    const homeless = user || !up.includes(pacemaker) ? [] : await resourcesWithoutOtherNode(ports, signal);
+    if (homeless.length > 0) call.say(`no other node is available, so these would run nowhere: ${shortList(homeless)}`);
     return { exitCode: 0, objections, nextBoot };
   }
   const services = dryRun && stuck ? [stuck] : await stopServices(call, units, ports, signal);
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) call.error('stop-failed', failed);
   return { exitCode: failed ? 1 : 0, objections, services, nextBoot };
+}
+
+/**
+ * muster no longer stands for a running or a waiting cluster. As long as muster.service is active, `systemctl start
+ * muster` would do nothing. Units that require it are left alone.
+ */
+async function withdraw(ports: Ports): Promise<void> {
+  await removeLoginMessage(ports);
+  const [own] = await ports.systemd.list([bootUnit]);
+  if (own?.activeState === 'active') await ports.systemd.stopAlone(bootUnit);
 }
 
 async function lookAtNextBoot(call: Call, ports: Ports, signal: AbortSignal): Promise<NextBoot | undefined> {
@@ -150,7 +166,11 @@ export function endInterrupted(call: Call, error: unknown, command: string): num
 }
 
 export function tellObjections(call: Call, first: string, objections: readonly Objection[], ...last: string[]): void {
-  const lines = objections.flatMap(({ code, message, remedy }) => [`  ${code}: ${message}`, `    -> ${remedy}`]);
+  const { columns } = call.styleOn(call.console.errIsTerminal);
+  const lines = objections.flatMap(({ code, message, remedy }) => [
+    `  ${code}: ${message}`,
+    ...wrapSteps('    -> ', remedy, columns),
+  ]);
   complain(call, [`muster: ${first}`, ...lines, ...last].join('\n'));
 }
 

@@ -7,7 +7,9 @@ import { messages } from '../messages/catalogue.ts';
 import { interrupted, invalid, type Explanation } from '../messages/entry.ts';
 import { findings } from '../messages/findings.ts';
 import { problems } from '../messages/problems.ts';
-import { clean, cut, wrap } from '../report/text/layout.ts';
+import { clean } from '../report/text/layout.ts';
+import { wrapSteps } from '../report/text/steps.ts';
+import { cut, wrap } from '../report/text/wrap.ts';
 import { outcomeMeaning } from '../report/words/outcome.ts';
 import { objections } from '../services/stop-objections.ts';
 import type { Call, Style } from './context.ts';
@@ -44,7 +46,10 @@ function paragraphsOf({ words, says, cause, remedy }: CodeEntry): string[] {
 function renderEntries(entries: readonly CodeEntry[], style: Style): string {
   const blocks = entries.flatMap(entry => [
     wrap('', `${entry.code} (${entry.kind})`, style.columns),
-    ...paragraphsOf(entry).map(text => wrap('  ', clean(text, style), style.columns)),
+    ...paragraphsOf(entry)
+      .slice(0, -1)
+      .map(text => wrap('  ', clean(text, style), style.columns)),
+    wrapSteps('  To do: ', clean(entry.remedy, style), style.columns),
   ]);
   return blocks.map(lines => `${lines.join('\n')}\n`).join('\n');
 }
@@ -76,7 +81,7 @@ export interface CodeGroup {
 /** A report names only the command that its node needs. An explanation does not know what runs there. */
 const lastSteps: Readonly<Record<Rerun, string>> = {
   up: 'then: muster up',
-  restart: 'stop what still runs: systemctl stop pacemaker corosync; then: muster up',
+  restart: 'if pacemaker still runs: muster down; then: muster up',
   none: 'if the cluster is stopped on this node: muster up',
 };
 

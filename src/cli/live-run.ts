@@ -11,7 +11,7 @@ import type { StatusView } from '../status/view.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
 
-interface LiveRun {
+export interface LiveRun {
   readonly report: Report;
   /** Undefined if its process is gone. Without an outcome in the report, it was killed. */
   readonly running: StatusView['running'];
@@ -148,6 +148,6 @@ function skippedText({ name, required, requiredBy }: ReportedPrerequisite): stri
 
 function nowText({ outcome, reason, prerequisites }: Report): string {
   if (outcome !== null) return `the run has ended ${outcome}: ${reason}`;
-  const best = prerequisites.some(({ state }) => state === 'skipped') ? ' and will be degraded at best' : '';
+  const best = prerequisites.some(({ state }) => state === 'skipped') ? ', and a success will count as degraded' : '';
   return `the run continues${best}; now: ${reason || 'preparing'}`;
 }

@@ -158,7 +158,8 @@ async function lookAtDaemon(unit: string, config: Config | undefined, looking: L
   if (look?.status === 'met') return { daemon: { ...daemon, ready: true, detail: reason }, cluster, view: look.view };
   // The daemons answer only root. To others they seem not to be there.
   const isSeen = look?.status !== 'unknown' && call.isPrivileged;
-  const detail = isSeen ? reason : `cannot be told${call.isPrivileged ? '' : ' without root'}: ${reason}`;
+  const unseen = call.isPrivileged ? 'muster cannot check it' : 'only root can check it';
+  const detail = isSeen ? reason : `${unseen}: ${reason}`;
   return { daemon: { ...daemon, ready: isSeen ? false : undefined, detail }, cluster };
 }
 

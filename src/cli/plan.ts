@@ -4,6 +4,7 @@ import { findingsByHand, withReasons } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
 import { planDocument, planDot, renderPlan } from '../report/plan.ts';
 import { fixStopOrder } from '../setup/install.ts';
+import { inPastTense } from './change-log.ts';
 import type { Call } from './context.ts';
 import { loadOrExplain } from './load.ts';
 import { askNextBoot } from './next-boot.ts';
@@ -18,7 +19,7 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
   if (fix) expectRoot(call, 'muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadOrExplain(call);
   return call.withPortsToLook(async ports => {
-    if (fix) await fixStopOrder(config, installContext(call, ports, call.say)).catch(throwInWords);
+    if (fix) await fixStopOrder(config, installContext(call, ports, inPastTense(call.say))).catch(throwInWords);
     return call.interruptible(async signal => {
       const node = look(config, ports, { signal, network: ports.network });
       const [found, timeouts, nextBoot] = await Promise.all([

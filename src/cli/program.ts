@@ -4,7 +4,7 @@ import { messageOf } from '../lib/words.ts';
 import { labelled, messages, ToldError } from '../messages/catalogue.ts';
 import { usage } from '../messages/entry.ts';
 import { problems } from '../messages/problems.ts';
-import { wrap } from '../report/text/layout.ts';
+import { wrap } from '../report/text/wrap.ts';
 import { Call, complain, withConsole, type CliContext, type CommonOptions } from './context.ts';
 import { expectTwoDashes, explainUsage } from './did-you-mean.ts';
 import type { OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';

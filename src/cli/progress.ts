@@ -1,7 +1,7 @@
 import type { EventSink } from '../engine/event.ts';
 import { openScreen, startLive } from '../report/live/live.ts';
 import { createJournalLines, createProgressLines } from '../report/words/journal.ts';
-import type { Call } from './context.ts';
+import { fitted, type Call } from './context.ts';
 
 export interface Progress {
   readonly sink: EventSink;
@@ -22,7 +22,7 @@ export function startProgress(call: Call): Progress {
   const linesOf = errIsJournal ? createJournalLines() : createProgressLines({ utf8: call.style.utf8 });
   const sink: EventSink = event => {
     if (options.verbose) err(`${JSON.stringify(event)}\n`);
-    const lines = options.quiet ? [] : linesOf(event);
+    const lines = options.quiet ? [] : linesOf(event).flatMap(line => fitted(line, console));
     if (lines.length > 0) err(`${lines.join('\n')}\n`);
   };
   return { sink, err, close: () => Promise.resolve() };

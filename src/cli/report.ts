@@ -1,7 +1,7 @@
 /** `muster report`: one kept run, the list of all, or a comparison. */
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { count, joinNames, messageOf } from '../lib/words.ts';
-import { ToldError, wordsOf } from '../messages/catalogue.ts';
+import { ToldError, wordsOf, type Said } from '../messages/catalogue.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
 import {
@@ -30,25 +30,32 @@ import {
   standsFor,
   type Comparison,
 } from '../report/runs.ts';
-import { wrap } from '../report/text/layout.ts';
 import { renderText } from '../report/text/report.ts';
-import { describeTrigger } from '../report/words/outcome.ts';
+import { foldLine } from '../report/text/steps.ts';
+import { describeTrigger, endedWell } from '../report/words/outcome.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
-import { readLiveRun } from './live-run.ts';
+import { readLiveRun, type LiveRun } from './live-run.ts';
 
 /** The newest first. */
 type Boots = readonly KeptBoot[];
 /** `compare` is a boot or `all`; true means the previous boot. */
 type ReportCall = Call<{ boot?: string; run?: string; list?: boolean; compare?: string | true }>;
 
-/** Shows one finished run, lists all kept runs, or compares one with others. */
+/** Shows one run, lists all kept runs, or compares one with others. */
 export async function report(call: ReportCall): Promise<number> {
   const { boot: which, run, list, compare: against, format } = call.options;
   if (list && run !== undefined) throw misplaced('--run', '--list shows every run');
   if (list && against !== undefined) throw misplaced('--compare', '--list shows every run');
   if ((list || against !== undefined) && format !== 'text' && format !== 'json')
     throw wrongValue('--format', `text or json with ${list ? '--list' : '--compare'}`, format);
-  const boots = await readKept(call);
+  const live = await readLiveRun(call);
+  const isOfNow = which === undefined && run === undefined && !list && against === undefined && isForPeople(call);
+  if (isOfNow && live?.running) {
+    showReport(call, { ...live.report, durationMs: live.report.durationMs + live.running.sinceWritten });
+    return 0;
+  }
+
+  const boots = await readKept(call, live);
   if (!boots[0]) throw new ToldError('no-report', { folder: call.history.folder });
   const boot = which === undefined ? boots[0] : chooseBoot(boots, which);
   if (list) {
@@ -61,15 +68,39 @@ export async function report(call: ReportCall): Promise<number> {
 
 function showRun(call: ReportCall, boot: KeptBoot): void {
   const { options } = call;
-  const { report } = chooseRun(boot, options.run);
-  // Say above the report that it is from an earlier boot, because readers expect the current one.
-  if (options.boot === undefined && boot.offset !== 0) {
-    const said = ['report-earlier-boot', { boot: `boot ${boot.offset}` }] as const;
-    if (options.format !== 'text') call.notice(...said);
-    else if (!options.quiet) call.console.out(`${wrap('NOTE: ', wordsOf(...said), call.style.columns).join('\n')}\n\n`);
-  }
+  const asked = chooseRun(boot, options.run);
+  const { report, number } = options.run === undefined && isForPeople(call) ? realStart(boot, asked) : asked;
+  if (options.boot === undefined && boot.offset !== 0)
+    sayAbove(call, 'report-earlier-boot', { boot: `boot ${boot.offset}` });
+  if (number !== asked.number) sayAbove(call, 'report-of-start', { shown: String(number), last: String(asked.number) });
+  showReport(call, report, boot.offset === 0);
+}
+
+/** Programs get the last finished run, because they have asked for its outcome. */
+function isForPeople({ options }: Call): boolean {
+  return ['text', 'html', 'svg'].includes(options.format);
+}
+
+/** The run that has started the cluster, if the later ones found everything running and have no news. */
+function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
+  const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report);
+  const start = runsOf(boot).findLast(run => !isIdle(run));
+  if (!start || !endedWell(start.report)) return last;
+  const { outcome, findings } = last.report;
+  const isWorse = outcome === 'degraded' && start.report.outcome === 'ready';
+  return isWorse || findings.some(({ effect }) => effect !== undefined) ? last : start;
+}
+
+/** Readers expect the last run of the current boot, so anything else has to be said where they look. */
+function sayAbove(call: Call, ...said: Said): void {
+  const { format, quiet } = call.options;
+  if (format !== 'text') call.notice(...said);
+  else if (!quiet) call.console.out(`${foldLine(`NOTE: ${wordsOf(...said)}`, call.style.columns).join('\n')}\n\n`);
+}
+
+function showReport(call: Call, report: Report, isOfThisBoot = true): void {
   // The alert of docs/report.md compares the start with that of the kernel, which follows the clock of today.
-  const prometheus = () => renderPrometheus(boot.offset === 0 ? startedByToday(report, call) : report);
+  const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call) : report);
   const pictures = { svg: renderSvg, html: renderHtml };
   call.print(report, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
 }
@@ -83,9 +114,8 @@ function startedByToday(report: Report, { host: { clock } }: Call): Report {
 }
 
 /** Returns all finished runs, including one that could not be saved. Mentions an unfinished run. */
-async function readKept(call: Call): Promise<Boots> {
+async function readKept(call: Call, live: LiveRun | undefined): Promise<Boots> {
   const { history, system } = call;
-  const live = await readLiveRun(call);
   const isFile = (await call.host.files.type(history.folder).catch(() => undefined)) === 'file';
   const unreadable = isFile
     ? 'it is not a folder'

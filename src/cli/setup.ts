@@ -15,10 +15,11 @@ import { example, manPages, schemas } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
 import { propose } from '../setup/init/propose.ts';
 import { install as putInPlace } from '../setup/install.ts';
-import { configPath, layoutOf, starterFile } from '../setup/layout.ts';
+import { configPath, isStarterFile, layoutOf } from '../setup/layout.ts';
 import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
+import { ChangeLog, inPastTense } from './change-log.ts';
 import { misplaced, type Call } from './context.ts';
 import { diskLimit, load, loadOrExplain } from './load.ts';
 import { askNextBoot } from './next-boot.ts';
@@ -44,7 +45,7 @@ export async function init(
       call.print({ schema: 'muster.init/1', file, taken, text });
       if (!stdout) {
         await ports.files.write(file, text, 0o644).catch(throwInWords);
-        call.say(`wrote ${file}; add what only you know, then run: muster plan`);
+        call.say(`wrote ${file}; add what only you know; then: muster plan`);
       } else if (format === 'text') call.console.out(text);
       choice.forEach(call.say);
       return 0;
@@ -53,10 +54,9 @@ export async function init(
 }
 
 /** False for the untouched starter file of a package or of `muster install`, because nothing is lost with it. */
-async function isEdited({ host: { files }, system }: Call, file: string): Promise<boolean> {
+async function isEdited({ host: { files } }: Call, file: string): Promise<boolean> {
   if ((await files.entry(file)) === undefined) return false;
-  const starter = starterFile(example, await layoutOf(files, system.program()));
-  return file !== configPath || (await files.read(file)) !== starter;
+  return file !== configPath || !isStarterFile((await files.read(file)) ?? '', example);
 }
 
 /** `migrate` is set when the package is upgraded, and `refresh` also when pacemaker stops. */
@@ -72,7 +72,6 @@ export function install(call: InstallCall): Promise<number> {
     if (call.options.dryRun) return { exitCode: 0 };
     await keepFile(call);
     const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
-    if (nextBoot) tellNextBoot(call, nextBoot);
     // An image is built without its storage, so the answer does not change the exit status.
     return { exitCode: 0, nextBoot };
   });
@@ -94,7 +93,7 @@ export function uninstall(call: InstallCall): Promise<number> {
 async function refresh(call: Call, ports: Ports): Promise<void> {
   if (!call.usesBootFile || !(await hasDropIns(ports.files))) return;
   const config = (await load(call)).config ?? (await readLastValid(ports.files));
-  if (config) await refreshDropIns(config, installContext(call, ports, call.say));
+  if (config) await refreshDropIns(config, installContext(call, ports, inPastTense(call.say)));
 }
 
 /** Reads the file again, because it may have changed during a long wait. A failure does not change the outcome. */
@@ -110,7 +109,10 @@ export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
 async function migrateOffline(call: Call): Promise<number> {
   const lock = await takeInstallLock(call);
   try {
-    await migrate(await configToInstall(call), { ...call.host, say: line => call.console.out(`${line}\n`) });
+    await migrate(await configToInstall(call), {
+      ...call.host,
+      say: inPastTense(line => call.console.out(`${line}\n`)),
+    });
     await keepFile(call);
     return 0;
   } catch (error) {
@@ -141,31 +143,30 @@ interface Changed {
   readonly nextBoot?: NextBoot | undefined;
 }
 
-type Change = (installing: InstallContext, ports: Ports) => Promise<Changed>;
+type Work = (installing: InstallContext, ports: Ports) => Promise<Changed>;
 
 /** Checks permissions, takes the lock and reports errors for both install and uninstall. */
-async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstall', change: Change): Promise<number> {
-  const { dryRun = false, format, quiet } = call.options;
+async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstall', work: Work): Promise<number> {
+  const { dryRun = false } = call.options;
   const command = `muster ${verb}`;
   if (!call.usesBootFile)
     throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
   if (!dryRun) expectRoot(call, `${command} changes what systemd starts at boot`, `${command} --dry-run`);
   const lock = dryRun ? undefined : await takeInstallLock(call);
-  const steps: string[] = [];
-  const say = (line: string) => {
-    steps.push(line);
-    if (format === 'text' && !quiet) call.console.out(`${line}\n`);
-  };
+  const log = new ChangeLog(call, dryRun);
   let changed: Changed | undefined;
   try {
-    const changing = call.withPorts(ports => change(installContext(call, ports, say, dryRun), ports));
-    changed = await changing.catch(throwInWords);
-    if (dryRun) call.console.err('dry run: nothing was changed\n');
+    changed = await call
+      .withPorts(ports => work(installContext(call, ports, log.say, dryRun), ports))
+      .catch(throwInWords);
     return changed.exitCode;
   } finally {
     lock?.release();
     // Print this even after a failure, because the listed steps have been done.
-    call.print({ schema: `muster.${verb}/1`, dryRun, steps, nextBoot: changed?.nextBoot });
+    log.end();
+    if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
+    if (changed?.nextBoot) tellNextBoot(call, changed.nextBoot);
+    call.print({ schema: `muster.${verb}/1`, dryRun, steps: log.lines, nextBoot: changed?.nextBoot });
   }
 }
 
@@ -180,7 +181,12 @@ export function throwInWords(error: unknown): never {
   throw new ToldError('install-failed', { reason: error.message });
 }
 
-export function installContext({ system }: Call, ports: Ports, say: Call['say'], dryRun = false): InstallContext {
+export function installContext(
+  { system }: Call,
+  ports: Ports,
+  say: InstallContext['say'],
+  dryRun = false,
+): InstallContext {
   const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
   const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
   return { ...ports, program: system.program(), manPages: pages, dryRun, say };

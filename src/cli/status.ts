@@ -6,6 +6,7 @@ import { pacemaker } from '../cluster/units.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { defaultFile, readLastValid, type LoadResult } from '../config/load-config.ts';
 import { exitCodeOf } from '../engine/ending.ts';
+import { withSteps } from '../lib/advice.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
@@ -145,7 +146,7 @@ async function createShow(call: Call): Promise<(view: StatusView, notices: strin
     told = notices;
     const now = withoutTime(view);
     if (now === shown) return;
-    if (options.format === 'json') console.out(`${JSON.stringify(statusDocument(view))}\n`);
+    if (options.format === 'json') console.out(`${JSON.stringify(withSteps(statusDocument(view)))}\n`);
     else console.out((shown === undefined ? '' : '\n') + renderStatus(view, style));
     shown = now;
   };

@@ -1,12 +1,13 @@
 /** `muster up`: gives a run its lock, its file, its orders and its outputs. */
+import { removeLoginMessage } from '../boot/pointers.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { keepValid } from '../config/load-config.ts';
 import { noneKnown, planRun } from '../config/plan.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
-import type { Orders } from '../engine/context.ts';
-import { exitCodeOf, goesOnStatus } from '../engine/ending.ts';
+import { unitsOf, type Orders } from '../engine/context.ts';
+import { endsWell, exitCodeOf, goesOnStatus } from '../engine/ending.ts';
 import type { Attempt, EventSink, Finding, Outcome } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState } from '../engine/state.ts';
@@ -19,10 +20,12 @@ import { joinNames } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { addRun } from '../report/history.ts';
+import { followAbsence } from '../report/live/absence.ts';
 import { createServiceStatus } from '../report/live/service-status.ts';
 import { renderJson, type Report } from '../report/report.ts';
 import { createStateFile } from '../report/state-file.ts';
 import { renderText } from '../report/text/report.ts';
+import { logSteps } from '../report/text/steps.ts';
 import { toReport } from '../report/to-report.ts';
 import { endIfDisabled, giveLastSign, signsOfLife } from './boot-run.ts';
 import { Call, complain, misplaced, withConsole } from './context.ts';
@@ -110,9 +113,10 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const { pid } = identity;
   // A failure of the state file or the history does not fail the run.
   const stateFile = dryRun ? undefined : createStateFile({ ...ports, folder: call.runtime, pid, notice: call.notice });
+  const absence = call.atBoot && !dryRun ? followAbsence(unitsOf(config), ports) : undefined;
   let state = initialState;
   const fold: EventSink = event => (state = apply(state, event));
-  const sinks = [fold, progress.sink, status?.sink, stateFile?.sink, holdHalfWay(call, config)];
+  const sinks = [fold, progress.sink, status?.sink, stateFile?.sink, absence?.sink, holdHalfWay(call, config)];
   const over = new AbortController();
   const follower = new FileFollower(call, file.sources);
   const result = await run({
@@ -141,12 +145,13 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const { outcome, reason, advice, exitCode, lostSystemd } = result;
   living[Symbol.dispose]();
   giveLastSign(call, result);
-  await Promise.all([progress.close(), status?.close(), stateFile?.close()]);
+  await Promise.all([progress.close(), status?.close(), stateFile?.close(), absence?.close()]);
+  if (!dryRun && call.bus === 'system' && endsWell(result)) await removeLoginMessage(ports);
   const report = toReport(state);
   if (report === undefined) throw new Error('the run told nothing of itself');
   // An administrator at the console of a node that did not start cannot see the journal.
   if (call.atBoot && needsSomebody.has(outcome))
-    await system.tellConsole(`muster: ${outcome}: ${reason}; to do: ${advice}`);
+    for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
   if (!dryRun) await keep(call, report, call.usesBootFile ? (follower.taken ?? file.toKeep) : undefined);
   if (!dryRun && outcome !== 'interrupted' && !lostSystemd) await refreshAfterRun(call, ports);
   // If a run by hand has started the cluster and failed, muster.service must not try again: an administrator decides.

@@ -57,7 +57,7 @@ export const verbs = [
     description: 'Wait for the prerequisites, start the services in order and check that each one works.',
     options: [
       option('--dry-run', 'wait as usual, but start nothing; needs no root'),
-      option('--without <name...>', 'do not wait for these prerequisites; the result is degraded at best'),
+      option('--without <name...>', 'do not wait for these prerequisites; a success then counts as degraded'),
       option('--recover', 'also restart active services that do not work; asks first'),
       option('-y, --yes', 'do not ask before --recover restarts anything'),
     ],
@@ -79,7 +79,7 @@ export const verbs = [
   {
     name: 'plan',
     group: lookAhead,
-    description: 'Show the start order, the longest possible wait and any problems of this node.',
+    description: 'Show the start order, the longest attempt and any problems of this node.',
     options: [
       option('--strict', 'exit with 1 for warnings too, not only for errors'),
       option('--fix', "first make systemd stop the file's units and mounts after pacemaker"),
@@ -135,7 +135,7 @@ export const verbs = [
   {
     name: 'report',
     group: dailyWork,
-    description: 'Show the report of the last run or an earlier one, list the runs, or compare them.',
+    description: 'Show the report of the current run or an earlier one, list the runs, or compare them.',
     options: [
       option('--boot <which>', 'which boot: 0 (current), -1 (previous) or the start of its id'),
       option('--run <number>', 'which run of that boot; 1 is the first (default: the last)'),
@@ -166,7 +166,7 @@ export const verbs = [
   {
     name: 'skip',
     group: dailyWork,
-    description: 'Stop waiting for these prerequisites in the current run. Its result is degraded at best.',
+    description: 'Stop waiting for these prerequisites in the current run. It then ends as degraded, if it succeeds.',
     argument: { form: '<name...>', description: 'prerequisites that the run waits for' },
     options: [],
     examples: { 'muster skip nas': 'start although the NAS is down' },
@@ -315,13 +315,13 @@ export const exitStatuses: readonly (readonly [status: string, meaning: string])
   ],
   [
     '1',
-    'a service does not work; check: a required prerequisite is unmet, or a * is no pattern; plan: an error was found',
+    'a service does not work; check: a required prerequisite is unmet, or a name has a *, which muster does not expand; plan: an error was found',
   ],
   ['2', 'wrong usage'],
   ['3', 'held: the node may not join (rejoin guard, or nocluster on the kernel command line)'],
-  ['4', 'a required prerequisite or a service is broken, so waiting cannot help'],
+  ['4', 'a required prerequisite or a service is broken and needs a repair'],
   ['75', 'another run is in progress'],
   ['78', 'the prerequisites file is invalid'],
-  ['124', 'a deadline passed'],
+  ['124', 'a deadline passed; at boot also a broken prerequisite, so that systemd starts muster again'],
   ['130, 143', 'interrupted by SIGINT or SIGTERM'],
 ];

@@ -33,9 +33,9 @@ export function overviewOf(view: CrmView): ClusterOverview {
   const mute = silent.filter(({ node }) => !away.includes(node)).map(({ node }) => node);
   const unseen = [
     view.dc === undefined && 'no DC has been elected, so the states may still change',
-    away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run muster status there`,
+    away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run there: muster status`,
     mute.length > 0 &&
-      `${shortList(mute)} published nothing: publish: true is not set, or pacemaker was started without muster`,
+      `there is no result of ${shortList(mute)}, because the file there lacks publish: true, or pacemaker was started without muster`,
   ].filter(line => line !== false);
   return { schema: 'muster.cluster/1', dc: view.dc ?? null, nodes, unseen };
 }

@@ -38,8 +38,7 @@ interface Scene {
 const proofLasts: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const removeNode = 'pcs cluster node remove NODE --skip-offline --force';
-const stopCluster = 'systemctl stop pacemaker corosync';
-const restart = `${stopCluster} && muster up`;
+const restart = 'systemctl stop pacemaker corosync && muster up';
 
 interface Views {
   /** What pacemaker has just said, if it was asked. */
@@ -193,7 +192,7 @@ function unseen({ peers, conf }: Scene): Found | undefined {
   const message = alive.every(({ isPortClosed }) => isPortClosed)
     ? `${names} answered on the network, but no corosync listens there on this cluster's port. Its cluster is stopped, or it uses another port`
     : `${names} answered on the network, but corosync gets no packets from there`;
-  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does not, start it there: muster up; if it does, compare on all nodes: grep -e mcastport -e _addr ${usualConf}; and open UDP ${ports} in the firewall of each node and between them. The nodes then join by themselves`;
+  const remedy = `on ${names}, see whether the cluster runs: muster status; if it does not, start it there: muster up; if it does, compare on all nodes: grep -e mcastport -e _addr ${usualConf}; and open UDP ${ports} in the firewall of each node and between them; the nodes then join by themselves`;
   return { code: 'peer-unseen', effect: `corosync does not see ${names}`, message, remedy };
 }
 
@@ -234,7 +233,7 @@ function silent({ peers, view, conf }: Scene): Found {
   const canFence = open.length > 0 && cutsPower(view);
   const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
   const message = `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`;
-  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}). This node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
+  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}); this node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
   return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 
@@ -255,8 +254,7 @@ async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal):
   if (!cause || !remedy || !exactCauses.includes(cause.code)) return obstacle;
   const message = `${cause.message}; ${obstacle.message}`;
   if (remedy.rerun === 'none') return { ...obstacle, message, remedy: remedy.todo };
-  const then = remedy.todo.endsWith(stopCluster) ? 'muster up' : restart;
-  return { ...obstacle, message, remedy: `${remedy.todo}; then: ${then}` };
+  return { ...obstacle, message, remedy: `${remedy.todo}; then: ${restart}` };
 }
 
 function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {

@@ -113,7 +113,7 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
     request.job.ended.then(ended, ended);
   } else {
     const message = `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`;
-    warn(context, 'target-refused', message, `see systemctl status ${target}`);
+    warn(context, 'target-refused', message, `see: systemctl status ${typed(target)}`);
   }
 }
 

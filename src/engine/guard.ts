@@ -59,7 +59,7 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
   const consider = async (write: boolean): Promise<Verdict> => {
     if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
     const step = 'if only the record is damaged: muster release';
-    const advice = `make sure that ${guardFolder} can be read and written and has free space (${seeDisk}), then: muster up`;
+    const advice = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}; then: muster up`;
     try {
       const { damaged, ...stored } = await read(files);
       const damage = `${pathOf(recordName)}, which counts the crashes of this node, is damaged`;
@@ -181,7 +181,7 @@ function holdUnclean({ rejoin, lastRun, record }: GuardFacts): Judgement['held']
   const since = lastRun.at === undefined ? '' : `, up since ${formatMoment(lastRun.at)},`;
   return {
     reason: `the cluster on this node${since} was not stopped in order, because the node crashed, was fenced or lost power, or a service failed`,
-    advice: `to find out why: journalctl -b -1 -e, and on a peer: stonith_admin --history "*"; ${thenRelease} (on each node after a power cut of the site)`,
+    advice: `to find out why: journalctl -b -1 -e; on a peer: stonith_admin --history "*"; ${thenRelease}; after a power cut of the site, release each node`,
     step: thenRelease,
   };
 }
@@ -199,7 +199,7 @@ function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts):
       : `this node crashed, was fenced or lost power too often before ${formatMoment(now)}, and was not released since`;
   return {
     reason: `${what}, so it may be in a fence loop (${limit})`,
-    advice: `to find out why: journalctl --list-boots and journalctl -b -1 -e, and on a peer: stonith_admin --history "*"; ${thenRelease}`,
+    advice: `to find out why: journalctl --list-boots; journalctl -b -1 -e; on a peer: stonith_admin --history "*"; ${thenRelease}`,
     step: thenRelease,
   };
 }

@@ -48,7 +48,7 @@ export class Publisher {
     const why = await this.#publish(outcome, patienceAtEnd, stop.signal);
     if (why === undefined) return;
     const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${why}`;
-    const remedy = 'make sure that attrd_updater works (attrd_updater -n muster-outcome -Q), then: muster up';
+    const remedy = 'make sure that this works: attrd_updater -n muster-outcome -Q; then: muster up';
     warn(context, 'not-published', message, remedy);
   }
 

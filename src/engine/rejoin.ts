@@ -95,7 +95,7 @@ export async function watchOver(context: RunContext): Promise<void> {
   if (why === undefined) return;
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
   const message = `${guardUnit} does not watch the running cluster: ${why}. If this node crashes, its next start will not notice`;
-  const remedy = `make sure that ${guardFolder} can be written and has free space (${seeDisk}), then: systemctl restart ${guardUnit}`;
+  const remedy = `make sure that ${guardFolder} can be written and has free space: ${seeDisk}; then: systemctl restart ${guardUnit}`;
   emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
 }
 

@@ -135,8 +135,10 @@ const qdeviceAdvice =
 function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
   const { done, config, board } = context;
   const works = (unit: string) => isUp(board.get(unit)) && !lacking.some(other => other.unit === unit);
-  const names = unitsOf(config).filter(works).join(', ');
-  const up = done.started.size > 0 ? `${names} are up and work` : `everything was already running and works: ${names}`;
+  const working = unitsOf(config).filter(works);
+  const names = working.join(', ');
+  const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
+  const up = done.started.size > 0 ? started : `everything was already running and works: ${names}`;
   const without = namesLeftOut(context);
   const unmet = [...missing].filter(name => !done.leftOut.has(name));
   const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);

@@ -151,6 +151,8 @@ export class Verification {
         const { status, reason, why } = look;
         if (unit === corosync) this.#corosyncSeenAt = clock.now();
         if (unit === pacemaker) this.#view = look.view;
+        // A node usually gets its quorum before it sees a DC. The two must not be told with the quorum out of date.
+        if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#tellQuorum();
         this.#tellCluster(look.cluster);
         if (status === 'met' && isUp(board.get(unit))) {
           done.ready.add(unit);
@@ -262,6 +264,10 @@ export class Verification {
     const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), why, hopeless };
     check.result = { unit, detail, ending };
   }
+}
+
+function isNewDc(seen: ReadinessLook['cluster'], known: ClusterView): boolean {
+  return seen?.dc !== undefined && seen.dc !== known.dc;
 }
 
 export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {

@@ -130,8 +130,7 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   const problems = answers.flatMap(answer => ('problem' in answer ? answer.problem : []));
   if (problems.length === 0) return found;
   const message = `not checked: whether the peers have the same corosync.conf (${shortList(problems, 5, '; ')})`;
-  const remedy =
-    'start pcsd on these nodes, or let pcs log in to them (pcs host auth NODE), and run again: muster plan';
+  const remedy = 'start pcsd on these nodes, or log in to them: pcs host auth NODE; then: muster plan';
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
 }
 

@@ -119,7 +119,7 @@ export function checkStars(severity: Finding['severity']): Check {
         if (value === undefined) return [];
         // A file may really have such a name.
         if (value.startsWith('/') && (await files.type(value).catch(() => undefined))) return [];
-        const message = `${subject} has ${value}, where * is no pattern, so muster looks for exactly that name`;
+        const message = `${subject} has ${value}, but muster does not expand * and looks for exactly that name`;
         const remedy = remedyFor(leaf);
         return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];
       });

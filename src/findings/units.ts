@@ -56,10 +56,10 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
   const comesByItself = /\.(device|scope|swap|slice)$/.test(name);
   if (startersOf(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
   const message = `${name}, ${role}, is not running, and no other unit starts it, so it may be missing at boot`;
+  const byMuster = 'let muster start it: add `start: true` to its prerequisite';
+  // A unit without an [Install] section cannot be enabled.
   const remedy =
-    unitFileState === 'disabled'
-      ? `start it at boot: systemctl enable ${typed(name)}`
-      : `find out what should start it: systemctl list-dependencies --reverse ${typed(name)}`;
+    unitFileState === 'disabled' ? `start it at boot: systemctl enable ${typed(name)}; or ${byMuster}` : byMuster;
   return [{ code: 'nothing-starts', severity: needed ? 'warning' : 'note', message, remedy }];
 }
 

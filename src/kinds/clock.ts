@@ -58,7 +58,7 @@ const askChrony = ['chronyc', '-c', '-n', 'tracking'] as const;
 
 const unsynchronised = unmet(
   'the clock is not synchronised',
-  'see: timedatectl timesync-status (chrony: chronyc tracking; ntpd: ntpq -p); if that is synchronised, the daemon does not tell the kernel: add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
+  'see: timedatectl timesync-status; with chrony: chronyc tracking; with ntpd: ntpq -p; if that is synchronised, the daemon does not tell the kernel, so add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
 );
 const chronyUnsynchronised = unmet(
   'chrony has not synchronised the clock',

@@ -206,12 +206,12 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
     return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
   }
   if ((wanted.writable || options.includes('rw')) && (present.includes('ro') || present.includes('emergency_ro'))) {
-    const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${path}`;
+    const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${typed(path)}`;
     return unmet(`${path} is mounted read-only`, hint);
   }
   const missing = options.filter(option => !present.includes(option));
   if (missing.length === 0) return met(`${path} is mounted (${fstype})`);
-  const hint = `correct its options in /etc/fstab, then: mount -o remount ${path}; to see the present ones: findmnt ${path}`;
+  const hint = `correct its options in /etc/fstab, then: mount -o remount ${typed(path)}; to see the present ones: findmnt ${typed(path)}`;
   return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
 }
 

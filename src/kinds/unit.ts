@@ -173,7 +173,7 @@ function judgeUnit(wanted: WantedState, yetToStart = false): UnitJudge {
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
       // An earlier failure says nothing about the coming start.
       if (yetToStart && loadState === 'loaded' && isDown(details))
-        return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster up starts it');
+        return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return whyDown(details, context.starters.join(' and '));
     },
   };
@@ -267,7 +267,7 @@ function howToStart({ name, unitFileState }: UnitDetails): string {
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
   // A unit without an [Install] section cannot be enabled.
   const enable = unitFileState === 'static' ? '' : `systemctl enable ${typed(name)}; or `;
-  return `nothing starts it; to start it now: ${start}; at each boot: ${enable}add \`start: true\` to its prerequisite`;
+  return `nothing starts it; to start it now: ${start}; at each boot${enable ? `: ${enable}` : ', '}add \`start: true\` to its prerequisite`;
 }
 
 function idleByState(state: UnitState): Observation | undefined {

@@ -95,6 +95,11 @@ export const messages = {
     'There are more words than the command takes. A value with a space in it needs quotes.',
     'Remove the extra words. `muster VERB --help` shows what the command takes.',
   ),
+  'file-as-argument': misuse(
+    '{verb} takes a file only after --config; try: {verb} --config {file}',
+    'The command line names a YAML file where the command takes no argument.',
+    'Write `--config FILE`, or `-c FILE`.',
+  ),
   'wrong-usage': misuse(
     '{reason}; see: muster --help',
     'muster does not understand the command line, for the reason in the message.',
@@ -269,8 +274,13 @@ export const messages = {
     'The newest report comes from an earlier boot. In a report as text, the message stands at the top as `NOTE`.',
     '`muster status` shows whether a run started in this boot.',
   ),
+  'report-of-start': notice(
+    'this is run {shown}, which started the cluster; later runs found it running; for the last one: muster report --run {last}',
+    'A `muster up` on a running node starts nothing, so its report would say nothing about the start.',
+    'Nothing. `muster report --list` shows all runs, and the formats for programs give the last one.',
+  ),
   'report-older': notice(
-    'this is an earlier report: the run started at {begun} {what}; see how far it got: muster status',
+    'the run started at {begun} {what}, so it has no final report; see how far it got: muster status',
     'The newer run is still in progress, or was killed before it could save its report.',
     '`muster status` shows how far it got.',
   ),

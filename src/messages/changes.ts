@@ -166,7 +166,7 @@ export const changeMessages = {
   bug: failure(
     'this is a bug in muster; report it with these lines: {trace}',
     'muster met a case that it cannot handle. It leaves running services and the jobs of systemd alone.',
-    'Report the lines together with `muster --version`. `muster up` can be repeated: it keeps what is already done.',
+    'Send the lines and `muster --version` to the people from whom you have muster: its repository, or your packager. `muster up` can be repeated: it keeps what is already done.',
   ),
   'result-unwritten': notice(
     'the output could not be written, so even a successful command exits with 1: {reason}',
@@ -201,7 +201,7 @@ export const changeMessages = {
     'Run `/usr/sbin/muster install`. Or first remove the package with `apt-get remove muster` or `dnf remove muster`.',
   ),
   'other-unit': failure(
-    "nothing was changed: {file} overrides the package's unit and does not run {runs}: move your settings to a drop-in (systemctl edit {unit}), delete the file and install again",
+    "nothing was changed: {file} overrides the package's unit and does not run {runs}: move your settings to a drop-in: systemctl edit {unit}; delete the file, and install again",
     "A file under /etc overrides the package's unit. It is left from an installation by hand, is a mask, or is a unit of your own. A copy that still runs the package's program may stay.",
     'Move your settings to a drop-in with `systemctl edit UNIT`, delete the file, then run `/usr/sbin/muster install`.',
   ),

@@ -129,7 +129,7 @@ export const findings = {
   'nothing-starts': finding(
     'warning, or a note if the prerequisite is optional',
     'A prerequisite waits for a unit that is not running and that no other unit starts. At boot it may never start, unless D-Bus or udev starts it.',
-    'Run `systemctl enable UNIT`, or remove the prerequisite.',
+    'Run `systemctl enable UNIT`, or add `start: true` to the prerequisite, or remove it.',
   ),
   'old-encoding': warning(
     'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
@@ -207,7 +207,7 @@ export const findings = {
   ),
   'too-old': finding(
     'error, or a warning for corosync',
-    'muster needs systemd 244 (239-61 on RHEL 8), corosync 2.4.5 and pacemaker 2.0.3, or newer. An older systemd refuses muster.service, and an older pacemaker cannot tell muster whether this node has joined.',
+    'muster needs systemd 244 (239-61 on RHEL 8; the .deb asks for 247, that of Debian 11), corosync 2.4.5 and pacemaker 2.0.3, or newer. An older systemd refuses muster.service, and an older pacemaker cannot tell muster whether this node has joined.',
     'Upgrade the program in the message. Until then, do not run `muster install`.',
   ),
   'unit-bad': finding(

@@ -1,9 +1,10 @@
 /** The report as one HTML file that needs nothing else, no network and no script. */
+import { leadOf, stepsOf } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { joinNames } from '../lib/words.ts';
 import type { Report } from '../report/report.ts';
 import { present, timeCell, type Verdict } from '../report/text/layout.ts';
-import { severityVerdicts } from '../report/words/outcome.ts';
+import { isAdvice, severityVerdicts } from '../report/words/outcome.ts';
 import { marksOf, stateWord } from '../report/words/stage.ts';
 import { factOf } from '../systemd/why.ts';
 import { total } from './axis.ts';
@@ -27,13 +28,21 @@ export function renderHtml(report: Report): string {
 <body>
 <header><h1><b class="${verdict}"><span aria-hidden="true">${signs[verdict]}</span> ${word}</b> <span>${sentence}</span></h1>
 <p class="begun">${begun}</p>
-<dl class="head">${lines.map(([what, words]) => markup`<dt>${what}</dt><dd>${words}</dd>`)}</dl></header>
+<dl class="head">${lines.map(([what, words]) => markup`<dt>${what}</dt><dd>${isAdvice(what) ? stepList(words) : words}</dd>`)}</dl></header>
 <main>
 ${chart(timeline)}${chainTable(timeline)}${findings(report)}${diagnosis(report)}${tables(report)}</main>
 <footer>muster ${report.version}, boot ${report.bootId}; <q>after</q> and <q>at</q> count from the beginning of the run, <q>waited</q> from the first check</footer>
 </body>
 </html>
 `);
+}
+
+function stepList(advice: string): Markup {
+  const items = stepsOf(advice).map(step => {
+    const commands = step.commands.map(command => markup`<pre><code>${command}</code></pre>`);
+    return markup`<li>${leadOf(step)}${commands}</li>`;
+  });
+  return markup`<ul class="steps">${items}</ul>`;
 }
 
 function section(id: string, title: string, ...content: readonly Markup[]): Markup {
@@ -72,7 +81,7 @@ function chainTable({ chain, axis }: Timeline): Markup {
 function findings(report: Report): Markup {
   const entries = report.findings.map(({ severity, code, message, remedy }) => {
     const term = markup`<b class="${severityVerdicts[severity]}">${severity}</b> <code>${code}</code>`;
-    return markup`<dt>${term}</dt><dd>${message}${remedy && markup`<br>${remedy}`}</dd>`;
+    return markup`<dt>${term}</dt><dd>${message}${remedy && stepList(remedy)}</dd>`;
   });
   return entries.length === 0 ? nothing : section('findings', 'Findings', markup`<dl>${entries}</dl>`);
 }
@@ -99,7 +108,11 @@ function tables(report: Report): Markup {
   const named = (name: string, state: string) => markup`<th scope="row">${name}</th><td>${state}</td>`;
   const prerequisites = report.prerequisites.map(one => {
     const first = named(one.name, [stateWord(one), ...marksOf(one)].join(', '));
-    return tableRow(first, [one.waitedMs, one.metMs].map(timeCell), markup`${one.text}: ${one.detail}`);
+    return tableRow(
+      first,
+      [one.waitedMs, one.metMs].map(timeCell),
+      present(one.description, one.text, one.detail).join(': '),
+    );
   });
   const services = report.services.map(({ unit, state, requestedMs, activeMs, readyMs, attempts, detail }) =>
     tableRow(named(unit, state), [...[requestedMs, activeMs, readyMs].map(timeCell), attempts.length], detail),

@@ -83,7 +83,8 @@ function rules({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey
   return `text { fill: ${ink} } .muted { fill: ${muted} }
 .paper { fill: ${paper} } .band { fill: ${band} } .grid { stroke: ${line}; stroke-width: 1 }
 .good { fill: ${start} } .bad { fill: ${bad} } .doubtful { fill: ${doubtful} } .none { fill: ${muted} }
-.wait, .failed, .start, .stop { stroke: none } .wait { fill: ${wait} } .start { fill: ${start} } .failed { fill: ${bad} } .stop { fill: ${grey} }
+.aside { opacity: .35 } .culprit { fill: ${bad}; fill-opacity: .08 }
+.failed, .start, .stop { stroke: none } .wait { fill: ${wait}; fill-opacity: .15; stroke: ${wait} } .start { fill: ${start} } .failed { fill: ${bad} } .stop { fill: ${grey} }
 .stable { fill: url(#dots); stroke: ${wait} } .dots { fill: ${wait} }
 .readiness { fill: url(#hatch); stroke: ${start} } .hatch { stroke: ${start}; stroke-width: 3 }
 .queued { fill: url(#cross); stroke: ${grey} } .cross { stroke: ${grey}; stroke-width: 1.5 }
@@ -116,6 +117,7 @@ summary.row { cursor: pointer; list-style: none } summary.row::-webkit-details-m
 summary:focus-visible { outline: 3px solid var(--wait); outline-offset: -2px }
 .facts { padding: .2rem 1.5rem .8rem; font-size: .87rem; background: var(--band) } .facts p { margin: .25rem 0 }
 pre { margin: .4rem 0; padding: .5rem; font-size: .78rem; white-space: pre-wrap; background: var(--paper); border: 1px solid var(--line) }
+.steps { margin: 0; padding-left: 1.1rem; overflow-wrap: normal } .steps pre { margin: .2rem 0; padding: .2rem .5rem; white-space: pre; overflow-x: auto; user-select: all } dl.head dd { min-width: 0 }
 .wide { overflow-x: auto } table { border-collapse: collapse; width: 100%; font-size: .87rem } th { text-align: left; border-bottom: 2px solid var(--line) } td, th { padding: .25rem .9rem .25rem 0; vertical-align: top } td { border-bottom: 1px solid var(--line) } td.number, th.number { text-align: right; white-space: nowrap }
 section > details > summary { cursor: pointer; padding: .3rem 0 } footer { margin-top: 2rem; font-size: .8rem; color: var(--muted) }
 @media (max-width: 45rem) { body { padding: .8rem .7rem 2rem } .beside { display: none } .above { display: block } .row { grid-template-columns: 1.2rem minmax(0, 1fr) } .short { grid-column: 2 } dl.head { grid-template-columns: 1fr; gap: 0 } dl.head dd { margin-bottom: .4rem } .pair td { display: block; border: 0; padding: 0 } .pair td.number { display: inline-block; text-align: left; padding-right: .9rem } .pair td:last-child { border-bottom: 1px solid var(--line); padding-bottom: .4rem; margin-bottom: .4rem } .pair thead { display: none } }

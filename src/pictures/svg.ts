@@ -2,7 +2,10 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 import type { Report } from '../report/report.ts';
-import { cut, present, widthOf, wrap, type Verdict } from '../report/text/layout.ts';
+import { present, type Verdict } from '../report/text/layout.ts';
+import { wrapSteps } from '../report/text/steps.ts';
+import { cut, widthOf, wrap } from '../report/text/wrap.ts';
+import { isAdvice } from '../report/words/outcome.ts';
 import { daemonName, stageName } from '../report/words/stage.ts';
 import { total } from './axis.ts';
 import { markup, nothing, svgStyle, type Markup } from './markup.ts';
@@ -78,7 +81,9 @@ function drawHead(plot: Plot): Markup {
   const below = [text(beside, y - 16, 'small muted', begun)];
   for (const [what, words] of lines) {
     below.push(text(left, y + 14, 'strong', what));
-    for (const line of fewLines(words, columns - 12)) below.push(text(left + 74, (y += 18) - 4, '', line));
+    const shown = isAdvice(what) ? adviceLines(words, columns - 12) : fewLines(words, columns - 12);
+    for (const line of shown)
+      below.push(text(left + 74 + 6 * line.search(/\S|$/), (y += 18) - 4, '', line.trimStart()));
   }
   plot.y = y + 20;
   return markup`<g>${sign(verdict, left + 9, 32, 1.6)}${text(left + 26, 40, `word ${verdict}`, word)}
@@ -90,6 +95,11 @@ ${below}</g>\n`;
 function fewLines(words: string, room: number): string[] {
   const broken = wrap('', words, room).map(line => fit(line, room));
   return broken.length > 3 ? [...broken.slice(0, 2), fit(`${broken[2] ?? ''} …`, room)] : broken;
+}
+
+function adviceLines(advice: string, room: number): string[] {
+  const lines = wrapSteps('', advice, room).map(line => fit(line, room));
+  return lines.length > mostListed ? [...lines.slice(0, mostListed - 1), '… all steps: muster report'] : lines;
 }
 
 function drawChain(plot: Plot): Markup {
@@ -187,10 +197,18 @@ function drawLane(plot: Plot, { name, note, verdict, facts, bars, marks, critica
   const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
   const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
   const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
+  const isFailure = verdict === 'bad';
+  const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
+  const drawn = markup`${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}`;
   return markup`<g><title>${[name, note, ...facts].join('; ')}</title>
-<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(verdict, left + 6, plot.y + 12)}
+${highlight}<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(verdict, left + 6, plot.y + 12)}
 ${drawName(plot, name, note)}
-${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}</g>\n`;
+${isFailure ? drawn : aside(plot, drawn)}</g>\n`;
+}
+
+/** In a failed run, what went well is pale, so that the eye goes to the failure. */
+function aside({ heading }: Plot, parts: Markup): Markup {
+  return heading.verdict === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
 }
 
 /** With as many parts of the note as there is room for: the title of the row has them all. */
@@ -208,9 +226,11 @@ function drawChainRow(plot: Plot): Markup {
     const [x, width] = extentOf(plot, segment);
     const label = daemonName(stageName(segment));
     const look = lookOf(segment.kind, segment.failed);
-    const isSolid = ['wait', 'start', 'stop', 'failed'].includes(look);
+    const isPale = plot.heading.verdict === 'bad' && !segment.failed;
+    const isSolid = !isPale && ['start', 'stop', 'failed'].includes(look);
     const plate = isSolid ? nothing : rect('paper', [x + 5, labelWidth(label)], [top + 9, 14]);
-    const parts = [rect(look, [x, width], [top + 6, 20])];
+    const bar = rect(look, [x, width], [top + 6, 20]);
+    const parts = [segment.failed ? bar : aside(plot, bar)];
     if (width > labelWidth(label) + 10) parts.push(plate, text(x + 6, top + 20, isSolid ? 'small on' : 'small', label));
     const title = `${stageName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
     return markup`<g><title>${title}</title>${parts}</g>`;

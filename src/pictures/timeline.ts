@@ -5,9 +5,17 @@ import { gateWaitOf } from '../report/key-times.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { hasFailed, spansOf, spanWords, type Span, type Spans, type ToldCluster } from '../report/spans.ts';
 import { present, timed, type Verdict } from '../report/text/layout.ts';
-import { describeCluster, endedWell, headingOf, stopMeaning, type Heading } from '../report/words/outcome.ts';
+import {
+  describeCluster,
+  endedWell,
+  headingOf,
+  stopMeaning,
+  verdictOf,
+  type Heading,
+} from '../report/words/outcome.ts';
 import {
   attemptWords,
+  described,
   isForCorosync,
   marksOf,
   noteOf,
@@ -115,7 +123,9 @@ export function timelineOf(report: Report): Timeline {
   const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
-  const heading = headingOf(report, { Longest: longestWords(chain, until), Cluster: describeCluster(report.cluster) });
+  // After a failure, the longest step is beside the point.
+  const longest = verdictOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
+  const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
   return {
     axis,
     chain,
@@ -172,7 +182,13 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
       name,
       note: noteOf(row),
       verdict: verdictOfPrerequisite(row),
-      facts: present(text, detail, state !== 'met' && hint, ...times, ...marksOf({ requiredBy })),
+      facts: present(
+        described(row.description, text),
+        detail,
+        state !== 'met' && hint,
+        ...times,
+        ...marksOf({ requiredBy }),
+      ),
       log: [],
       bars: coarsen([...own.map(barOf), ...held]),
       marks: own.filter(hasFailed).map(span => ({ at: span.to.at, look: 'failed', words: spanWords(span) })),

@@ -6,6 +6,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { between } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
 import { escapeXml, prefixed, present, safeLine } from './text/layout.ts';
+import { logSteps } from './text/steps.ts';
 import { endedWell, meaningOf } from './words/outcome.ts';
 import { isUnseen, verdictOfPrerequisite } from './words/stage.ts';
 
@@ -38,7 +39,7 @@ export function renderJunit(report: Report): string {
 function runCase(report: Report): Case {
   const { outcome, reason, advice, durationMs, diagnosis } = report;
   const cause = diagnosis?.cause;
-  const body = present(reason, cause && `${cause.message}; ${cause.why}`, prefixed('to do: ', advice));
+  const body = present(reason, cause && `${cause.message}; ${cause.why}`, logSteps(advice).join('\n'));
   const as = endedWell(report) ? undefined : 'failure';
   const note = outcome ? `${outcome}: ${meaningOf(outcome, report)}` : '';
   return { name: 'muster up', tookMs: durationMs, as, type: outcome ?? 'unknown', message: reason, body, note };
@@ -46,12 +47,13 @@ function runCase(report: Report): Case {
 
 /** One that is optional and missing, or was never checked, does not fail a build: it is skipped, with the reason. */
 function prerequisiteCase(one: ReportedPrerequisite): Case {
-  const { name, text, state, waitedMs, detail, hint } = one;
+  const { name, description, text, state, waitedMs, detail, hint } = one;
   const as = ({ good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const)[
     verdictOfPrerequisite(one)
   ];
   const message = isUnseen(one) ? `not checked: ${text}` : detail || text;
-  return { name, tookMs: waitedMs, as, type: state, message, body: [text, detail, hint], note: `${state}: ${message}` };
+  const body = [description, text, detail, ...logSteps(hint)];
+  return { name, tookMs: waitedMs, as, type: state, message, body, note: `${state}: ${message}` };
 }
 
 function serviceCase(service: ReportedService, report: Report): Case {
@@ -71,7 +73,7 @@ function findingCases(findings: Report['findings']): Case[] {
     const before = findings.slice(0, index).filter(other => other.code === code).length;
     const name = before === 0 ? code : `${code} (${before + 1})`;
     const as = severity === 'error' ? 'failure' : 'skipped';
-    return { name, tookMs: 0, as, type: severity, message, body: [message, remedy], note: '' };
+    return { name, tookMs: 0, as, type: severity, message, body: [message, ...logSteps(remedy)], note: '' };
   });
 }
 

@@ -4,24 +4,12 @@ import { formatDuration } from '../lib/duration.ts';
 import { count } from '../lib/words.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
-import {
-  clean,
-  cut,
-  padEnd,
-  Page,
-  prefixed,
-  present,
-  safeLine,
-  timed,
-  widthOf,
-  wrap,
-  wrapWhole,
-  type Style,
-} from './text/layout.ts';
+import { clean, Page, prefixed, present, safeLine, timed, type Style } from './text/layout.ts';
 import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';
+import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
 import { bySeverity } from './words/outcome.ts';
-import { inBrackets, isForCorosync } from './words/stage.ts';
+import { described, inBrackets, isForCorosync } from './words/stage.ts';
 
 /** `findings` are those besides the reasons of `nextBoot`. */
 export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
@@ -69,13 +57,13 @@ function requiredText({ requires, longestRequired }: PlannedService, { prerequis
 function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void {
   const { prerequisites, services, queued, again } = longest;
   const stack = again === 0 ? '' : `; up to ${formatDuration(again)} more to stop the cluster and start it again`;
-  const text = `${formatDuration(prerequisites + services)}: ${formatDuration(prerequisites)} for the prerequisites, ${formatDuration(services)} to start and verify; up to ${formatDuration(queued)} more if systemd queues each service for ${formatDuration(queued / Math.max(1, plan.services.length))}${stack}`;
+  const text = `${formatDuration(prerequisites + services)}: ${formatDuration(prerequisites)} for the prerequisites, ${formatDuration(services)} to start and verify; up to ${formatDuration(queued)} more if other jobs of systemd delay the services${stack}. At boot, muster then tries again while a required prerequisite is unmet`;
   page.section();
-  page.say('Longest possible wait  ', text, 'Longest possible wait');
+  page.say('Longest attempt  ', text, 'Longest attempt');
   // Where only the deadline ends the wait, no chain of timeouts does.
   const last = plan.prerequisites.find(({ name }) => name === criticalPath.at(-1));
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
-  const title = 'Critical path          ';
+  const title = 'Critical path    ';
   const fits = criticalPath.every(name => title.length + widthOf(name) + 2 <= page.style.columns);
   if (!fits) page.add(page.paint('Critical path', 'bold'));
   page.say(fits ? title : '  ', criticalPath.join(' > '), 'Critical path');
@@ -107,13 +95,17 @@ function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Ro
     rows.push({
       label,
       under: deeper + (below.has(one.name) ? trunk : ''),
-      text: one.text,
+      text: textOf(one),
       flags,
       limit: limitOf(one),
     });
     stack.push(...(indent.length < deepestIndent ? childrenOf(one.name, deeper) : childrenOf(one.name, indent, true)));
   }
   return rows;
+}
+
+function textOf({ implicit, description, text }: PlannedPrerequisite): string {
+  return implicit ? text : described(description, text);
 }
 
 /** Its own timeout, and when that is over at the latest since the run began. */
@@ -210,7 +202,7 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
   const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
   const service = (unit: string) => quoted(`service ${unit}`);
   const node = (one: PlannedPrerequisite) => {
-    const text = label(one.name, one.text, ...present(flagsOf(one).join(', ')), timed('at most ', one.latest));
+    const text = label(one.name, textOf(one), ...present(flagsOf(one).join(', ')), timed('at most ', one.latest));
     return `${prerequisite(one.name)} [label=${text}${one.required ? '' : ', style=dashed'}];`;
   };
   const atTheGate = prerequisites.filter(isForCorosync);
@@ -220,13 +212,13 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
   const found = counts.length === 0 ? 'No findings' : `Findings: ${counts.join(', ')} (muster plan)`;
   const lines = [
     'rankdir=LR;',
-    `label=${label(`Longest possible wait: ${formatDuration(longest.prerequisites + longest.services)}`, found)};`,
+    `label=${label(`Longest attempt: ${formatDuration(longest.prerequisites + longest.services)}`, found)};`,
     'fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];',
     'subgraph cluster_prerequisites {',
     `  label=${label('Wait for all of these', `at most ${formatDuration(deadline)} together`)}; style=rounded;`,
     ...atTheGate.map(one => `  ${node(one)}`),
     '}',
-    'gate [shape=diamond, label="all hold at once"];',
+    'gate [shape=diamond, label="all are met together"];',
     ...prerequisites.filter(one => !isForCorosync(one)).map(node),
     ...services.map(one => `${service(one.unit)} [shape=component, label=${label(one.unit, ...stepsOf(one))}];`),
     ...prerequisites.flatMap(one => one.after.map(before => `${prerequisite(before)} -> ${prerequisite(one.name)};`)),

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod/mini';
 import type { RunEvent } from '../engine/event.ts';
+import { withSteps } from '../lib/advice.ts';
 
 /** All times are since the start of the run. */
 export type Report = Known<z.infer<typeof reportSchema>>;
@@ -26,6 +27,8 @@ const lines = z.array(text);
 const prerequisite = z.looseObject({
   name: text,
   kind: text,
+  /** As the file has it; empty without one. */
+  description: z._default(text, ''),
   text,
   required: z.boolean(),
   state: z.enum(['met', 'unmet', 'broken', 'late', 'skipped']),
@@ -154,7 +157,7 @@ export const reportSchema = z.looseObject({
 /** Ends with a line feed. Keys follow the schema, whatever order a file had; those of a newer version come last. */
 export function renderJson(report: Report): string {
   const inOrder = Object.fromEntries(Object.keys(reportSchema.shape).map(key => [key, undefined]));
-  return `${JSON.stringify({ ...inOrder, ...report }, null, 2)}\n`;
+  return `${JSON.stringify(withSteps({ ...inOrder, ...report }), null, 2)}\n`;
 }
 
 /** The JSON value of a text; undefined when it is not JSON. */

@@ -5,8 +5,9 @@ import { count, times } from '../lib/words.ts';
 import { describeBoot, runsOf, shortId, type KeptBoot, type KeptRun } from './history.ts';
 import { between, longestWait, queueWait, readyAfter, startedSomething } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
-import { cut, padEnd, padStart, Page, prefixed, present, timeCell, timed, widthOf, type Style } from './text/layout.ts';
+import { Page, prefixed, present, timeCell, timed, type Style } from './text/layout.ts';
 import type { TextOptions } from './text/report.ts';
+import { cut, padEnd, padStart, widthOf } from './text/wrap.ts';
 import { describeStart, describeTrigger, paintOutcome } from './words/outcome.ts';
 
 /** `muster report --list --format json`. Keys may be added, never renamed or removed; times are milliseconds since the run began. */

@@ -22,7 +22,7 @@ export interface Span {
   readonly to: Moment;
   /** `skipped`: something else made it pointless. `open`: it ended with the run, or has not ended. */
   readonly end: 'done' | 'failed' | 'late' | 'broken' | 'skipped' | 'open';
-  /** What was seen last in it, or how it ended. */
+  /** What was seen last in it, or how it ended. Of a prerequisite that came: what was seen longest. */
   readonly words: string;
   /** Of a prerequisite: it was met before, and then lost. */
   readonly again: boolean;
@@ -105,10 +105,34 @@ class Recorder {
   }
 }
 
+/** Finds the reason that filled most of a wait. The last one is often a mere step of the repair, such as `is starting`. */
+class ReasonTimes {
+  readonly #waits = new Map<string, { until: Milliseconds; readonly took: Map<string, Milliseconds> }>();
+
+  /** Gives the time since the last call to the present words of the span. */
+  count(span: OpenSpan | undefined, until: Milliseconds): void {
+    if (!span) return;
+    const wait = this.#waits.get(keyOf(span)) ?? { until: span.from.at, took: new Map<string, Milliseconds>() };
+    if (span.words !== '' && !span.metFrom)
+      wait.took.set(span.words, (wait.took.get(span.words) ?? 0) + until - wait.until);
+    this.#waits.set(keyOf(span), { ...wait, until });
+  }
+
+  longest(span: OpenSpan | undefined): string | undefined {
+    const took = span && this.#waits.get(keyOf(span))?.took;
+    return [...(took ?? [])].sort(([, one], [, other]) => one - other).at(-1)?.[0];
+  }
+}
+
+function keyOf({ from, name }: OpenSpan): string {
+  return `${from.index} ${name}`;
+}
+
 /** When each prerequisite was not met while the run waited. */
 function prerequisiteSpans(events: readonly ToldEvent[], end: Moment): Span[] {
   const spans = new Recorder();
   const met = new Set<string>();
+  const reasons = new ReasonTimes();
   let behindTheGate = new Set<string>();
   for (const event of events) {
     if (event.type === 'run-started' || event.type === 'config-reloaded')
@@ -126,9 +150,10 @@ function prerequisiteSpans(events: readonly ToldEvent[], end: Moment): Span[] {
       if (type === 'prerequisite-watched' && !met.has(name)) spans.begin(name, 'prerequisite', event);
       if (type === 'prerequisite-lost') spans.begin(name, 'prerequisite', event, { words: event.reason, again: true });
     }
+    if (type === 'prerequisite-observed' || type === 'prerequisite-met') reasons.count(spans.open.get(name), event.at);
     if (type === 'prerequisite-observed')
       spans.change(name, event.status === 'met' ? { metFrom: event } : { metFrom: undefined, words: event.reason });
-    if (type === 'prerequisite-met') spans.close(name, event, 'done');
+    if (type === 'prerequisite-met') spans.close(name, event, 'done', reasons.longest(spans.open.get(name)));
     if (type === 'prerequisite-late') spans.close(name, event, 'late');
     if (type === 'prerequisite-broken') spans.close(name, event, 'broken', event.reason);
     if (type === 'prerequisite-skipped') spans.close(name, event, 'skipped', event.reason);

@@ -55,6 +55,7 @@ function reportPrerequisite(
   return {
     name: planned.name,
     kind: planned.kind,
+    description: planned.description ?? '',
     text: planned.text,
     required: planned.required,
     state: isUnmet ? 'unmet' : status,

@@ -11,10 +11,11 @@ import {
 import { lockUsersBeside } from '../cluster/dlm.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { count, messageOf, shortList } from '../lib/words.ts';
+import { clauses, count, messageOf, shortList } from '../lib/words.ts';
 import type { Coded } from '../messages/entry.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
+import { typed } from '../systemd/unit-name.ts';
 import { firstLine, losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
 
 export interface Objection {
@@ -57,7 +58,7 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
   return Promise.all(found.map(async each => ({ ...each, remedy: await inOwnTool(each.remedy, ports.files) })));
 }
 
-type ResourcesHere = { readonly view: CrmView; readonly here: readonly ClusterResource[] };
+type ResourcesHere = { readonly view: CrmView; readonly name: string; readonly here: readonly ClusterResource[] };
 type Unseen = { readonly reason: string };
 
 /** The resources that are active on this node, or why they are unknown. */
@@ -67,7 +68,16 @@ export async function lookAtResources(ports: Tools, signal: AbortSignal): Promis
   if (view.nodes.length === 0) return noNodes;
   const name = told ?? (await nameByCorosync(ports, view, signal));
   if (!name) return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
-  return { view, here: activeOn(name, view) };
+  return { view, name, here: activeOn(name, view) };
+}
+
+/** The resources of this node, if no other node could take any. That is no objection, because a cluster has a last node. */
+export async function resourcesWithoutOtherNode(ports: Tools, signal: AbortSignal): Promise<string[]> {
+  const seen = await lookAtResources(ports, signal);
+  if ('reason' in seen) return [];
+  const others = seen.view.nodes.filter(({ name }) => name !== seen.name);
+  if (others.some(({ online, standby, maintenance }) => online && !standby && !maintenance)) return [];
+  return seen.here.filter(({ agent }) => !agent.startsWith('stonith:')).map(({ id }) => id);
 }
 
 /** If the controller hangs, the name of the node comes from corosync. */
@@ -105,7 +115,7 @@ function withoutQuorum(lack: string, policy = 'stop'): Objection | undefined {
   const effect = `${policyEffects[policy] ?? 'stops all its resources'} (no-quorum-policy: ${policy})`;
   const message = `without this node the rest of the cluster ${lack}, so it loses quorum and ${effect}`;
   const remedy =
-    'start another node first (corosync-quorumtool -s lists them), or stop the whole cluster: pcs cluster stop --all';
+    'start another node first; to see which ones run: corosync-quorumtool -s; or stop the whole cluster: pcs cluster stop --all';
   return { code: 'quorum', message, remedy };
 }
 
@@ -113,15 +123,21 @@ function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
   const unseenLater = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
   if (unseenLater.length === 0) return undefined;
   const message = `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
-  const remedy =
-    'let the cluster manage them again (pcs resource manage …; pcs property set maintenance-mode=false; pcs node unmaintenance …; if the resource itself is in maintenance: crm_resource --resource … --meta --delete-parameter maintenance), or stop them by hand';
+  const id = typed(unseenLater[0]?.id.replace(/:\d+$/, '') ?? '');
+  const remedy = clauses(
+    'stop them by hand, or let the cluster manage each of them again',
+    `if it is unmanaged: pcs resource manage ${id}`,
+    `if it is in maintenance: crm_resource --resource ${id} --meta --delete-parameter maintenance`,
+    'if this node is in maintenance: pcs node unmaintenance',
+    'if the cluster is in maintenance: pcs property set maintenance-mode=false',
+  );
   return { code: 'unmanaged', message, remedy };
 }
 
 export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection | undefined {
   if (toBeFenced.length === 0) return undefined;
   const message = `fencing of ${names(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
-  const remedy = `wait until it is done (crm_mon; stonith_admin --history "*"). If it cannot succeed, first make sure that the peer is powered off, then run: stonith_admin --confirm ${toBeFenced[0] ?? 'NODE'}`;
+  const remedy = `wait until it is done: crm_mon; stonith_admin --history "*"; if it cannot succeed, first make sure that the peer is powered off, and only then confirm that: stonith_admin --confirm ${typed(toBeFenced[0] ?? 'NODE')}`;
   return { code: 'fencing', message, remedy };
 }
 
@@ -146,7 +162,7 @@ export const noNodes: Unseen = { reason: 'pacemaker knows no nodes, because its 
 export function unseen({ reason }: Unseen): Objection {
   const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
   const remedy =
-    'check systemctl status corosync pacemaker, and what is running here (processes, mounts, addresses); if it may be stopped: --force';
+    'check the daemons: systemctl status corosync pacemaker; check what is running here (processes, mounts, addresses); if it may be stopped, add --force';
   return { code: 'unseen', message, remedy };
 }
 

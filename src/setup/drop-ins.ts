@@ -118,7 +118,7 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
   const writing = await collect(wanted, async ({ unit, what, lines }): Promise<Step[]> => {
     const [path, text] = [generatedDropIn(unit), `${[head, ...lines].join('\n')}\n`];
     if ((await files.read(path)) === text) return [];
-    return [{ line: `write ${path} (${what})`, run: () => files.write(path, text, 0o644) }];
+    return [{ change: { verb: 'write', object: path, rest: ` (${what})` }, run: () => files.write(path, text, 0o644) }];
   });
 
   const folders = ((await files.list(byHand.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
@@ -132,7 +132,7 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
       await files.remove(path);
       await files.removeFolder(`${byHand.unitFolder}/${unit}.d`);
     };
-    return [{ line: `remove ${path}`, run }];
+    return [{ change: { verb: 'remove', object: path }, run }];
   });
   return [...removing, ...writing];
 }

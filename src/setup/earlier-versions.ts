@@ -7,6 +7,7 @@ import { bootUnit } from '../boot/units.ts';
 import { agentDepsTarget, clusterDaemons, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';
+import type { Change } from './changes.ts';
 import { isWrittenByMuster } from './files.ts';
 import { byHand } from './layout.ts';
 import { planRemoval, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
@@ -84,7 +85,7 @@ export async function planUndoing(
   const relink = async ({ unit, link }: (typeof linked)[number]): Promise<Relinking> => {
     const canBeEnabled = ['enabled', 'disabled'].includes(await unitFiles.stateOf(unit));
     const run = () => (canBeEnabled ? unitFiles.enable(unit) : copyLink(link, bootLink(unit), context));
-    return { unit, line: `enable ${unit} in its usual place`, run };
+    return { unit, change: { verb: 'enable', object: unit, rest: ' in its usual place' }, run };
   };
   const unlink = async () => {
     await files.syncFolder(bootLink(''));
@@ -93,11 +94,11 @@ export async function planUndoing(
     await files.removeFolder(linkFolder);
     await files.remove(targetPath);
   };
-  const line = `remove ${targetPath} and the links into it`;
+  const change: Change = { verb: 'remove', object: targetPath, rest: ' and the links into it' };
   return {
     removals: await dropInRemovals(record, files),
     relinking: await Promise.all(linked.map(relink)),
-    unlinking: hasTarget || linked.length > 0 ? [{ line, run: unlink }] : [],
+    unlinking: hasTarget || linked.length > 0 ? [{ change, run: unlink }] : [],
   };
 }
 
@@ -138,8 +139,9 @@ async function dropInRemoval(path: string, record: InstallRecord, files: Files):
   // It stays in the record, because only that tells the next run that it was edited.
   if (planned && !text?.includes('[Install]')) return [{ ...planned, result: known }];
   // With an [Install] section, `systemctl enable` would link the unit into a target that is gone.
-  const line = `remove ${path}${planned ? ', although it was edited' : ''}`;
-  return [{ path, intent: known, step: { line, run: () => files.remove(path) } }];
+  const edited = planned && { rest: ', although it was edited', isNotable: true };
+  const change: Change = { verb: 'remove', object: path, ...edited };
+  return [{ path, intent: known, step: { change, run: () => files.remove(path) } }];
 }
 
 const unitFolders = [unitFolder, '/usr/local/lib/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];

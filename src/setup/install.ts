@@ -22,6 +22,7 @@ import { unitsToStopLater } from '../findings/stop-order.ts';
 import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
 import { joinNames } from '../lib/words.ts';
 import type { Files } from '../ports.ts';
+import type { Change } from './changes.ts';
 import { dropInsOf, enforceStopOrder, refreshDropIns } from './drop-ins.ts';
 import { planStopOrderRemoval } from './earlier-versions.ts';
 import { example, units } from './embedded.ts';
@@ -81,7 +82,7 @@ export async function install(config: Config, context: InstallContext): Promise<
   const preparation = [...(await starterSteps(layout, files)), ...stepsOf(program), ...trial];
 
   for (const { path } of changes.filter(({ kept }) => kept))
-    say(`keep ${path}, because it was edited; to get muster's version, delete it and run muster install again`);
+    say(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
   const acceptance = await tryUnits(context);
   for (const note of takeover.notes) say(`note: ${note}`);
   if (preparation.length + disabling.length === 0 && known.complete) {
@@ -91,8 +92,8 @@ export async function install(config: Config, context: InstallContext): Promise<
   }
   const [begin, end] = recordSteps(files, record, changes, [...new Set([...takeover.keptDisabled, ...triggers])]);
   const unknown = triggers.filter(unit => !known.units.includes(unit));
-  const line = `record in ${recordPath} that ${joinNames(unknown)} ${unknown.length === 1 ? 'is' : 'are'} enabled`;
-  const first = unknown.length > 0 ? { ...begin, line } : begin;
+  const object = `in ${recordPath} that ${joinNames(unknown)} ${unknown.length === 1 ? 'is' : 'are'} enabled`;
+  const first: Step = unknown.length > 0 ? { ...begin, change: { verb: 'record', object } } : begin;
   const finishing = [reloadStep(context), { run: () => enforceStopOrder(config, context) }];
   const proof = { run: () => refuseLeftovers(config, context) };
   await runSteps(
@@ -137,8 +138,9 @@ async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
 /** The starter file belongs to the administrator, so it is never recorded and never removed. */
 async function starterSteps(layout: Layout, files: Files): Promise<Step[]> {
   if ((await files.type(configPath)) !== undefined) return [];
-  const line = `write ${configPath} (a starter file; muster init writes one from the configuration of this node)`;
-  return [{ line, run: () => files.write(configPath, starterFile(example, layout), 0o644) }];
+  const rest = ' (a starter file; muster init writes one from the configuration of this node)';
+  const change: Change = { verb: 'write', object: configPath, rest, isNotable: true };
+  return [{ change, run: () => files.write(configPath, starterFile(example, layout), 0o644) }];
 }
 
 /** Runs the program once, because a broken one must not be the only way to start this node. */
@@ -148,7 +150,7 @@ function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
     const { exitCode, stderr, spawnError } = await commands.run([command, '--version'], limits);
     if (exitCode !== 0) throw new Error(`the installed program does not run (${spawnError ?? stderr.trim()})`);
   };
-  return { line: `try ${command} --version`, run };
+  return { change: { verb: 'try', object: `${command} --version` }, run };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Says where muster's files are: from a package or from an installation by hand. */
+import { createHash } from 'node:crypto';
 import type { Files, Program } from '../ports.ts';
 
 export interface Layout {
@@ -46,13 +47,18 @@ export function filled(unit: string, layout: Layout): string {
   return unit.replace(/@(command|folder|fallback)@/g, (_, field: 'command' | 'folder' | 'fallback') => layout[field]);
 }
 
-/**
- * The starter file, with the schema where this layout has it; the example names that of an installation by hand. Keep
- * its text: dpkg asks every administrator about a changed conffile, and `muster init` would take the starter file of an
- * earlier version for the administrator's own.
- */
+/** The starter file, with the schema where this layout has it. The example names that of an installation by hand. */
 export function starterFile(example: string, layout: Layout): string {
   return example.replace(byHand.schema, layout.schema);
+}
+
+/** Of the starter file of 0.1.0 and 0.2.0, which an upgrade leaves in place. */
+const earlierStarter = 'bfd19debe467c359e45a7b12d5af62d643e581f9afacec3793f5a3c05258f661';
+
+/** True for the starter file of any version and layout, as long as nobody has changed it. */
+export function isStarterFile(text: string, example: string): boolean {
+  const asExample = text.replace(packaged.schema, byHand.schema);
+  return asExample === example || createHash('sha256').update(asExample).digest('hex') === earlierStarter;
 }
 
 /** Files that `muster install` writes with both layouts. */

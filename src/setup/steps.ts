@@ -6,6 +6,7 @@ import { messageOf } from '../lib/words.ts';
 import { ToldError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
+import { asPlanned, type Change } from './changes.ts';
 import { recordPath, replacedFolder } from './layout.ts';
 
 export interface InstallContext {
@@ -16,8 +17,8 @@ export interface InstallContext {
   /** muster(8) and muster.yaml(5), in roff. */
   readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;
   readonly dryRun: boolean;
-  /** Prints one line about a step. */
-  readonly say: (line: string) => void;
+  /** Prints a note, or the line of a step together with its change. */
+  readonly say: (line: string, change?: Change) => void;
 }
 
 /** What is there in a chroot too. */
@@ -25,7 +26,7 @@ export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 export interface Step {
   /** Undefined for bookkeeping, which is not printed. */
-  readonly line?: string | undefined;
+  readonly change?: Change | undefined;
   readonly run: () => Promise<void>;
 }
 
@@ -36,20 +37,20 @@ export class InstallError extends ToldError {
 
 /** Prints each line after its step. A dry run prints all lines and does nothing. */
 export async function runSteps(steps: readonly Step[], context: Pick<InstallContext, 'dryRun' | 'say'>): Promise<void> {
-  for (const { line, run } of steps) {
+  for (const { change, run } of steps) {
     try {
       if (!context.dryRun) await run();
     } catch (error) {
       if (error instanceof InstallError) throw error;
       const reason = messageOf(error);
-      throw new InstallError('install-unfinished', { failure: line === undefined ? reason : `${line}: ${reason}` });
+      throw new InstallError('install-unfinished', { failure: change ? `${asPlanned(change)}: ${reason}` : reason });
     }
-    if (line !== undefined) context.say(line);
+    if (change) context.say(asPlanned(change), change);
   }
 }
 
 export function reloadStep({ systemd }: InstallContext): Step {
-  return { line: 'reload the unit files of systemd', run: () => systemd.reload() };
+  return { change: { verb: 'reload', object: 'the unit files of systemd' }, run: () => systemd.reload() };
 }
 
 /** A file that `muster install` writes. */
@@ -104,7 +105,8 @@ export async function planFile(files: Files, desired: DesiredFile, record: Insta
     else await files.copy(content.copyOf, path, mode);
   };
   const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
-  return { path, intent, result, step: { line: `write ${path} (${what})${aside}`, run } };
+  const change: Change = { verb: 'write', object: path, rest: ` (${what})${aside}`, isNotable: aside !== '' };
+  return { path, intent, result, step: { change, run } };
 }
 
 /** Removes a file of the record, or restores the previous one. */
@@ -114,9 +116,10 @@ export async function planRemoval(files: Files, known: FileRecord): Promise<File
   if (there && isEdited(known, there)) return { path, intent: known, kept: true };
   // It is as it was before muster: restored, or missing.
   if (there?.sha256 === replaced?.sha256) return { path, intent: known };
-  const step = replaced
-    ? { line: `restore ${path} as it was before muster`, run: () => files.copy(replaced.backup, path, replaced.mode) }
-    : { line: `remove ${path}`, run: () => files.remove(path) };
+  const restoring: Change = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
+  const step: Step = replaced
+    ? { change: restoring, run: () => files.copy(replaced.backup, path, replaced.mode) }
+    : { change: { verb: 'remove', object: path }, run: () => files.remove(path) };
   return { path, intent: known, step };
 }
 

@@ -84,7 +84,7 @@ export async function planTakeover(
     );
   if (last !== undefined && isFirst && !isLastUsable)
     notes.push(
-      `${last} is missing or masked, so muster starts the cluster even if it is disabled; once it is there, run muster install again`,
+      `${last} is missing or masked, so muster starts the cluster even if it is disabled; once it is there: muster install`,
     );
   // The daemons of a node of 0.1.0 stay on the list for as long as they cannot be enabled.
   const notYet = isFirst && !isLastUsable ? record.units.filter(isOfTheCluster) : [];

@@ -13,7 +13,7 @@ import { dropInSteps } from './drop-ins.ts';
 import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
 import { unitsToEnable, withUnrecorded } from './files.ts';
 import { byHand, recordPath, replacedFolder } from './layout.ts';
-import type { InstallContext, InstallRecord } from './steps.ts';
+import type { InstallContext, InstallRecord, Step } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, stepsOf } from './steps.ts';
 import { isOfTheCluster } from './takeover.ts';
 import { unitFilesOnline, unitStep } from './unit-files.ts';
@@ -42,7 +42,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const { toEnable, toRelink } = await unitsToGiveBack(record, linked, hasEnabledDaemons, context);
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
-  const steps = [
+  const steps: Step[] = [
     ...stepsOf(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
     ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
@@ -52,16 +52,20 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     ...generated,
     ...stepsOf(removals),
     reloadStep(context),
-    { line: `delete the record of the installation (${recordPath})`, run: () => forget(record, files) },
+    {
+      change: { verb: 'delete', object: `the record of the installation (${recordPath})` },
+      run: () => forget(record, files),
+    },
   ];
   await runSteps(steps, context);
-  for (const { path, kept } of [...earlier.removals, ...removals]) if (kept) say(`keep ${path}, because it was edited`);
-  say('keep /etc/muster and the reports in /var/lib/muster');
+  for (const { path, kept } of [...earlier.removals, ...removals])
+    if (kept) say(`${path} stays, because it was edited`);
+  say('/etc/muster and the reports in /var/lib/muster stay');
   if (context.dryRun) return true;
 
   // A unit may have no [Install] section, and have been linked by hand.
   const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
-  for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${name}`);
+  for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${typed(name)}`);
   return missing.length === 0;
 }
 
@@ -102,7 +106,7 @@ async function unitsToGiveBack(
     const startsCorosync = [name, ...requires, ...requisite, ...bindsTo, ...wants].includes(corosync);
     const isHalf = lacksManager && startsCorosync && name !== pacemaker;
     const why = isHalf ? `disabled, because without ${pacemaker} this node would vote but not act` : whyLeft(facts);
-    if (why) say(`leave ${name} ${why}`);
+    if (why) say(`${name} stays ${why}`);
     else (isLinked ? toRelink : toEnable).push(name);
   }
   return { toEnable, toRelink };

@@ -35,5 +35,8 @@ export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
 }
 
 export function unitStep(verb: 'enable' | 'disable', unit: string, unitFiles: UnitFiles, why = ''): Step {
-  return { line: `${verb} ${unit}${why && `, because ${why}`}`, run: () => unitFiles[verb](unit) };
+  return {
+    change: { verb, object: unit, rest: why && `, because ${why}`, isNotable: why !== '' },
+    run: () => unitFiles[verb](unit),
+  };
 }

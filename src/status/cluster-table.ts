@@ -1,7 +1,8 @@
 /** What `muster status --cluster` prints. */
 import type { ClusterOverview, NodeOverview } from '../cluster/overview.ts';
 import { formatMoment } from '../lib/iso-time.ts';
-import { padEnd, Page, widthOf, type Paint, type Style } from '../report/text/layout.ts';
+import { Page, type Paint, type Style } from '../report/text/layout.ts';
+import { padEnd, widthOf } from '../report/text/wrap.ts';
 
 /** All nodes of the cluster as one table. */
 export function renderCluster({ nodes, dc, unseen }: ClusterOverview, style: Style): string {

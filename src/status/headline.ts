@@ -118,7 +118,7 @@ function byLastRun(view: StatusView): Headline {
     // systemd restarts a crashed run of the boot unit, and no other run.
     const remedy = bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
-      : 'muster up, which continues from the current state';
+      : 'continue from the current state: muster up';
     return { ...headline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
   }
   const why = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
@@ -239,7 +239,7 @@ function remedyFor(bad: readonly LiveDaemon[]): string {
   const changing = bad.find(({ active }) => active.endsWith('ing'));
   if (changing) return `see what it waits for: systemctl status ${typed(changing.unit)}`;
   return bad.some(({ active }) => active === 'active')
-    ? 'muster up, which waits for it and reports why it is not ready; if it hangs: muster up --recover'
+    ? 'wait for it, and see why it is not ready: muster up; if it hangs: muster up --recover'
     : 'muster up';
 }
 

@@ -1,6 +1,7 @@
 /** The level and the line of `muster status --check`. */
 import { isAlarming } from '../reboot/next-boot.ts';
-import { cut, prefixed, present, safeLine } from '../report/text/layout.ts';
+import { prefixed, present, safeLine } from '../report/text/layout.ts';
+import { cut } from '../report/text/wrap.ts';
 import { describeAttempt, describeCluster } from '../report/words/outcome.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { wordOf, type NodeState } from './node-state.ts';
@@ -24,7 +25,7 @@ export function healthOf(view: StatusView): Health {
 
   const unchecked = daemons.find(isUnchecked);
   if (unchecked && !isRequiredServiceDown(view) && !running)
-    return { level: 'UNKNOWN', state: 'unknown', text: `the state of ${unchecked.unit} ${unchecked.detail}` };
+    return { level: 'UNKNOWN', state: 'unknown', text: `${unchecked.unit}: ${unchecked.detail}` };
 
   if (running && report) {
     // A node may start for one deadline before anybody has to get up.

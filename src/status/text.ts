@@ -1,14 +1,13 @@
 /** The short answer to "how is it": the run in progress or the last one, and the daemons as they are now. */
-import { toSkip } from '../engine/ending.ts';
-import { wayOut } from '../engine/event.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { clauses } from '../lib/words.ts';
 import { progressLines } from '../report/live/live.ts';
 import type { Report } from '../report/report.ts';
-import { padEnd, Page, present, widthOf, type Style } from '../report/text/layout.ts';
+import { Page, present, type Style } from '../report/text/layout.ts';
 import { addBriefly } from '../report/text/next-boot.ts';
+import { padEnd, widthOf } from '../report/text/wrap.ts';
 import {
+  adviceWhileWaiting,
   describeAttempt,
   describeCluster,
   describeStart,
@@ -43,7 +42,10 @@ export function renderStatus(view: StatusView, style: Style): string {
     page.say('  last run: ', `${facts.join(', ')}, took ${formatDuration(report.durationMs)}`);
   }
   // The next boot would find it too.
-  if (file.is === 'invalid' && !isOfFile) page.say('  file:    ', `${file.problem}; to do: muster check`);
+  if (file.is === 'invalid' && !isOfFile) {
+    page.say('  file:    ', file.problem);
+    page.remedy('  to do:   ', 'muster check');
+  }
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
   return String(page);
@@ -58,11 +60,7 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
   if (state.stop) page.say('  ', stopMeaning[state.stop.cause]);
   if (state.held) page.say('  ', `held: ${state.held.reason}`);
   page.add(...progressLines(state, elapsed, { ...page.style, most: mostLines, isWhole: true }));
-  const waiting = report.prerequisites.filter(row => row.seen !== null && row.seen !== 'met' && row.state !== 'met');
-  const ways = waiting.map(({ name }) => wayOut(report.findings, name));
-  const hint = ways.find(Boolean) ?? waiting.find(row => row.hint !== '')?.hint;
-  const skippable = waiting.filter(row => row.required && row.state === 'unmet' && row.kind !== 'corosync-config');
-  page.remedy('  to do:   ', clauses(hint, toSkip(skippable.map(({ name }) => name))));
+  page.remedy('  to do:   ', adviceWhileWaiting(report));
 }
 
 /** As the run has it. Not every event of a prerequisite that comes and goes is kept: the report has the last observation. */

@@ -66,8 +66,8 @@ function nameFromPath(path: string, type: UnitType): string | undefined {
 }
 
 /** For a command that somebody is to type: `'srv-my\x2ddata.mount'`, of which a shell would take the backslash away. */
-export function typed(unit: string): string {
-  return /^[\w@.:-]+$/.test(unit) ? unit : `'${unit}'`;
+export function typed(name: string): string {
+  return /^[\w@.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 /** The object path of a unit, as sd_bus_path_encode() makes it. */

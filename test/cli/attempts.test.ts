@@ -19,7 +19,7 @@ test('a late run at boot says that it tries again by itself, and the next which 
   const first = await one.run('up');
   expect(first.code).toBe(124);
   expect(first.err).not.toContain('attempt');
-  expect(first.err).toMatch(/^<3>to do: .*; muster\.service keeps trying by itself until it works$/m);
+  expect(first.err).toMatch(/^<3>to do: muster\.service keeps trying by itself until it works$/m);
   expect(told.at(-1)).toMatch(/^STATUS=late after 32s, trying again: /);
   await one.world.host.clock.advance(1000);
   one.world.host.files.put('/proc/401/cmdline', { text: '/usr/local/sbin/muster\0up\0' });

@@ -10,7 +10,7 @@ describe('muster status --cluster', () => {
     await one.world.host.clock.advance(3000);
     const { code, out } = await one.run('status', '--cluster');
     expect(out).toMatch(
-      /^NODE {2}PACEMAKER +MUSTER +WHEN +UNMET\nn1 +online, DC +- +-\nnot seen: n1 published nothing/,
+      /^NODE {2}PACEMAKER +MUSTER +WHEN +UNMET\nn1 +online, DC +- +-\nnot seen: there is no result of n1/,
     );
     expect(code).toBe(0);
   });

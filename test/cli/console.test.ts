@@ -15,9 +15,16 @@ async function toldAtBoot(options: NodeOptions) {
   return lines;
 }
 
-test('a boot that needs somebody is told on the console in one line', async () => {
+test('a boot that needs somebody is told on the console, with its steps', async () => {
   const lines = await toldAtBoot({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
-  expect(lines).toEqual([expect.stringMatching(/^muster: failed: corosync\.service.*; to do: /)]);
+  expect(lines).toEqual([
+    expect.stringMatching(/^muster: failed: corosync\.service/),
+    'to do: see why:',
+    '    systemctl status corosync.service',
+    '    journalctl -b -u corosync.service',
+    'to do: then:',
+    '    muster up',
+  ]);
 });
 
 test.each<[string, NodeOptions]>([

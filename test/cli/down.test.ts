@@ -134,7 +134,7 @@ describe('muster down looks at the cluster first', () => {
     [
       'fencing is pending',
       { toBeFenced: ['n3'] },
-      /fencing: fencing of n3 is pending.*\n.*first make sure that the peer is powered off/,
+      /fencing: fencing of n3 is pending[^]*first make sure that the peer is powered off/,
     ],
     ['crm_mon hangs', { hangs: true }, /unseen: .*crm_mon did not answer within 10s/],
   ])('and refuses when %s; with --force it says so and goes on', async (_, cluster, says) => {
@@ -170,7 +170,7 @@ describe('muster down looks at the cluster first', () => {
     const one = node({ ...running, cluster });
     onlyCrmsh(one.world.host.files);
     const { err } = await one.run('down');
-    expect(err).toMatch(/crm resource manage …[^]*crm cluster run 'crm cluster stop'/);
+    expect(err).toMatch(/crm resource manage www[^]*crm cluster run 'crm cluster stop'/);
     expect(err).not.toMatch(/\bpcs /);
   });
 

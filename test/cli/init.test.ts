@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { example } from '../../src/setup/embedded.ts';
+import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
 import { memoryTree } from '../install/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from './support/node.ts';
 
@@ -21,7 +23,7 @@ describe('muster init', () => {
     const { code, out, err } = await one.run('init');
     expect([code, out]).toEqual([0, '']);
     expect(err).toMatch(/^\/etc\/corosync\/corosync\.conf: nodes n1; muster reads the ring addresses there/);
-    expect(err).toMatch(/\nwrote \/etc\/muster\/muster\.yaml; add .* then run: muster plan\n/);
+    expect(err).toMatch(/\nwrote \/etc\/muster\/muster\.yaml; add .* then: muster plan\n/);
     expect(err).toMatch(/starts without it after 5min\n.*: muster init --force --require-storage\n$/);
     expect(tree.text(configFile)).toContain('from the configuration of n1');
     expect([one.requests(), one.connections.open]).toEqual([[], 0]);
@@ -54,6 +56,11 @@ describe('muster init', () => {
     expect(untouched.tree.text(configFile)).toContain('from the configuration of n1');
     const touched = fresh({ file: `${example}# mine\n` });
     expect((await touched.one.run('init')).err).toContain('file-exists');
+  });
+
+  test.each([byHand, packaged])('replaces the starter file that 0.2.0 has written with $command', async layout => {
+    const earlier = readFileSync(new URL('../interface/stored/0.2.0/starter.yaml', import.meta.url), 'utf8');
+    expect((await fresh({ file: starterFile(earlier, layout) }).one.run('init')).code).toBe(0);
   });
 
   test('--require-storage says so if it found nothing to require', async () => {

@@ -77,7 +77,7 @@ describe('the check and the metric', () => {
     ['systemd does not answer', { system: { connect: () => Promise.reject(new SystemdError('systemd-late')) } }, []],
     ['a bug', { system: { connect: () => Promise.reject(new Error('a bug')) } }, []],
     [
-      'without root',
+      'only root can check it',
       {
         system: { userId: 1000 },
         cluster: { hangs: true },
@@ -111,11 +111,11 @@ test.each<[string, NodeOptions, Step[]]>([
       stop('pacemaker'),
     ],
   ],
-  ['^LATE .* to do: .* add `count:`.*; then: muster up', { file: needs('').replace('a|b', '*') }, [up]],
+  ['^LATE .* to do: .* add `count:`.* - then: muster up', { file: needs('').replace('a|b', '*') }, [up]],
   ['^DOWN .* gone: data is met now to do: muster up last', { file: needs('') }, [up, put('/srv/a|b')]],
   ['^DOWN .* gone: data is no longer in the file', { file: needs('') }, [up, put(configFile, 'version: 1')]],
   [
-    '^LATE .* is a file, not a socket to do: replace it.*; then: muster up',
+    '^LATE .* is a file, not a socket to do: - replace it.* - then: muster up',
     { file: needs('type: socket') },
     [up, put('/srv/a|b')],
   ],

@@ -67,6 +67,7 @@ test.each([
     expect((await status(one)).headline).toEqual({
       word: 'READY',
       message: 'every service works',
+      steps: [],
       why: '',
       remedy: '',
     });

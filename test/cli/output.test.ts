@@ -60,7 +60,9 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
     const { code, out } = await node(unmet).run('check', 'data', 'data', '--format', 'json');
     const document = JSON.parse(out) as { prerequisites: readonly object[] };
     expect([code, Object.keys(document)]).toEqual([1, ['schema', 'met', 'prerequisites', 'findings']]);
-    expect(document.prerequisites.map(Object.keys)).toEqual([['name', 'kind', 'text', 'required', 'status', 'reason']]);
+    expect(document.prerequisites.map(Object.keys)).toEqual([
+      ['name', 'kind', 'description', 'text', 'required', 'status', 'reason'],
+    ]);
   });
 
   test('also of a run that fails', async () => {
@@ -187,7 +189,7 @@ describe('the command that explains the messages', () => {
 
   test('comes last on a terminal, once for all codes', async () => {
     const { err } = await node({ console: { errIsTerminal: true } }).run('skip', 'ready');
-    expect(err).toMatch(/^muster: no-run: .*\nmore: muster explain no-run\n$/);
+    expect(err).toMatch(/^muster: no-run: [^]*\n {2}muster up --without NAME\nmore: muster explain no-run\n$/);
   });
 
   test('names the problems of the file', async () => {

@@ -85,27 +85,45 @@ describe('muster report', () => {
     const { one, first } = await inTheMiddle();
     one.world.host.files.remove('/proc/401');
     expect((await one.run('report')).err).toMatch(
-      /^muster: report-older: this is an earlier report: the run started at 2025-01-01 \S+ UTC was killed before it ended; see how far it got: muster status\n/,
+      /^muster: report-older: the run started at 2025-01-01 \S+ UTC was killed before it ended, so it has no final report; see how far it got: muster status\n/,
     );
     await first.end();
     expect((await one.run('report')).err).toBe('');
   });
 
-  test('of a run in progress shows the one before, and says so', async () => {
+  test('shows a run in progress, and gives a program the one before', async () => {
     const one = node({ file: waiting });
     one.world.host.files.put('/srv/data');
     await one.run('up');
-    const before = await one.run('report');
+    const before = await one.run('report', '--format', 'json');
     await one.run('down');
     one.world.host.files.remove('/srv/data');
     const next = await one.begin('up');
     await one.world.host.clock.advance(1000);
-    const { out, err } = await one.run('report');
+    expect(await one.run('report')).toMatchObject({
+      out: expect.stringMatching(
+        /^IN PROGRESS for 1s on n1\n {2}why: +waiting for data[^]*\n +muster skip data\n/,
+      ) as string,
+      err: '',
+    });
+    const { out, err } = await one.run('report', '--format', 'json');
     expect(out).toBe(before.out);
     expect(err).toMatch(
-      /^muster: report-older: this is an earlier report: the run started at 2025-01-01 \S+ UTC is still in progress; see how far it got: muster status\n$/,
+      /^muster: report-older: the run started at 2025-01-01 \S+ UTC is still in progress, so it has no final report; see how far it got: muster status\n$/,
     );
     await next.end();
+  });
+
+  test('shows the start, and not a later run that found everything running', async () => {
+    const one = node();
+    await one.run('up');
+    const start = await one.run('report');
+    await one.run('up');
+    const { out } = await one.run('report');
+    expect(out).toMatch(/^NOTE: this is run 1, which started the cluster[^]*\n {2}muster report --run 2\n/);
+    expect(out).toContain(start.out);
+    expect((await one.run('report', '--format', 'html')).err).toMatch(/^muster: report-of-start: /);
+    expect((await one.run('report', '--format', 'json')).out).toContain('everything was already running');
   });
 });
 
@@ -166,7 +184,7 @@ describe('muster status', () => {
     const { code, out, err } = await one.run('status');
     expect([code, out]).toEqual([
       0,
-      expect.stringMatching(/^UNKNOWN on n1: .*\n {2}to do: {3}as root: muster status\nDaemon Status:\n/),
+      expect.stringMatching(/^UNKNOWN on n1: .*\n {2}to do: {3}as root:\n +muster status\nDaemon Status:\n/),
     ]);
     expect(err).toContain(
       'muster: run-unseen: the state of the run in progress cannot be read: EACCES: permission denied\n',
@@ -178,7 +196,7 @@ describe('muster status', () => {
 
   test.each([
     ['root', 0, /pacemaker: active\/disabled +not ready: /],
-    ['anybody else', 1000, /pacemaker: active\/disabled +cannot be told without root: /],
+    ['anybody else', 1000, /pacemaker: active\/disabled +only root can check it: /],
   ])('of a daemon that does not answer %s', async (_, userId, said) => {
     const up = { initially: 'active' } as const;
     const one = node({ system: { userId }, daemons: { corosync: up, pacemaker: up, pcsd: up } });

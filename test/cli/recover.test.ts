@@ -67,6 +67,7 @@ describe('muster up --recover', () => {
           ) as string,
           severity: 'note',
           remedy: expect.any(String) as string,
+          steps: [{ text: 'to find out why', commands: ['journalctl -b -u corosync -u pacemaker -u pcsd'] }],
         },
       ]) as unknown[],
     });

@@ -125,7 +125,7 @@ describe('muster rehearse', () => {
     const text = 'version: 1\nstack: { requireQuorum: true }\n';
     const { code, out } = await run(['--scenario', 's.yaml'], scenario, text);
     expect([code, out]).toEqual([1, expect.stringContaining('[waiting-for-peers]')]);
-    expect(out).toMatch(/^ {2}to do: {3}start the other nodes/m);
+    expect(out).toMatch(/^ {2}to do: {3}- start the other nodes/m);
     expect(out).not.toContain('systemctl stop');
   });
 

@@ -25,7 +25,7 @@ describe('muster up on a node that crashed', () => {
     expect(out).toMatch(/^HELD .*on n1/);
     expect(out.replace(/\s+/g, ' ')).toContain('was not stopped in order');
     expect(out).toContain('muster release');
-    expect(out.replace(/\s+/g, ' ')).toContain('(on each node after a power cut of the site)');
+    expect(out.replace(/\s+/g, ' ')).toContain('after a power cut of the site, release each node');
     expect(one.requests()).toEqual(['start pcsd']);
     expect((await one.run('status')).out).toContain('muster release');
   });
@@ -82,14 +82,14 @@ describe('muster up on a node that crashed', () => {
     expect((await crashed().run('up', '--user')).code).toBe(0);
   });
 
-  test('at boot the console is told in one line, by hand it is not', async () => {
+  test('at boot the console is told, by hand it is not', async () => {
     const lines: string[] = [];
     const tellConsole = (line: string) => Promise.resolve(void lines.push(line));
     await crashed({ system: { tellConsole } }).run('up');
     expect(lines).toEqual([]);
     const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
     await crashed({ system: { tellConsole, identity } }).run('up');
-    expect(lines).toEqual([expect.stringMatching(/^muster: held: .*to do: .*muster release/)]);
+    expect(lines.join('\n')).toMatch(/^muster: held: [^]*\nto do: then:\n +muster release\n/);
   });
 
   test('a stack that runs is nothing to judge', async () => {

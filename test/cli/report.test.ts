@@ -175,7 +175,7 @@ describe('muster report --list', () => {
     expect([code, err]).toEqual([
       0,
       expect.stringMatching(
-        /^muster: report-older: this is an earlier report: the run started at 2025-01-01 \S+ UTC is still in progress; see how far it got: muster status\n$/,
+        /^muster: report-older: the run started at 2025-01-01 \S+ UTC is still in progress, so it has no final report; see how far it got: muster status\n$/,
       ),
     ]);
     await run.end();

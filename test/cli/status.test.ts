@@ -1,5 +1,6 @@
 /** How a node is now, whatever the last run found. */
 import { describe, expect, test } from 'vitest';
+import { shownAs } from '../support/steps.ts';
 import { configFile, node, type NodeOptions } from './support/node.ts';
 
 const earlierBoot = '11111111-6f6e-4c1d-9a55-0d0c5c0e7a11';
@@ -110,7 +111,7 @@ describe('a node that has never had a run', () => {
   ])('%s is told its first step', async (_, options, step) => {
     const { out } = await node(options).run('status');
     expect(out).toMatch(/^NO RUN in this boot on n1: /);
-    expect(out).toContain(`\n  to do:   ${step}\n`);
+    expect(out).toContain(shownAs(step));
   });
 });
 
@@ -124,7 +125,7 @@ describe('when what is so now is not what the run found', () => {
     expect(one.world.host.clock.now() - before).toBeLessThanOrEqual(3000);
     expect(out).toMatch(/^NOT WORKING on n1: (?:corosync|pacemaker): no answer within 2s: /);
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(
-      /to do: muster up, .* muster up --recover (?:cluster: quorate )?last run: ready, /,
+      /to do: - wait for it.*: muster up - if it hangs: muster up --recover (?:cluster: quorate )?last run: ready, /,
     );
     expect(out).not.toMatch(/^ {2}why: /m);
   });

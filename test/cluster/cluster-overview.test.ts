@@ -33,13 +33,15 @@ describe.each(pacemakers)('the overview of %s', version => {
         },
         { node: 'n2', state: 'online', outcome: null, degraded: null, unmet: [], publishedAt: null },
       ],
-      unseen: ['n2 published nothing: publish: true is not set, or pacemaker was started without muster'],
+      unseen: [
+        'there is no result of n2, because the file there lacks publish: true, or pacemaker was started without muster',
+      ],
     });
     expect(renderCluster(overview, style)).toBe(`NODE  PACEMAKER   MUSTER    WHEN                     UNMET
 n1    online, DC  degraded  2026-11-22 15:00:00 UTC  nas, clock
 n2    online      -         -
-not seen: n2 published nothing: publish: true is not set, or pacemaker was
-          started without muster
+not seen: there is no result of n2, because the file there lacks publish: true,
+          or pacemaker was started without muster
 `);
   });
 
@@ -65,7 +67,7 @@ not seen: n2 published nothing: publish: true is not set, or pacemaker was
     const nodes = Array.from({ length: 32 }, (_, index) => ({ ...seen.nodes[0]!, name: `n${index + 1}` }));
     const overview = overviewOf({ ...seen, nodes, attributes: new Map() });
     expect(overview.nodes).toHaveLength(32);
-    expect(overview.unseen).toEqual([expect.stringMatching(/^n1, n2, n3, n4, n5 and 27 more published nothing/)]);
+    expect(overview.unseen).toEqual([expect.stringMatching(/^there is no result of n1, n2, n3, n4, n5 and 27 more,/)]);
   });
 
   it('says that nothing is settled without a DC', () => {

@@ -29,13 +29,13 @@ describe('the examples', () => {
     const read = readConfig([{ file, text: active }]);
     expect(read.diagnostics).toBeUndefined();
     expect(read.config?.prerequisites.map(({ spec }) => spec.kind)).toEqual([
+      'unit',
       'address',
       'mount',
-      'path',
-      'unit',
+      'device',
       'iscsi',
       'tcp',
-      'command',
+      'clock',
       'corosync-config',
     ]);
   });

@@ -18,7 +18,7 @@ test.each([
   ['muster.d/x.YAML', 'x.yaml'],
   ['conf.d/x.yaml', 'x.yaml'],
 ])('names %s', async (path, dropIn) => {
-  const move = `mv -n '/etc/muster/${path}' '/etc/muster/muster.d/${dropIn}'`;
+  const move = `mv -n /etc/muster/${path} /etc/muster/muster.d/${dropIn}`;
   expect(await warningsWith(path)).toEqual([expect.stringContaining(move)]);
 });
 

@@ -111,7 +111,7 @@ describe('a peer that fences this node while it waits', () => {
   it('does not have it start anything: it waits again after the reset', async () => {
     await waits();
     expect(await clusterWasNeverStarted(node), await story(node)).toBe(true);
-    expect((await node.muster(['report'])).stderr).toContain('is still in progress');
+    expect((await node.muster(['report'])).stdout).toMatch(/^IN PROGRESS /);
   });
 
   it('lets it join when all is there, and does not fence it again', async () => {

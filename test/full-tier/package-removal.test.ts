@@ -59,7 +59,7 @@ describe.each([dpkg, rpm])('the .$format is removed, and the node then boots its
   async function bringMuster(): Promise<void> {
     await run(...manager.install(uncompressed));
     await node.write('/etc/muster/muster.yaml', config);
-    expect(await run(program, 'install')).toContain('disable pacemaker.timer');
+    expect(await run(program, 'install')).toContain('disabled pacemaker.timer');
   }
 
   async function expectNodeAsBefore(): Promise<void> {

@@ -221,7 +221,7 @@ test('before pacemaker is there, install says when to run it again, and then hee
   const none = { ...off, loadState: 'loaded', unitFileState: 'disabled' } as const;
   const node = machine({ 'pacemaker.service': off, 'corosync.service': none, 'pcsd.service': none });
   expect(await node.install(plain)).toContainEqual(
-    expect.stringMatching(/^note: pacemaker\.service is missing.*run muster install again/),
+    expect.stringMatching(/^note: pacemaker\.service is missing.*once it is there: muster install/),
   );
   expect(node.tree.text(enabledMark)).toBeUndefined();
 });
@@ -246,7 +246,7 @@ test('a unit that was changed by hand is kept and named; a program that was chan
   node.tree.put(paths.bundle, 'damaged');
   const said = await node.install(plain);
   expect(said[0]).toBe(
-    `keep ${paths.unit}, because it was edited; to get muster's version, delete it and run muster install again`,
+    `${paths.unit} stays, because it was edited; to get muster's version, delete it; then: muster install`,
   );
   expect(said).toContain(`write ${paths.bundle} (the program)`);
   expect(node.tree.text(paths.unit)).toBe('edited');

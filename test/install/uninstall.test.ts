@@ -44,7 +44,7 @@ test('a cluster that somebody has disabled under 0.2.0 stays disabled, and says 
   changeRecord(node, { units: stack });
   await node.systemd.disable(stack);
   expect(await node.uninstall()).toContain(
-    'leave pacemaker.service disabled, because it was disabled after muster was installed',
+    'pacemaker.service stays disabled, because it was disabled after muster was installed',
   );
   expect(nextBoot(node)).toBe('nothing');
 });
@@ -84,7 +84,7 @@ test('a quorum device that came after 0.2.0 is kept, and is not enabled without 
   const other = await withDevice();
   await other.systemd.disable(['pacemaker.service']);
   expect(await other.uninstall()).toContain(
-    `leave ${qdevice} disabled, because without pacemaker.service this node would vote but not act`,
+    `${qdevice} stays disabled, because without pacemaker.service this node would vote but not act`,
   );
   expect(other.systemd.stateOf(qdevice)).toBe('disabled');
 });
@@ -102,8 +102,8 @@ test('what has been changed, masked or removed since is left as it is and named'
     JSON.stringify({ ...record, units: [...(record?.units ?? []), 'removed.service'] }),
   );
   const said = await node.uninstall();
-  expect(said).toContain('keep /etc/systemd/system/muster.service, because it was edited');
-  expect(said).toContain('leave removed.service as it is: it is not installed');
+  expect(said).toContain('/etc/systemd/system/muster.service stays, because it was edited');
+  expect(said).toContain('removed.service stays as it is: it is not installed');
   expect(node.tree.text('/etc/systemd/system/muster.service')).toBe('edited');
   expect(node.enabledUnits()).toEqual([...distribution, 'gone.service']);
 });
@@ -119,10 +119,10 @@ test('corosync is not enabled without a pacemaker, which somebody has masked sin
   node.tree.put('/var/lib/muster/install.json', JSON.stringify(record));
   const said = await node.uninstall();
   expect(said).toContain(
-    'leave pacemaker.service as it is: it is masked; after you have unmasked it: systemctl enable corosync pacemaker',
+    'pacemaker.service stays as it is: it is masked; after you have unmasked it: systemctl enable corosync pacemaker',
   );
   expect(said).toContain(
-    'leave corosync.service disabled, because without pacemaker.service this node would vote but not act',
+    'corosync.service stays disabled, because without pacemaker.service this node would vote but not act',
   );
   expect(node.enabledUnits()).toEqual(['pcsd.service']);
 });

@@ -69,11 +69,15 @@ const fromTheNextBoot = expect.stringMatching(
   /^from the next boot on, muster starts the cluster; after that boot, see: muster report\nAfter a reboot this node starts/,
 ) as string;
 
-test('install and uninstall print one line a step on stdout, under a lock', async () => {
+test('install and uninstall say in a few lines on stdout what they have done, under a lock', async () => {
   const { run, node, released } = commandLine();
   const installed = await run('install');
   expect(installed).toMatchObject({ code: 0, err: fromTheNextBoot });
-  expect(installed.out.split('\n')).toContain('enable muster.service');
+  expect(installed.out).toMatchInlineSnapshot(`
+    "wrote 21 files under /usr/local, /etc/systemd and /etc/needrestart
+    enabled muster.service and 4 helper units of muster
+    "
+  `);
   expect(await node.tree.read('/usr/local/share/man/man8/muster.8')).toContain('.TH MUSTER 8 "" "muster 1.2.3"');
   expect(node.enabledUnits()).toEqual(withMuster);
   expect(await run('uninstall')).toMatchObject({ code: 0, err: '' });
@@ -159,7 +163,7 @@ test('plan prints text or one JSON document, and --fix writes the stop order bef
   expect((await run('plan')).out).toContain('└─ corosync-config'.slice(3));
   const { out, err } = await run('plan', '--fix', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ schema: 'muster.plan/1', deadlineMs: 600_000 });
-  expect(err).toContain(`write ${stopOrder} (the stop order)\n`);
+  expect(err).toContain(`wrote ${stopOrder} (the stop order)\n`);
   expect((await run('plan', '--fix')).err).toBe('');
 });
 
@@ -167,6 +171,12 @@ test('one that fails half-way says what it has done by then, and how to go on', 
   const { run, node } = commandLine();
   node.killAfter(4);
   const { code, out, err } = await run('install');
-  expect([code, out]).toEqual([1, expect.stringMatching(/^write .*\nwrite /)]);
+  expect([code, out]).toEqual([1, 'wrote 3 files under /usr/local\n']);
   expect(err).toMatch(/^muster: install-unfinished: .*the steps above are done .*\n$/);
+});
+
+test('each step is listed with --verbose in the past tense, and in a dry run as a plan', async () => {
+  const { run } = commandLine();
+  expect((await run('install', '--dry-run')).out.split('\n')).toContain('would enable muster.service');
+  expect((await run('install', '--verbose')).out.split('\n')).toContain('enabled muster.service');
 });

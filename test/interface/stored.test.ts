@@ -45,7 +45,7 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
     };
     expect(listed.runs).toHaveLength(runs.length);
     const last = await one.run('report', '--format', 'json');
-    expect(JSON.parse(last.out)).toEqual(runs.at(-1));
+    expect(JSON.parse(last.out)).toMatchObject(runs.at(-1) ?? {});
     // The next run is added to them.
     await one.run('up');
     const after = JSON.parse(one.stores.text(`/var/lib/muster/boots/${bootId}.json`) ?? '{}') as {
@@ -59,7 +59,7 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
     const one = nodeIn(bootId, 'manual');
     one.stores.put('/run/muster/state.json', stored('state.json'));
     const { run } = JSON.parse((await one.run('status', '--format', 'json')).out) as { readonly run: unknown };
-    expect(run).toEqual(report);
+    expect(run).toMatchObject(report as object);
   });
 
   test('guard/: a node that crashed too often is held until somebody releases it', async () => {

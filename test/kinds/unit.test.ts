@@ -140,13 +140,13 @@ describe('unit', () => {
   });
 
   it.each([
-    ['inactive', {}, 'unmet', 'store.service is inactive', 'muster up starts it'],
+    ['inactive', {}, 'unmet', 'store.service is inactive', 'muster starts it in the next run'],
     [
       'failed',
       { activeState: 'failed', subState: 'failed', service: failing },
       'unmet',
       'store.service exited with an error (status 1)',
-      'muster up starts it',
+      'muster starts it in the next run',
     ],
     [
       'masked',

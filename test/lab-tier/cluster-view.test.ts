@@ -138,7 +138,7 @@ describe.each(suites)('two nodes of %s that publish', suite => {
           { node: 'n1', outcome: null, degraded: null },
           { node: 'n2', outcome: 'ready' },
         ],
-        unseen: [expect.stringMatching(/^n1 published nothing/) as string],
+        unseen: [expect.stringMatching(/^there is no result of n1,/) as string],
       });
     },
   );

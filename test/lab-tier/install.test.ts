@@ -71,7 +71,7 @@ describe('installing on a node whose daemons start by themselves', () => {
     const running = await invocations();
     const { exitCode, stdout, stderr } = await node.installMuster();
     expect(exitCode, stderr).toBe(0);
-    expect(stdout.split('\n').at(-1)).toBe('reload the unit files of systemd');
+    expect(stdout).toMatch(/^wrote \d+ files under [^]*^disabled late\.timer, because /m);
     expect(await states()).toMatchObject({
       ...Object.fromEntries(daemons.map(unit => [unit, 'enabled'])),
       'late.timer': 'disabled',

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
+import { logSteps } from '../../src/report/text/steps.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
@@ -87,7 +88,7 @@ describe('the first attempt of a boot with a required unit that is broken ends a
       expect(report.prerequisites.find(prerequisite => prerequisite.name === 'storage')?.state).toBe('broken');
       const journal = await node.journal('muster.service');
       expect(journal).toContain(reason);
-      expect(journal).toContain(`to do: ${report.advice}`);
+      for (const line of logSteps(report.advice)) expect(journal).toContain(line);
     });
 
     it('without a start of corosync or pacemaker, but pcsd works', async () => {

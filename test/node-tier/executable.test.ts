@@ -15,7 +15,7 @@ it('installed by itself on a node without Node.js, the executable brings the clu
 
   const { exitCode, stdout, stderr } = await node.exec([executable, 'install'], { timeout: 60_000 });
   expect(exitCode, stderr).toBe(0);
-  expect(stdout).toContain('write /usr/local/sbin/muster (the program)');
+  expect(stdout).toMatch(/^wrote \d+ files under \/usr\/local/m);
   expect((await node.exec(['cmp', executable, '/usr/local/sbin/muster'])).exitCode).toBe(0);
   expect((await node.exec(['ls', '/usr/local/lib/muster'])).stdout.split('\n')).toEqual([
     'muster-guard',

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../src/report/report.ts';
+import { logSteps } from '../../src/report/text/steps.ts';
 import { Lab } from '../lab/lab.ts';
 import type { LabNode } from '../lab/lab-node.ts';
 import { poll } from '../lab/poll.ts';
@@ -76,7 +77,7 @@ describe('a boot whose deadline passes', () => {
     ]);
     const journal = await node.journal('muster.service');
     expect(journal).toContain(reason);
-    expect(journal).toContain(`to do: ${report.advice}`);
+    for (const line of logSteps(report.advice)) expect(journal).toContain(line);
   });
 
   it('goes on waiting in a new run, and the cluster starts when the thing comes', async () => {
@@ -107,7 +108,7 @@ describe('a boot whose deadline passes', () => {
     const { stdout } = await node.muster(['status']);
     await node.systemctl('kill', '-s', 'CONT', 'corosync');
     expect(stdout).toMatch(/^NOT WORKING on n1: corosync: no answer within 2s/);
-    expect(stdout).toMatch(/^ {2}to do: {3}muster up.*\n(.*\n)? {2}(cluster: .*\n {2})?last run: ready, /m);
+    expect(stdout).toMatch(/^ {2}to do: {3}[^]*muster up.*\n {2}(cluster: .*\n {2})?last run: ready, /m);
   });
 
   it('says at once what kept a new start of the unit from beginning a run', async () => {

@@ -40,6 +40,18 @@ describe('a boot that waits is told of', () => {
     expect(stdout).toContain(`Status: "waiting for data, `);
   });
 
+  it.each(['corosync', 'pacemaker'])('by systemctl status %s, which points to muster status', async daemon => {
+    const shown = async () => (await node.exec(['systemctl', 'status', '--no-pager', '--full', daemon])).stdout;
+    await poll('it names muster', 20_000, async () => (await shown()).includes('muster status'));
+    expect(await shown()).toMatch(/muster waits for its prerequisites .*; see: muster status$/m);
+  });
+
+  it('by the login message', async () => {
+    await node.execChecked(['useradd', '--shell', '/bin/true', 'colleague']);
+    const login = "script --quiet --command 'login -f colleague' /dev/null";
+    expect((await node.exec(['sh', '-c', login])).stdout).toContain('To see why: muster status');
+  });
+
   it('on the console, by systemd itself', async () => {
     // systemd begins after 5 s, with what muster had told by then, and in 80 columns leaves out the middle.
     const shown = await poll('the console tells of the wait', 40_000, async () => {
@@ -68,6 +80,18 @@ describe('a boot that waits is told of', () => {
       /^ready after \d.*: corosync.service, pacemaker.service, pcsd.service are up and work$/,
     );
     expect(await consoleText(node)).toMatch(/Finished muster\.service/);
+  });
+
+  it('and the login message is gone then', async () => {
+    expect((await node.exec(['ls', '/run/motd.d/muster'])).exitCode).not.toBe(0);
+  });
+
+  it('and after muster down, systemctl start muster starts the cluster again', async () => {
+    // The daemons of this node are dummies, which cannot answer what a stop would do.
+    await node.muster(['down', '--force']);
+    expect(await node.unit('muster.service')).toMatchObject({ activeState: 'inactive' });
+    await node.systemctl('start', 'muster.service');
+    expect(await node.unit('pacemaker.service')).toMatchObject({ activeState: 'active' });
   });
 
   it('but the programs that muster runs hear nothing of where systemd listens', async () => {

@@ -52,7 +52,7 @@ describe('the journal lines of a long wait', () => {
         `<4>a: lost: ${lost}; ${hint}`,
         `<6>a: met after ${formatDuration((second + 4) * 1000)}: eth0: up`,
       ]),
-      `<4>a: lost 5 times in 32s: ${lost}; ${hint} (from now on reported only now and then)`,
+      `<4>a: lost 5 times in 32s: ${lost} (from now on reported only now and then); ${hint}`,
       '<6>a: met after 40s: eth0: up',
       `<4>a: lost 7 times in 48s: ${lost}; ${hint}`,
       '<6>a: met after 56s: eth0: up',

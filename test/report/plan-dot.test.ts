@@ -17,14 +17,14 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [shared] }]
     .toMatchInlineSnapshot(`
       "digraph muster {
         rankdir=LR;
-        label="Longest possible wait: 36min 48s\\nFindings: 1 error (muster plan)";
+        label="Longest attempt: 36min 48s\\nFindings: 1 error (muster plan)";
         fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];
         subgraph cluster_prerequisites {
           label="Wait for all of these\\nat most 10min together"; style=rounded;
           "prerequisite ring0" [label="ring0\\naddress 10.77.0.11\\nat most 1min"];
           "prerequisite nas" [label="nas\\ntcp nas.example.com:2049\\noptional, stable for 5s\\nat most 10min", style=dashed];
         }
-        gate [shape=diamond, label="all hold at once"];
+        gate [shape=diamond, label="all are met together"];
         "prerequisite shared" [label="shared\\nmount /srv/shared\\nat most 29min 12s"];
         "service corosync.service" [shape=component, label="corosync.service\\n3 attempts of 1min 30s\\nready within 3min"];
         "service pacemaker.service" [shape=component, label="pacemaker.service\\n3 attempts of 1min 30s\\nready within 3min"];

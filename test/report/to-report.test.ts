@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { initialState } from '../../src/engine/state.ts';
+import { withSteps } from '../../src/lib/advice.ts';
 import { renderJson, reportSchema } from '../../src/report/report.ts';
 import { toReport } from '../../src/report/to-report.ts';
 import { outcomeMeaning } from '../../src/report/words/outcome.ts';
@@ -112,7 +113,7 @@ describe('the JSON report', () => {
   it.each(Object.entries(streams))('comes back from its text as it was: %s', (_, events) => {
     const report = reportOf(events);
     const read: unknown = JSON.parse(renderJson(report));
-    expect(reportSchema.parse(read)).toEqual(JSON.parse(JSON.stringify(report)));
+    expect(reportSchema.parse(read)).toEqual(JSON.parse(JSON.stringify(withSteps(report))));
   });
 
   it('has every key in every report, null where nothing is known', () => {
@@ -139,7 +140,7 @@ describe('the JSON report', () => {
       Object.keys(JSON.parse(renderJson(one)) as object),
     );
     expect(other).toEqual([...(usual ?? []), 'tomorrow']);
-    expect(usual).toEqual(Object.keys(report));
+    expect(usual?.filter(key => key !== 'steps')).toEqual(Object.keys(report));
   });
 });
 
@@ -172,7 +173,7 @@ describe('the one line on what is waited for', () => {
   it.each([
     [0, 'waiting for data and 1 more (and 1 optional): the first check has not finished'],
     [60_000, 'waiting for data and 1 more: /srv/data: not mounted'],
-    [120_500, 'pcsd.service: starting'],
+    [120_500, 'san is late: 10.9.0.1:3260: no answer within 2s'],
     [130_000, ''],
   ])('at %i ms', (time, line) => {
     expect(at(runs.lateBoot(), time)).toBe(line);

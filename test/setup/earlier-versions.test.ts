@@ -35,7 +35,7 @@ test('an edited drop-in stays at each later run, unless it redirects systemctl e
   expect(await node.migrate(siteFile)).toContain(`remove ${redirecting}, although it was edited`);
   await node.install(siteFile);
   await node.fix(siteFile);
-  expect(await node.uninstall()).toContain(`keep ${earlierStopOrder}, because it was edited`);
+  expect(await node.uninstall()).toContain(`${earlierStopOrder} stays, because it was edited`);
   expect([redirecting, ofSbd, earlierStopOrder].map(path => node.tree.content.has(path))).toEqual([false, true, true]);
 });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { renderStatus } from '../../src/status/text.ts';
 import type { BootUnit, LiveDaemon, StatusView } from '../../src/status/view.ts';
 import * as runs from '../report/support/runs.ts';
+import { shownAs } from '../support/steps.ts';
 import { unknownNode } from './support/view.ts';
 import { reportOf } from '../report/support/stream.ts';
 
@@ -71,7 +72,7 @@ describe('the status', () => {
       const text = status({ daemons: [], ...view });
       expect(text).toMatch(/^\nNO RUN in this boot on alpha: /);
       expect(text.replaceAll(/\s+/g, ' ')).toContain(said);
-      expect(text).toContain(`  to do:   ${remedy}\n`);
+      expect(text).toContain(shownAs(remedy));
     });
 
     it('has nothing to do while the unit is starting', () => {
@@ -99,6 +100,6 @@ describe('the status', () => {
   });
 
   it('says so where it cannot be read whether there was a run', () => {
-    expect(status({ isUnseen: true })).toMatch(/^\nUNKNOWN on alpha: .*\n {2}to do: {3}as root: muster status\n/);
+    expect(status({ isUnseen: true })).toMatch(/^\nUNKNOWN on alpha: .*\n {2}to do: {3}as root:\n +muster status\n/);
   });
 });

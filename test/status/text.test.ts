@@ -24,9 +24,10 @@ describe('the status', () => {
         data   4s                   /srv/data: not mounted
         san    4s of 2min           10.9.0.1:3260: connection refused
         clock  4s of 30s, optional  not synchronised
-        to do:   srv-data.mount is inactive and nothing starts it:
-                 systemctl start srv-data.mount; to start without them:
-                 muster skip data san
+        to do:   - srv-data.mount is inactive and nothing starts it:
+                     systemctl start srv-data.mount
+                 - to start without them:
+                     muster skip data san
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending
@@ -131,8 +132,9 @@ Waiting 2s of at most 10min: 0 of 2 met
       LATE on alpha: a deadline passed
         why:     in the last run, san was not met within its timeout of 2min; last
                  seen: 10.9.0.1:3260: no answer within 2s
-        to do:   look at the storage server and the way to it: nc -vz 10.9.0.1 3260;
-                 muster tries again by itself
+        to do:   - look at the storage server and the way to it:
+                     nc -vz 10.9.0.1 3260
+                 - muster tries again by itself
         last run: 2026-03-01 03:12:09 +01:00, at boot, took 2min 2s
       Daemon Status:
         corosync: active/disabled   ready
@@ -146,8 +148,10 @@ Waiting 2s of at most 10min: 0 of 2 met
     expect(status({ report: reportOf(runs.loneNodeOfTwo()) })).toMatchInlineSnapshot(`
       "
       NOT WORKING on alpha: pacemaker: node alpha is pending; pcsd is inactive
-        to do:   muster up, which waits for it and reports why it is not ready; if it
-                 hangs: muster up --recover
+        to do:   - wait for it, and see why it is not ready:
+                     muster up
+                 - if it hangs:
+                     muster up --recover
         last run: ready, 2026-03-01 03:12:09 +01:00, at boot, took 23s
       Daemon Status:
         corosync: active/disabled   ready
@@ -232,7 +236,7 @@ Waiting 2s of at most 10min: 0 of 2 met
       .trim()
       .split('\n');
     expect(lines[0]).toContain(first);
-    expect(lines.slice(1, 3).join('')).toMatch(/ {2}to do: {3}muster up/);
+    expect(lines.slice(1, 4).join('\n')).toMatch(/ {2}to do: .*\n +muster up/);
     expect(lines.every(line => line.length <= 80)).toBe(true);
   });
 
@@ -262,7 +266,7 @@ Waiting 2s of at most 10min: 0 of 2 met
   it('says that a run died without an end, and what to do: nothing where systemd begins it again', () => {
     const report = reportOf(runs.lateBoot().filter(({ at }) => at < 25_000));
     expect(status({ report })).toContain('ENDED WITHOUT A REPORT on alpha: muster was killed or the machine went down');
-    expect(status({ report })).toContain('\n  to do:   muster up, which continues from the current state\n');
+    expect(status({ report })).toContain('\n  to do:   continue from the current state:\n             muster up\n');
     const bootUnit = { ...(unknownNode.bootUnit as BootUnit), active: 'activating', isStarting: true };
     expect(status({ report, bootUnit })).toContain(
       '\n  to do:   nothing, because muster.service keeps trying by itself until it works\n',

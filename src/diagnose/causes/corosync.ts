@@ -47,7 +47,7 @@ const compareMtu =
 export const corosyncCauses = causes(noStart, {
   'authkey-missing': {
     message: 'the cluster key {file} is missing',
-    todo: 'copy /etc/corosync/authkey from a working node (owner root, mode 0400). For a new cluster, create it on one node with corosync-keygen and copy it to the others',
+    todo: 'copy /etc/corosync/authkey from a working node (owner root, mode 0400); for a new cluster, create it on one node: corosync-keygen; copy it to the others',
     find: corosyncSays(/Could not open (?<file>\S*authkey\S*): No such file/),
   },
   'authkey-invalid': {
@@ -208,7 +208,7 @@ export const keyCauses = causes(ofCluster, {
   'peers-have-another-key': {
     message: 'this node cannot decrypt what its peers send, because their authkey or crypto settings differ',
     why: 'each node forms its own cluster. Without fencing, both may run the same resources',
-    todo: 'compare on all nodes: sha256sum /etc/corosync/authkey; grep crypto_ /etc/corosync/corosync.conf; copy both files from a working node and stop the cluster here: systemctl stop pacemaker corosync',
+    todo: 'compare on all nodes: sha256sum /etc/corosync/authkey; grep crypto_ /etc/corosync/corosync.conf; copy both files from a working node',
     find: when(alone, anyOf(logged(corosync, /Digest does not match|Unable to decrypt packet from \S+/), badDigest)),
   },
   'ring-mtu': {
@@ -238,7 +238,7 @@ export const quorumCauses = causes(ofCluster, {
   'peers-unreachable': {
     message: 'no other node answers on the ring',
     why: 'this node has no quorum and runs no resources. Its peers consider it dead and may fence it',
-    todo: 'check the links: corosync-cfgtool -s; ping ADDRESS; check the switch, the firewall (UDP 5405-5412) and corosync on the peers. This node becomes quorate by itself',
+    todo: 'check the links: corosync-cfgtool -s; ping ADDRESS; check the switch, the firewall (UDP 5405-5412) and corosync on the peers; this node then becomes quorate by itself',
     rerun: 'none',
     find: unless(peerConnected, when(withoutQuorum, alone)),
   },

@@ -196,7 +196,7 @@ export const pacemakerRemoteCauses = causes(staysDown, {
   },
   'remote-port-taken': {
     message: "another program uses pacemaker_remote's port (3121, or PCMK_remote_port)",
-    todo: `find the program: ss -ltnp "sport = :3121"; stop it, or set another PCMK_remote_port (grep PCMK_remote_port ${settings}) and the same port in the cluster's resource for this node`,
+    todo: `find the program: ss -ltnp "sport = :3121"; stop it, or set another port here and in the cluster's resource for this node; to see the setting: grep PCMK_remote_port ${settings}`,
     find: logged(remote, /Cannot (?:bind to|listen on) \S+: Address already in use/),
   },
   'remote-address-missing': {

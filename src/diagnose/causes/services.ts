@@ -139,7 +139,7 @@ export const pcsdCauses = causes(withoutPcsd, {
   },
   'pcsd-environment-missing': {
     message: "pcsd's environment file is missing",
-    todo: 'create an empty one: touch /etc/default/pcsd (not on Debian: /etc/sysconfig/pcsd); or reinstall pcs',
+    todo: 'create an empty one, which is /etc/sysconfig/pcsd if this is not Debian: touch /etc/default/pcsd; or reinstall pcs',
     find: anyOf(...[ruby, pcsd].map(unit => logged(unit, /Failed to load environment files/))),
   },
   'pcsd-ruby-failed': {

@@ -6,11 +6,22 @@ import { apply, initialState, type RunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/words.ts';
 import type { Clock } from '../../ports.ts';
-import { clean, cut, padEnd, Page, present, widthOf, wrap, type Style } from '../text/layout.ts';
+import { clean, Page, present, type Style } from '../text/layout.ts';
+import { foldLine } from '../text/steps.ts';
+import { cut, padEnd, widthOf, wrap } from '../text/wrap.ts';
 import { isLeftToTheReport, narrate, type Line } from '../words/journal.ts';
 import { severityVerdicts } from '../words/outcome.ts';
-import { holdUpWords, isAtTheGate, isBusy, isStarting, startHead, unmetPrerequisites, waitHead } from '../words/run.ts';
-import { describeService, lastSeen, marksOf, timeWords } from '../words/stage.ts';
+import {
+  decisiveWords,
+  holdUpWords,
+  isAtTheGate,
+  isBusy,
+  isStarting,
+  startHead,
+  unmetPrerequisites,
+  waitHead,
+} from '../words/run.ts';
+import { described, describeService, lastSeen, marksOf, timeWords } from '../words/stage.ts';
 
 export interface LiveOptions {
   /** What it throws ends the view, not the run. */
@@ -127,8 +138,10 @@ function permanentLines(settled: readonly Settled[], page: Page): string[] {
   for (const { event, lines } of settled) {
     if (shownByFrame.has(event.type) || isLeftToTheReport(event) || (many && event.type === 'prerequisite-met'))
       continue;
-    for (const { level, text } of lines)
-      page.add(level === 'info' ? page.clean(text) : page.paint(page.clean(text), severityVerdicts[level]));
+    for (const { level, text } of lines) {
+      const folded = foldLine(page.clean(text), page.style.columns);
+      page.add(...folded.map(line => (level === 'info' ? line : page.paint(line, severityVerdicts[level]))));
+    }
   }
   return page.lines;
 }
@@ -161,7 +174,9 @@ export function progressLines(state: RunState, now: Milliseconds, style: Progres
   const page = new Page(style);
   if (isStarting(state)) addStarting(page, state, now, style);
   else addWaiting(page, state, now, style);
-  return page.lines;
+  // The live view has this above its frame already.
+  const [decisive] = style.isWhole ? decisiveWords(state) : [];
+  return decisive === undefined ? page.lines : [...wrap('', page.clean(decisive), style.columns), ...page.lines];
 }
 
 function addWaiting(page: Page, state: RunState, now: Milliseconds, style: ProgressStyle): void {
@@ -178,7 +193,7 @@ function addWaiting(page: Page, state: RunState, now: Milliseconds, style: Progr
   const fitting = Math.max(1, Math.floor(style.most / (isTall ? 2 : 1)));
   const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting).map(row => {
     const limit = [timeWords(row, state, now), ...marksOf(row.planned)].join(', ');
-    return { name: page.clean(row.planned.name), limit, seen: lastSeen(row) };
+    return { name: page.clean(row.planned.name), limit, seen: described(row.planned.description, lastSeen(row)) };
   });
   const names = page.widest(shown, longestName);
   const limits = Math.min(24, Math.max(...shown.map(({ limit }) => widthOf(limit))));

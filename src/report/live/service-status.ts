@@ -4,7 +4,8 @@ import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
-import { cut, prefixed, present, safeLine, widthOf } from '../text/layout.ts';
+import { prefixed, present, safeLine } from '../text/layout.ts';
+import { cut, widthOf } from '../text/wrap.ts';
 import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../words/outcome.ts';
 import { describeNow } from '../words/run.ts';
 

@@ -2,13 +2,16 @@
 import type { Observation } from '../../kinds/condition.ts';
 import { count } from '../../lib/words.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { padEnd, Page, widthOf, type Style } from './layout.ts';
+import { described } from '../words/stage.ts';
+import { Page, type Style } from './layout.ts';
 import { addFindings } from './report.ts';
+import { padEnd, widthOf } from './wrap.ts';
 
 /** The result of one check of one prerequisite. */
 export interface Checked extends Omit<Observation, 'why'> {
   readonly name: string;
   readonly kind: string;
+  readonly description?: string;
   readonly text: string;
   readonly required: boolean;
 }
@@ -19,9 +22,9 @@ export function renderCheck(checked: readonly Checked[], style: Style, findings:
   const names = page.widest(checked, 20);
   const groups = Object.groupBy(checked, one => (one.status === 'met' ? 'good' : one.required ? 'bad' : 'doubtful'));
   for (const verdict of ['good', 'doubtful', 'bad'] as const)
-    for (const { name, text, required, status, reason, hint } of groups[verdict] ?? []) {
+    for (const { name, description, text, required, status, reason, hint } of groups[verdict] ?? []) {
       const first = `${status.padEnd(7)}  ${padEnd(page.clean(name), names)}  `;
-      page.say(first, `${page.clean(reason || text)}${required ? '' : ' (optional)'}`, status, verdict);
+      page.say(first, described(description, reason || text) + (required ? '' : ' (optional)'), status, verdict);
       if (status !== 'met') page.remedy(' '.repeat(widthOf(first)), hint);
     }
   const { good = [], bad } = groups;

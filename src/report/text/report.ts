@@ -11,6 +11,7 @@ import {
   bySeverity,
   describeCluster,
   headingOf,
+  isAdvice,
   paintOutcome,
   severityVerdicts,
   stoppedAgain,
@@ -20,6 +21,7 @@ import { allMetWords, forCorosync, gateWords } from '../words/run.ts';
 import {
   attemptWords,
   daemonName,
+  described,
   inBrackets,
   isUnseen,
   marksOf,
@@ -28,7 +30,8 @@ import {
   stateWord,
   verdictOfPrerequisite,
 } from '../words/stage.ts';
-import { cut, padEnd, Page, prefixed, widthOf, type Style } from './layout.ts';
+import { Page, prefixed, type Style } from './layout.ts';
+import { cut, padEnd, widthOf } from './wrap.ts';
 
 export interface TextOptions extends Style {
   /** List every prerequisite and everything that a diagnosis read. Otherwise only the prerequisites that were met last are listed. */
@@ -71,8 +74,9 @@ function addVerdict(page: Page, report: Report): void {
   page.section();
   page.say(`${lead}${word} `, sentence, word, paintOutcome(report.outcome));
   for (const [label, text] of lines) {
-    if (label === 'To do') page.remedy('  to do:   ', text);
-    else page.say(`  ${label.toLowerCase()}:`.padEnd(11), text);
+    const first = `  ${label.toLowerCase()}:`.padEnd(11);
+    if (isAdvice(label)) page.remedy(first, text);
+    else page.say(first, text);
   }
 }
 
@@ -122,7 +126,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
     const [word, verdict, name] = [stateWord(row), verdictOfPrerequisite(row), page.clean(row.name)];
-    const fact = (row.detail || row.text) + inBrackets(marksOf(row));
+    const fact = described(row.description, row.detail || row.text) + inBrackets(marksOf(row));
     const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
     const indent = ' '.repeat(before.length + names + 2);
     // A long name has a line of its own.
@@ -133,7 +137,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
     // A hint that several share stands only at the first.
     if (row.state === 'met' || row.hint === '' || hints.has(row.hint)) continue;
     hints.add(row.hint);
-    page.say(indent, row.hint);
+    page.remedy(indent, row.hint);
   }
   if (hiddenUnmet.size > 0) page.add(`  not met: ${hiddenUnmet.size} more (-v shows all)`);
 }

@@ -12,13 +12,16 @@ import {
   type ServiceEvent,
 } from '../../engine/state.ts';
 import { withinDeadline } from '../../engine/wait.ts';
+import { hasCommand } from '../../lib/advice.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, times } from '../../lib/words.ts';
 import { factOf } from '../../systemd/why.ts';
 import { clean, prefixed, present, safeLine, timed } from '../text/layout.ts';
+import { logSteps } from '../text/steps.ts';
 import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, verdictOf, withCode } from './outcome.ts';
 import { forCorosync, gateWords, isAtTheGate } from './run.ts';
 import {
+  described,
   inBrackets,
   isForCorosync,
   marksOf,
@@ -78,6 +81,12 @@ function say(level: Line['level'], ...texts: (string | false)[]): Line[] {
   return present(...texts).map(text => ({ level, text }));
 }
 
+/** Words without a command stay on the line of their fact. */
+function sayWithAdvice(level: Line['level'], fact: string | false, advice = ''): Line[] {
+  if (fact === false) return [];
+  return hasCommand(advice) ? say(level, fact, ...logSteps(advice)) : say(level, fact + prefixed('; ', advice));
+}
+
 function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequisites, run }: RunState): Line[] {
   const { name } = event;
   const [was, row] = [before.prerequisites.get(name), prerequisites.get(name)];
@@ -85,7 +94,7 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
   const { planned, observation, losses } = row;
   const grave = planned.required ? 'error' : 'warning';
   const optional = planned.required ? '' : ' (optional)';
-  const hint = prefixed('; ', observation?.hint);
+  const hint = observation?.hint;
   const seen = prefixed(': ', observation?.reason);
   switch (event.type) {
     case 'prerequisite-watched':
@@ -96,7 +105,8 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
       const isSame = was.observation?.status === status && was.observation.reason === reason;
       if (isSame || isToldByAnother(was, status) || row.told.untold > 0) return [];
       const untold = was.told.untold > 0 ? ` (and ${count(was.told.untold, 'change')} since the last such line)` : '';
-      return say('info', `${name}: ${status === 'unknown' ? status : stages.prerequisite}: ${reason}${hint}${untold}`);
+      const stage = status === 'unknown' ? status : stages.prerequisite;
+      return sayWithAdvice('info', `${name}: ${stage}: ${reason}${untold}`, hint);
     }
     case 'prerequisite-met': {
       const when = settledWords('met', event.at - (run?.at ?? 0), event.at - (row.watchedAt ?? event.at));
@@ -105,19 +115,20 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
     case 'prerequisite-lost': {
       const often = losses.count < toldAtOnce ? '' : timed(` ${times(row.lost)} in `, losses.lastAt - losses.firstAt);
       const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
-      return say('warning', losses.untold === 0 && `${name}: lost${often}${seen}${hint}${rarely}`);
+      return sayWithAdvice('warning', losses.untold === 0 && `${name}: lost${often}${seen}${rarely}`, hint);
     }
     case 'prerequisite-broken':
-      return say(grave, `${name}: broken${optional}: ${event.reason}${hint}`);
+      return sayWithAdvice(grave, `${name}: broken${optional}: ${event.reason}`, hint);
     case 'prerequisite-late': {
       const often = row.lost > 1 ? `; lost ${times(row.lost)}` : '';
-      const last = observation ? `last seen: ${observation.reason}${hint}${often}` : notChecked(row);
+      const last = observation ? `last seen: ${observation.reason}${often}` : notChecked(row);
       const limits = {
         timeout: timed('within its timeout of ', planned.timeout),
         deadline: withinDeadline(run?.deadline ?? 0),
         peers: 'before this node had to follow its peers, which may fence a late node',
       };
-      return say(grave, `${name}: late${optional}: not met ${limits[event.limit] || limits.deadline}; ${last}`);
+      const limit = limits[event.limit] || limits.deadline;
+      return sayWithAdvice(grave, `${name}: late${optional}: not met ${limit}; ${last}`, hint);
     }
     case 'prerequisite-skipped':
       return say(event.by === undefined ? 'info' : 'warning', `${name}: skipped: ${event.reason}`);
@@ -188,10 +199,7 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
     }
     case 'finding': {
       const { code, severity, message, remedy } = event.finding;
-      return say(
-        severity === 'note' ? 'info' : severity,
-        `finding ${code}: ${message}${prefixed('; remedy: ', remedy)}`,
-      );
+      return say(severity === 'note' ? 'info' : severity, `finding ${code}: ${message}`, ...logSteps(remedy));
     }
     case 'config-reloaded':
       return say('info', reloadWords(event, before.run?.deadline ?? event.deadline));
@@ -231,12 +239,12 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
       return [...say('error', `diagnosis: ${found}`), ...say('info', `checked: ${states}; details: muster report -v`)];
     }
     case 'run-held':
-      return say('warning', `held: ${event.reason}`, prefixed('to do: ', event.advice));
+      return say('warning', `held: ${event.reason}`, ...logSteps(event.advice));
     case 'run-ended': {
       const { at, outcome, reason, advice } = event;
       const took = formatDuration(at - (before.run?.at ?? 0));
       const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[verdictOf(outcome)];
-      return say(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, prefixed('to do: ', advice));
+      return say(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, ...logSteps(advice));
     }
   }
 }
@@ -251,8 +259,8 @@ function waitWords({ run, prerequisites, services }: RunState): string {
   // A running cluster waits for nothing.
   if (services.rows().some(({ unit, foundActive }) => foundActive && unit !== 'pcsd.service'))
     return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
-  const first = planned.filter(isForCorosync).map(({ name, text, timeout, required }) => {
-    return name + inBrackets([text + timed(', at most ', timeout), ...marksOf({ required })]);
+  const first = planned.filter(isForCorosync).map(({ name, description, text, timeout, required }) => {
+    return name + inBrackets([described(description, text) + timed(', at most ', timeout), ...marksOf({ required })]);
   });
   const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], mostNamed);
   const later = prefixed(`; ${count(planned.length - first.length, 'more prerequisite')} only for `, units);

@@ -1,6 +1,7 @@
 /** How a run ended, when and how it began, and what to do now. */
 import { corosync, pacemaker } from '../../cluster/units.ts';
-import type { Attempt, ClusterView, Outcome, StopCause } from '../../engine/event.ts';
+import { goesOnStatus, toSkip } from '../../engine/ending.ts';
+import { wayOut, type Attempt, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatMoment } from '../../lib/iso-time.ts';
 import { clauses, count, joinNames, mostNamed } from '../../lib/words.ts';
@@ -13,7 +14,7 @@ export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
   degraded: 'every service works, but something optional is missing or was skipped',
   held: 'this node may not join the cluster now',
   failed: 'a service did not start or does not work',
-  broken: 'something required is broken, so waiting longer cannot help',
+  broken: 'something required is broken and needs a repair',
   late: 'a deadline passed',
   interrupted: 'muster was told to stop',
 };
@@ -132,25 +133,44 @@ export interface Heading {
   readonly lines: readonly (readonly [string, string])[];
 }
 
+/** True for the labels of the lines that have steps. */
+export function isAdvice(label: string): boolean {
+  return label === 'To do' || label === 'Beware';
+}
+
 /** `more`: further lines, by their labels. */
 export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
-  const { outcome, host, exitCode, diagnosis, reason, advice, durationMs } = report;
+  const { outcome, host, diagnosis, reason, advice, durationMs } = report;
   const obstacles = obstacleWords(report.findings).why;
   const lines = {
     Why: obstacles || reason,
     Without: obstacles && missingIn(report),
     Cause: diagnosis?.cause ? withCode(diagnosis.cause) : '',
     Beware: isLeftStranded(report) ? `${stranded.message}; ${stranded.remedy}` : '',
-    'To do': advice,
+    'To do': outcome === null ? adviceWhileWaiting(report) : advice,
   };
   const time = `${formatDuration(durationMs)} on ${host}`;
   return {
     word: outcome?.toUpperCase() ?? 'IN PROGRESS',
     verdict: verdictOf(outcome),
     sentence: outcome ? `after ${time}${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}` : `for ${time}`,
-    begun: `${describeStart(report)}${exitCode === null ? '' : `, exit code ${exitCode}`}`,
+    begun: describeStart(report) + describeExit(report),
     lines: Object.entries({ ...lines, ...more }).filter(([, text]) => text !== ''),
   };
+}
+
+export function adviceWhileWaiting({ prerequisites, findings }: Report): string {
+  const waiting = prerequisites.filter(row => row.seen !== null && row.seen !== 'met' && row.state !== 'met');
+  const ways = waiting.map(({ name }) => wayOut(findings, name));
+  const hint = ways.find(Boolean) ?? waiting.find(row => row.hint !== '')?.hint;
+  const skippable = waiting.filter(row => row.required && row.state === 'unmet' && row.kind !== 'corosync-config');
+  return clauses(hint, toSkip(skippable.map(({ name }) => name)));
+}
+
+function describeExit({ exitCode, trigger }: Report): string {
+  if (exitCode === null) return '';
+  const isRepeated = trigger === 'boot' && exitCode === goesOnStatus;
+  return `, exit code ${exitCode}${isRepeated ? ', so systemd starts muster again' : ''}`;
 }
 
 // What the cluster reports of itself, and what is wrong with its daemons on this node at this moment.
@@ -170,14 +190,14 @@ export function describeCluster(cluster: ReportedCluster | ClusterView | null | 
 const stranded = {
   is: 'stranded',
   message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
-  remedy: 'muster up, which starts pacemaker; or, to stop corosync: muster down',
+  remedy: 'start pacemaker: muster up; or stop corosync: muster down',
 } as const;
 /** The same while a run is about to start pacemaker. Nothing has to be done. */
 const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
 const noCorosync = {
   is: 'no-corosync',
   message: 'pacemaker runs without corosync, so it is in no cluster',
-  remedy: 'muster up --recover, which asks before it restarts anything',
+  remedy: 'let muster repair it, which asks before any restart: muster up --recover',
 } as const;
 
 export type Attention = typeof stranded | typeof gap | typeof noCorosync;

@@ -13,6 +13,8 @@ import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, stages 
 export function describeNow(state: RunState, now?: Milliseconds): string {
   if (!state.run || state.end) return '';
   if (state.held) return `held: ${state.held.reason}`;
+  const [decisive] = decisiveWords(state);
+  if (decisive !== undefined) return decisive;
   const [first, ...others] = isStarting(state) ? [] : unmetPrerequisites(state).filter(isAtTheGate);
   if (first) {
     const time = now === undefined ? '' : `, ${limitWords(first, state, now)}`;
@@ -26,6 +28,13 @@ export function describeNow(state: RunState, now?: Milliseconds): string {
   if (service) return service.doing + prefixed(': ', service.seen);
   if (state.settlesAt !== undefined) return `${stages.settle}${remaining(state.settlesAt, now)}`;
   return services.every(({ status }) => status === 'pending') ? 'preparing' : 'finishing';
+}
+
+/** The required prerequisites that keep the cluster down. They still matter most while pcsd starts. */
+export function decisiveWords({ prerequisites, gatePassedAt }: RunState): string[] {
+  if (gatePassedAt !== undefined) return [];
+  const lost = prerequisites.rows().filter(({ status }) => status === 'broken' || status === 'late');
+  return lost.flatMap(row => (row.planned.required ? `${row.planned.name} is ${row.status}: ${lastSeen(row)}` : []));
 }
 
 /** The line above the unmet prerequisites. */

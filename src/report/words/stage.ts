@@ -48,6 +48,11 @@ export function marksOf({ required = true, requiredBy = [], lost = 0 }: Partial<
   return present(!required && 'optional', only, lost > 0 && `lost ${times(lost)}`);
 }
 
+/** The administrator's own words come first, because they say what the name stands for. */
+export function described(description: string | undefined, fact: string): string {
+  return present(description, fact).join(': ');
+}
+
 export function inBrackets(marks: readonly string[]): string {
   return marks.length > 0 ? ` (${marks.join(', ')})` : '';
 }

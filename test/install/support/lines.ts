@@ -43,5 +43,5 @@ export const lastRemovals = [
   `remove ${folder}/muster.service.d/50-enabled.conf`,
   'reload the unit files of systemd',
   'delete the record of the installation (/var/lib/muster/install.json)',
-  'keep /etc/muster and the reports in /var/lib/muster',
+  '/etc/muster and the reports in /var/lib/muster stay',
 ];

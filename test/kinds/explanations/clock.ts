@@ -43,7 +43,7 @@ export const clocks: readonly Explanation[] = [
     world: kernelSays({ stdout: 'no\n' }),
     status: 'unmet',
     reason: 'the clock is not synchronised',
-    hint: 'see: timedatectl timesync-status (chrony: chronyc tracking; ntpd: ntpq -p); if that is synchronised, the daemon does not tell the kernel: add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
+    hint: 'see: timedatectl timesync-status; with chrony: chronyc tracking; with ntpd: ntpq -p; if that is synchronised, the daemon does not tell the kernel, so add `daemon: chrony`, or for `ntpd -x` use `command: [ntpstat]`',
   },
   {
     title: 'chrony has not heard enough of its servers',

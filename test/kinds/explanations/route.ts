@@ -81,7 +81,7 @@ export const routes: readonly Explanation[] = [
     world: routesAre(connected),
     status: 'unmet',
     reason: 'the route default does not exist',
-    hint: 'it comes from DHCP, the network configuration or a routing daemon; see: ip route (for IPv6, the default is `::/0`)',
+    hint: 'it comes from DHCP, the network configuration or a routing daemon; see: ip route; for IPv6, the default is `::/0`',
   },
   {
     title: 'no such network, though another one contains it',

@@ -65,10 +65,10 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
     it('has muster install copy no program, enable its units and leave the daemons enabled as they are', async () => {
       const running = await lives(...cluster);
       await node.write('/etc/muster/muster.yaml', config);
-      const said = await run('muster', 'install');
-      expect(said).not.toContain('write /usr');
-      expect(said).toContain('enable muster-gate.service');
-      expect(said).not.toMatch(/^(en|dis)able (corosync|pacemaker)/m);
+      const said = await run('muster', 'install', '--verbose');
+      expect(said).not.toContain('wrote /usr');
+      expect(said).toContain('enabled muster-gate.service');
+      expect(said).not.toMatch(/^(en|dis)abled (corosync|pacemaker)/m);
       expect(await files(...cluster, ...ours)).toEqual(enabled([...cluster, ...ours]));
       expect(await run('systemctl', 'show', '-P', 'FragmentPath', 'muster.service')).toMatch(ofPackage);
       expect(await lives(...cluster)).toEqual(running);
@@ -137,7 +137,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await run(...manager.install(currentPackage(manager)));
       const beside = await node.installMuster();
       expect([beside.exitCode, beside.stderr]).toEqual([1, expect.stringContaining('package-here')]);
-      expect(await run('/usr/sbin/muster', 'install')).toContain(`remove ${byHand}`);
+      expect(await run('/usr/sbin/muster', 'install', '--verbose')).toContain(`removed ${byHand}`);
       expect(await files(...cluster, ...ours)).toEqual(enabled([...cluster, ...ours]));
       expect(await run('systemctl', 'show', '-P', 'FragmentPath', 'muster.service')).toMatch(ofPackage);
       expect((await node.exec(['ls', '/usr/local/sbin/muster', byHand])).stdout).toBe('');

@@ -53,7 +53,9 @@ describe('the journal lines', () => {
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
       <6>waiting at most 10min until all of these are met: data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260, at most 2min) and clock (clock synchronised, at most 30s, optional)
       <6>ring0: met after 3ms: 10.77.0.11: on ens3
-      <6>data: not met: /srv/data: not mounted; srv-data.mount is inactive and nothing starts it: systemctl start srv-data.mount
+      <6>data: not met: /srv/data: not mounted
+      <6>to do: srv-data.mount is inactive and nothing starts it:
+      <6>    systemctl start srv-data.mount
       <6>clock: not met: not synchronised
       <6>san: not met: 10.9.0.1:3260: connection refused
       <4>clock: late (optional): not met within its timeout of 30s; last seen: not synchronised
@@ -65,7 +67,9 @@ describe('the journal lines', () => {
       <6>pcsd.service: active at 2min 2s, started in 1.5s
       <6>pcsd.service: ready at 2min 2s: answers on /run/pcsd.socket
       <3>late after 2min 2s: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
-      <3>to do: look at the storage server and the way to it: nc -vz 10.9.0.1 3260; muster tries again by itself"
+      <3>to do: look at the storage server and the way to it:
+      <3>    nc -vz 10.9.0.1 3260
+      <3>to do: muster tries again by itself"
     `);
   });
 
@@ -131,7 +135,8 @@ describe('the journal lines', () => {
       <6>pcsd.service: active at 7.6s, started in 1.5s
       <6>pcsd.service: ready at 7.7s: answers on /run/pcsd.socket
       <3>failed after 7.7s: pacemaker.service did not start: failed (exit-code): exited with status 127
-      <3>to do: see journalctl -b -u pacemaker.service, mend it, then: muster up"
+      <3>to do: see journalctl -b -u pacemaker.service, mend it, then:
+      <3>    muster up"
     `);
   });
 
@@ -197,7 +202,7 @@ describe('the journal lines', () => {
     [
       'an error found',
       { type: 'finding', finding: { code: 'gap', severity: 'error', message: 'm', remedy: 'r' } },
-      ['<3>finding gap: m; remedy: r'],
+      ['<3>finding gap: m', '<3>to do: r'],
     ],
   ])('tell %s', (_, body, lines) => {
     expect(last(body)).toEqual(lines);

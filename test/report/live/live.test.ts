@@ -88,18 +88,18 @@ describe('the live view', () => {
       data: met after 3s: /srv/data: mounted (xfs)
       san: met after 5.2s, waited 3.1s: 10.9.0.1:3260: a connection opened
       all prerequisites met after 5.2s, san last
-      corosync.service: attempt 1 ended after 89ms: failed (exit-code): exited with st
-      atus 8
-        | Mar 01 03:12:14 alpha corosync[1711]:   [MAIN  ] parse error in config: pars
-      er error: Missing closing brace
-        | Mar 01 03:12:14 alpha corosync[1711]:   [MAIN  ] Corosync Cluster Engine exi
-      ting with status 8 at main.c:1445.
-      corosync.service: attempt 2 ended after 90ms: failed (exit-code): exited with st
-      atus 8
-        | Mar 01 03:12:14 alpha corosync[1711]:   [MAIN  ] parse error in config: pars
-      er error: Missing closing brace
-        | Mar 01 03:12:14 alpha corosync[1711]:   [MAIN  ] Corosync Cluster Engine exi
-      ting with status 8 at main.c:1445.
+      corosync.service: attempt 1 ended after 89ms: failed (exit-code): exited with
+      status 8
+        | Mar 01 03:12:14 alpha corosync[1711]: [MAIN ] parse error in config: parser
+        error: Missing closing brace
+        | Mar 01 03:12:14 alpha corosync[1711]: [MAIN ] Corosync Cluster Engine
+        exiting with status 8 at main.c:1445.
+      corosync.service: attempt 2 ended after 90ms: failed (exit-code): exited with
+      status 8
+        | Mar 01 03:12:14 alpha corosync[1711]: [MAIN ] parse error in config: parser
+        error: Missing closing brace
+        | Mar 01 03:12:14 alpha corosync[1711]: [MAIN ] Corosync Cluster Engine
+        exiting with status 8 at main.c:1445.
       corosync.service: active at 12s, started in 320ms
       pacemaker.service: active at 12s, started in 30ms
       pcsd.service: active at 13s, started in 1.7s
@@ -211,5 +211,5 @@ it('leaves a note to the report, and tells a warning at once', () => {
     lines({ at: 0, type: 'finding', finding: { ...runs.stopOrder, severity } });
   runs.loneNodeOfTwo().slice(0, 1).forEach(lines);
   expect(told('note')).toEqual([]);
-  expect(told('warning')).toEqual([expect.stringMatching(/^finding stop-order: /)]);
+  expect(told('warning').join('\n')).toMatch(/^finding stop-order: [^]*\n +muster plan --fix$/);
 });

@@ -257,7 +257,7 @@ export const stopOrder: Finding = {
   code: 'stop-order',
   severity: 'warning',
   message: 'at power-off srv-data.mount may be gone before pacemaker has stopped the resources that use it',
-  remedy: 'muster plan --fix writes resource-agents-deps.target.d/50-muster.conf',
+  remedy: 'make systemd stop it after the cluster: muster plan --fix',
 };
 
 export function loneNodeOfTwo(): RunEvent[] {

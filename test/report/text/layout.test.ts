@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { clean, cut, padEnd, padStart, safeLine, widthOf, wrap } from '../../../src/report/text/layout.ts';
+import { clean, safeLine } from '../../../src/report/text/layout.ts';
+import { cut, padEnd, padStart, widthOf, wrap } from '../../../src/report/text/wrap.ts';
 
 const utf8 = { utf8: true };
 

@@ -3,6 +3,7 @@ import type { UnitEvidence } from '../../../src/cluster/evidence.ts';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { renderText } from '../../../src/report/text/report.ts';
 import { headingOf } from '../../../src/report/words/outcome.ts';
+import { shownAs } from '../../support/steps.ts';
 import { diagnosis, down } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, pacemaker, pcsd, reportOf, stream } from '../support/stream.ts';
@@ -66,11 +67,11 @@ describe('the state of the services at a failure', () => {
 describe('a corosync that goes on without pacemaker', () => {
   const warning =
     'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced; ' +
-    'muster up, which starts pacemaker; or, to stop corosync: muster down';
+    'start pacemaker: muster up; or stop corosync: muster down';
 
   it('is told in the head of the report and of its pictures, with what to do', () => {
     const events = failedPacemaker([up(corosync), killed]);
-    expect(shown(events)).toContain(`\n  beware:  ${warning}\n  to do:   mend it\n`);
+    expect(shown(events)).toContain(`${shownAs(warning, 'beware', Infinity)}  to do:   mend it\n`);
     expect(headingOf(reportOf(events)).lines).toContainEqual(['Beware', warning]);
   });
 
@@ -80,7 +81,7 @@ describe('a corosync that goes on without pacemaker', () => {
       .start(corosync, 300)
       .emit({ type: 'lone-corosync', state: 'left', detail: 'systemd refused to stop it' })
       .emit({ ...failed, outcome: 'interrupted', exitCode: 143 });
-    expect(shown(events)).toContain(`\n  beware:  ${warning}\n`);
+    expect(shown(events)).toContain(shownAs(warning, 'beware', Infinity));
   });
 
   it.each([

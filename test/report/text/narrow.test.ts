@@ -85,9 +85,8 @@ describe('on 40 columns', () => {
     expect(renderCheck([checked], style)).toBe(
       [
         'unmet    data  /srv/data: not mounted',
-        '               srv-data.mount is',
-        '               inactive: systemctl \\',
-        '               start srv-data.mount',
+        '    srv-data.mount is inactive:',
+        '      systemctl start srv-data.mount',
         '0 of 1 met; 1 required prerequisite is not met',
         '',
       ].join('\n'),

@@ -44,9 +44,10 @@ test('the tree shows the order, the deadlines and what was found', () => {
       3. pcsd.service        3 attempts of 1min 30s (TimeoutStartSec), then ready
                              within 3min; starts even if the cluster does not
 
-    Longest possible wait  26min 48s: 10min for the prerequisites, 16min 48s to
-                           start and verify; up to 30min more if systemd queues each
-                           service for 10min
+    Longest attempt  26min 48s: 10min for the prerequisites, 16min 48s to start and
+                     verify; up to 30min more if other jobs of systemd delay the
+                     services. At boot, muster then tries again while a required
+                     prerequisite is unmet
 
     Findings
       warning  stop-order: at power-off systemd stops srv-data.mount while pacemaker
@@ -174,9 +175,10 @@ services: [{ unit: corosync, requires: [ring0] }, pacemaker, { unit: pcsd, requi
                              of 1min 30s (TimeoutStartSec), then ready within 3min;
                              starts even if the cluster does not
 
-    Longest possible wait  36min 48s: 10min for the prerequisites, 26min 48s to
-                           start and verify; up to 30min more if systemd queues each
-                           service for 10min
+    Longest attempt  36min 48s: 10min for the prerequisites, 26min 48s to start and
+                     verify; up to 30min more if other jobs of systemd delay the
+                     services. At boot, muster then tries again while a required
+                     prerequisite is unmet
 
     No findings
     "

@@ -46,9 +46,11 @@ describe('the text report', () => {
       "LATE after 2min 2s on alpha: a deadline passed
         why:     san was not met within its timeout of 2min; last seen: 10.9.0.1:3260:
                  no answer within 2s
-        to do:   look at the storage server and the way to it: nc -vz 10.9.0.1 3260;
-                 muster tries again by itself
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 124
+        to do:   - look at the storage server and the way to it:
+                     nc -vz 10.9.0.1 3260
+                 - muster tries again by itself
+        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 124, so systemd starts
+                 muster again
 
       Waited for, in this order; 2 shorter waits are hidden (-v shows all)
              2min  san           not met in time: 10.9.0.1:3260: no answer within 2s
@@ -59,7 +61,7 @@ describe('the text report', () => {
         late          30s  clock  not synchronised (optional)
         unmet        2min  data   /srv/data: not mounted
                                   srv-data.mount is inactive and nothing starts it:
-                                  systemctl start srv-data.mount
+                                    systemctl start srv-data.mount
         late         2min  san    10.9.0.1:3260: no answer within 2s
 
       Services                        requested      active       ready
@@ -75,12 +77,11 @@ describe('the text report', () => {
 
   it('tells of a broken one what is broken', () => {
     expect(text(runs.brokenBoot())).toMatchInlineSnapshot(`
-      "BROKEN after 1.6s on alpha: something required is broken, so waiting longer
-             cannot help
+      "BROKEN after 1.6s on alpha: something required is broken and needs a repair
         why:     store is broken: store.service: failed (exit-code): exited with
                  status 1, and will not be restarted
         to do:   see journalctl -b -u store.service, mend it, then:
-                 systemctl start store.service && muster up
+                   systemctl start store.service && muster up
         started: 2026-03-01 03:12:09 +01:00, at boot, exit code 4
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
@@ -176,7 +177,8 @@ describe('the text report', () => {
       "FAILED after 7.7s on alpha: a service did not start or does not work
         why:     pacemaker.service did not start: failed (exit-code): exited with
                  status 127
-        to do:   see journalctl -b -u pacemaker.service, mend it, then: muster up
+        to do:   see journalctl -b -u pacemaker.service, mend it, then:
+                   muster up
         started: 2026-03-01 03:12:09 +01:00, at boot, exit code 1
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
@@ -236,8 +238,8 @@ describe('the text report', () => {
       Findings
         warning  stop-order: at power-off srv-data.mount may be gone before pacemaker
                  has stopped the resources that use it
-                 → muster plan --fix writes
-                   resource-agents-deps.target.d/50-muster.conf
+                 → make systemd stop it after the cluster:
+                     muster plan --fix
       "
     `);
   });
@@ -279,6 +281,10 @@ describe('the text report', () => {
     expect(text(runs.lateBoot().filter(({ at }) => at < 40_000))).toMatchInlineSnapshot(`
       "IN PROGRESS for 30s on alpha
         why:     waiting for data and 1 more: /srv/data: not mounted
+        to do:   - srv-data.mount is inactive and nothing starts it:
+                     systemctl start srv-data.mount
+                 - to start without them:
+                     muster skip data san
         started: 2026-03-01 03:12:09 +01:00, at boot
 
       Waited for, in this order
@@ -290,7 +296,7 @@ describe('the text report', () => {
         unmet         30s  san    10.9.0.1:3260: connection refused
         unmet         30s  data   /srv/data: not mounted
                                   srv-data.mount is inactive and nothing starts it:
-                                  systemctl start srv-data.mount
+                                    systemctl start srv-data.mount
 
       Services                      requested    active     ready
         corosync.service   pending          -         -         -

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { wrapWhole } from '../../../src/report/text/layout.ts';
+import { wrapWhole } from '../../../src/report/text/wrap.ts';
 
 const style = { utf8: true };
 

@@ -1,0 +1,43 @@
+/** Prints what `muster install` and `muster uninstall` would change, or have changed. */
+import { foldLine } from '../report/text/steps.ts';
+import { asDone, summarise, type Change } from '../setup/changes.ts';
+import type { InstallContext } from '../setup/steps.ts';
+import type { Call } from './context.ts';
+
+export function inPastTense(print: (line: string) => void): InstallContext['say'] {
+  return (line, change) => print(change ? asDone(change) : line);
+}
+
+/** A dry run and `--verbose` print each step at once. Otherwise a few lines follow at the end. */
+export class ChangeLog {
+  /** Every step and note, for JSON. */
+  readonly lines: string[] = [];
+  readonly #call: Call;
+  readonly #isDryRun: boolean;
+  readonly #changes: Change[] = [];
+  readonly #notes: string[] = [];
+
+  constructor(call: Call, isDryRun: boolean) {
+    this.#call = call;
+    this.#isDryRun = isDryRun;
+  }
+
+  readonly say: InstallContext['say'] = (line, change) => {
+    this.lines.push(line);
+    if (this.#isDryRun) this.#print(change ? `would ${line}` : line);
+    else if (this.#call.options.verbose) this.#print(change ? asDone(change) : line);
+    else if (change) this.#changes.push(change);
+    else this.#notes.push(line);
+  };
+
+  end(): void {
+    for (const line of [...summarise(this.#changes), ...this.#notes]) this.#print(line);
+  }
+
+  #print(line: string): void {
+    const { console, options } = this.#call;
+    if (options.format !== 'text' || options.quiet) return;
+    const lines = console.outIsTerminal ? foldLine(line, console.columns()) : [line];
+    console.out(`${lines.join('\n')}\n`);
+  }
+}

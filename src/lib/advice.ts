@@ -1,0 +1,82 @@
+/**
+ * Reads an advice as a list of steps. JSON and stored reports have each advice as one text, in this notation:
+ * `what to do: command; another command; what to do next`. A command ends its clause.
+ */
+
+export interface Step {
+  /** Empty if the commands need no words. */
+  readonly text: string;
+  /** Each one can be pasted into a shell. A word in capitals stands for something that muster cannot know. */
+  readonly commands: readonly string[];
+}
+
+const verbs = 'up|down|check|plan|status|report|skip|release|init|install|uninstall|explain|rehearse|schema';
+const programs = [
+  String.raw`muster (?:${verbs}|--help)|systemctl|journalctl|coredumpctl|timedatectl|systemd-(?:analyze|escape|tmpfiles)|busctl|udevadm`,
+  String.raw`pcs|crm\w*|corosync-(?:\w+tool|cmapctl|keygen|q\w+-tool)|stonith_admin|attrd_updater|cibadmin|dlm_tool`,
+  String.raw`nmcli|networkctl|iscsiadm|lsblk|findmnt|chronyc|ntpq|ip|ss|nc|getent|ausearch|dmesg|uptime|vmstat`,
+  String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser`,
+].join('|');
+/** These are also words of a sentence, so only an option, a path, a number or a placeholder makes them a command. */
+const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping';
+const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-/A-Z\d])`;
+
+const inQuotes = String.raw`'[^']*'|"[^"]*"|\\.`;
+const command = new RegExp(String.raw`${commandStart}(?:${inQuotes}|(?!; ).)*`, 'ys');
+/** Words end at a semicolon, or at the colon before a command. Neither counts in backticks or brackets. */
+const words = new RegExp(String.raw`(?:\`[^\`]*\`|\([^()]*\)|(?!; |: ${commandStart}).)*`, 'ys');
+
+export function stepsOf(advice: string): Step[] {
+  const steps: Step[] = [];
+  let at = 0;
+  const read = (part: RegExp): string => {
+    part.lastIndex = at;
+    const [found = ''] = part.exec(advice) ?? [];
+    if (found !== '') at += found.length + '; '.length;
+    return found;
+  };
+
+  while (at < advice.length) {
+    const found = read(command);
+    if (found !== '') {
+      const { text = '', commands = [] } = steps.pop() ?? {};
+      steps.push({ text, commands: [...commands, found] });
+      continue;
+    }
+    const text = read(words);
+    if (text === '') at++;
+    else steps.push({ text, commands: [] });
+  }
+  return steps;
+}
+
+export function hasCommand(advice: string): boolean {
+  return stepsOf(advice).some(({ commands }) => commands.length > 0);
+}
+
+/** The words of a step, with the colon that leads to its commands. */
+export function leadOf({ text, commands }: Step): string {
+  return commands.length === 0 ? text : `${text || 'run'}:`;
+}
+
+/** The words of a command, of which those in quotes stay together. */
+export function shellWords(line: string): string[] {
+  return line.match(new RegExp(String.raw`(?:${inQuotes}|\S)+`, 'g')) ?? [];
+}
+
+const adviceKeys = ['advice', 'remedy', 'hint'];
+
+/** A copy of a JSON document in which each object with an advice has its `steps`. Events stay as they were recorded. */
+export function withSteps(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSteps);
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).flatMap(([key, inner]: [string, unknown]): [string, unknown][] => {
+    if (key === 'events') return [[key, inner]];
+    if (!adviceKeys.includes(key) || typeof inner !== 'string') return [[key, withSteps(inner)]];
+    return [
+      [key, inner],
+      ['steps', stepsOf(inner)],
+    ];
+  });
+  return Object.fromEntries(entries);
+}

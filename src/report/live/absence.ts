@@ -1,0 +1,49 @@
+/** Follows a run of the boot, and says once why this node is not in its cluster. */
+import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
+import { goesOnStatus } from '../../engine/ending.ts';
+import type { EventSink, RunEvent } from '../../engine/event.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import type { Clock } from '../../ports.ts';
+
+export interface Absence {
+  readonly sink: EventSink;
+  /** Resolves when all is written. */
+  close(): Promise<void>;
+}
+
+/** Nobody logs in sooner, and a usual boot then runs no program for this. */
+const quietTime: Milliseconds = 3000;
+const waits = 'muster waits for its prerequisites before it starts the cluster on this node';
+
+export function followAbsence(units: readonly string[], ports: PointerPorts & { readonly clock: Clock }): Absence {
+  const waiting = new AbortController();
+  let writing = Promise.resolve();
+  const point = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
+  const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
+  const endWait = () => waiting.abort(new Error('the wait is over'));
+  ports.clock.sleep(quietTime, waiting.signal).then(
+    () => point(waits),
+    () => undefined,
+  );
+
+  return {
+    sink(event) {
+      if (event.type === 'gate-passed' || event.type === 'service-found-active') endWait();
+      if (event.type !== 'run-ended') return;
+      endWait();
+      const fact = factAfter(event);
+      void (fact === undefined ? withdraw() : point(fact));
+    },
+    async close() {
+      endWait();
+      await writing;
+    },
+  };
+}
+
+function factAfter({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
+  if (exitCode === goesOnStatus) return waits;
+  if (outcome === 'held') return 'muster holds this node out of the cluster';
+  if (outcome === 'failed' || outcome === 'broken') return 'muster could not start the cluster on this node';
+  return undefined;
+}

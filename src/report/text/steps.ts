@@ -1,0 +1,67 @@
+/** Lays out an advice with one step a line, and each command on a line of its own, from where it can be pasted. */
+import { leadOf, shellWords, stepsOf, type Step } from '../../lib/advice.ts';
+import { narrowIndent, widthOf, wrap } from './wrap.ts';
+
+/** The first line begins with `first`, and the steps stand under each other. */
+export function wrapSteps(first: string, advice: string, columns: number): string[] {
+  const steps = stepsOf(advice);
+  const [lone] = steps.length === 1 && steps[0]?.text === '' ? steps[0].commands : [];
+  if (lone === advice && widthOf(first + lone) <= columns) return [first + lone];
+
+  const bullet = steps.length > 1 ? '- ' : '';
+  const isBeside = columns - widthOf(first) >= leastRoom;
+  const margin = ' '.repeat(isBeside ? widthOf(first) : narrowIndent - bullet.length);
+  const [head = '', ...rest] = steps.flatMap(step => stepLines(step, margin + bullet, columns));
+  if (isBeside) return [first + head.slice(margin.length), ...rest];
+  return [first.trimEnd(), head, ...rest].filter(line => line !== '');
+}
+
+/** With less room than this beside its label, few commands would fit. */
+const leastRoom = 40;
+
+function stepLines(step: Step, first: string, columns: number): string[] {
+  const commands = step.commands.flatMap(command => commandLines(command, widthOf(first) + 2, columns));
+  return [...wrap(first, leadOf(step), columns), ...commands];
+}
+
+/** A long command moves to the left. If that is not enough, its lines end with a backslash, as in a shell. */
+function commandLines(command: string, indent: number, columns: number): string[] {
+  const fitting = [indent, narrowIndent].find(width => width + widthOf(command) <= columns);
+  if (fitting !== undefined) return [' '.repeat(fitting) + command];
+
+  const margin = ' '.repeat(narrowIndent);
+  const [program = '', ...words] = shellWords(command);
+  const lines: string[] = [];
+  let line = margin + program;
+  for (const word of words) {
+    const fits = widthOf(`${line} ${word} \\`) <= columns;
+    if (!fits) lines.push(`${line} \\`);
+    line = fits ? `${line} ${word}` : `${margin}  ${word}`;
+  }
+  return [...lines, line];
+}
+
+/** For a log, whose reader decides the width. Each step begins with the label, so that a search finds them all. */
+export function logSteps(advice: string): string[] {
+  return stepsOf(advice).flatMap(step => {
+    const [lone, ...more] = step.text === '' ? step.commands : [];
+    if (lone !== undefined && more.length === 0) return `to do: ${lone}`;
+    return [`to do: ${leadOf(step)}`, ...step.commands.map(command => ' '.repeat(narrowIndent) + command)];
+  });
+}
+
+/** Breaks a line of a message at blanks if it is too long for a terminal. Its commands get lines of their own. */
+export function foldLine(line: string, columns: number): string[] {
+  if (widthOf(line) <= columns) return [line];
+  const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
+  const margin = ' '.repeat(first.length);
+  // A message is a sentence, so only a command ends one of its lines early.
+  const parts: Step[] = [];
+  for (const step of stepsOf(line.slice(first.length))) {
+    const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
+    parts.push(before ? { ...step, text: `${before.text}; ${step.text}` } : step);
+  }
+  // A sentence may begin with the name of a program.
+  if (parts[0]?.text === '') return wrap(first, line.slice(first.length), columns);
+  return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
+}

@@ -1,0 +1,89 @@
+/** Fits texts into the columns of a terminal. */
+import { columnsOf } from '../../lib/terminal-text.ts';
+
+export function widthOf(text: string): number {
+  let width = 0;
+  for (const character of text) width += columnsOf(character);
+  return width;
+}
+
+/** Shortened to `columns` with an ellipsis where it does not fit. */
+export function cut(text: string, columns: number, { utf8 }: { readonly utf8: boolean }): string {
+  if (widthOf(text) <= columns) return text;
+  const ellipsis = utf8 ? '…' : '...';
+  return columns >= ellipsis.length ? beginning(text, columns - ellipsis.length) + ellipsis : '';
+}
+
+function beginning(text: string, columns: number): string {
+  let [kept, width] = ['', 0];
+  for (const character of text) {
+    width += columnsOf(character);
+    if (width > columns) break;
+    kept += character;
+  }
+  return kept;
+}
+
+export function padEnd(text: string, columns: number): string {
+  return text + ' '.repeat(Math.max(0, columns - widthOf(text)));
+}
+
+export function padStart(text: string, columns: number): string {
+  return ' '.repeat(Math.max(0, columns - widthOf(text))) + text;
+}
+
+/** With less room than this beside what stands first a text would become a column of single words. */
+const leastBeside = 24;
+export const narrowIndent = 4;
+/** Not those within `1min 10s`. */
+const blanks = / +(?!(?<=\d(?:h|min) )\d+(?:min|s)\b)/;
+
+/**
+ * Breaks `text` at blanks: the first line begins with `first`, the others are indented as deep. A long word stays whole. Where `first`
+ * leaves too little room for a text that does not fit beside it, all of the text stands below, hardly indented.
+ */
+export function wrap(first: string, text: string, columns: number): string[] {
+  const width = widthOf(first);
+  const isBeside = columns - width >= leastBeside || width <= narrowIndent || width + widthOf(text) <= columns;
+  if (isBeside) return fill(first, text, columns);
+  const below = fill(' '.repeat(narrowIndent), text, columns);
+  return first.trim() === '' ? below : [first.trimEnd(), ...below];
+}
+
+function fill(first: string, text: string, columns: number): string[] {
+  const [head = '', ...words] = text.split(blanks);
+  const lines: string[] = [];
+  let line = first + head;
+  for (const word of words) {
+    const fits = widthOf(line) + 1 + widthOf(word) <= columns;
+    if (!fits) lines.push(line);
+    line = fits ? `${line} ${word}` : ' '.repeat(widthOf(first)) + word;
+  }
+  return [...lines, line.trimEnd()];
+}
+
+// For texts whose end matters, such as the path of a disk.
+
+/** A script that is given to a shell need not be shown to its end. */
+const mostLines = 12;
+
+/** Breaks `text` at blanks, and a word that is longer than a line too. `columns` is at least 2. */
+export function wrapWhole(text: string, columns: number, style: { readonly utf8: boolean }): string[] {
+  const lines = wrap('', text, columns).flatMap(line => breakWord(line, columns));
+  if (lines.length <= mostLines) return lines;
+  return [...lines.slice(0, mostLines - 1), cut(lines.slice(mostLines - 1).join(' '), columns, style)];
+}
+
+/** Breaks after a separator if one is near the end of the line. */
+function breakWord(word: string, columns: number): string[] {
+  const lines: string[] = [];
+  let left = word;
+  while (widthOf(left) > columns) {
+    const fitting = beginning(left, columns);
+    const [parted = ''] = /^.*[/,:;=]/u.exec(fitting) ?? [];
+    const line = parted.length > fitting.length / 2 ? parted : fitting;
+    lines.push(line);
+    left = left.slice(line.length);
+  }
+  return [...lines, left];
+}

@@ -1,0 +1,60 @@
+/** What a step of the installation changes, as a plan before it and as a report after it. */
+import { count, joinNames } from '../lib/words.ts';
+
+const pastTense = {
+  write: 'wrote',
+  remove: 'removed',
+  restore: 'restored',
+  enable: 'enabled',
+  disable: 'disabled',
+  record: 'recorded',
+  delete: 'deleted',
+  reload: 'reloaded',
+  try: 'tried',
+};
+
+export interface Change {
+  readonly verb: keyof typeof pastTense;
+  /** A path, a unit or some words. */
+  readonly object: string;
+  /** The rest of the sentence, with its blank or comma. */
+  readonly rest?: string;
+  /** It concerns something of the administrator's, so even a short report has the whole sentence. */
+  readonly isNotable?: boolean;
+}
+
+export function asPlanned({ verb, object, rest = '' }: Change): string {
+  return `${verb} ${object}${rest}`;
+}
+
+export function asDone({ verb, object, rest = '' }: Change): string {
+  return `${pastTense[verb]} ${object}${rest}`;
+}
+
+/** One line for each kind of change that lasts, and one for each notable change. */
+export function summarise(changes: readonly Change[]): string[] {
+  const usual = changes.filter(({ isNotable }) => !isNotable);
+  const line = (verb: Change['verb'], describe: (objects: string[]) => string): string[] => {
+    const objects = usual.filter(change => change.verb === verb).map(({ object }) => object);
+    return objects.length === 0 ? [] : [`${pastTense[verb]} ${describe(objects)}`];
+  };
+  return [
+    ...line('write', describeFiles),
+    ...line('remove', describeFiles),
+    ...line('enable', describeUnits),
+    ...line('disable', describeUnits),
+    ...changes.filter(({ isNotable }) => isNotable).map(asDone),
+  ];
+}
+
+function describeFiles(paths: readonly string[]): string {
+  if (paths.length <= 2) return joinNames(paths);
+  const folders = new Set(paths.map(path => path.split('/', 3).join('/')));
+  return `${count(paths.length, 'file')} under ${joinNames([...folders])}`;
+}
+
+function describeUnits(units: readonly string[]): string {
+  const helpers = units.filter(unit => unit.startsWith('muster-'));
+  if (helpers.length <= 1) return joinNames(units);
+  return joinNames([...units.filter(unit => !helpers.includes(unit)), `${helpers.length} helper units of muster`]);
+}

@@ -1,0 +1,50 @@
+import { execFileSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { catalogue } from '../../src/diagnose/diagnosis.ts';
+import { stepsOf, withSteps } from '../../src/lib/advice.ts';
+import { typed } from '../../src/systemd/unit-name.ts';
+
+test.each<[string, string[][]]>([
+  ['', []],
+  ['muster up', [['', 'muster up']]],
+  [
+    'see why: systemctl status a; journalctl -b -u a; repair that; then: muster up',
+    [['see why', 'systemctl status a', 'journalctl -b -u a'], ['repair that'], ['then', 'muster up']],
+  ],
+  ['look: grep "a; b" /etc/fstab | sort; fix it', [['look', 'grep "a; b" /etc/fstab | sort'], ['fix it']]],
+  ["compare the node's file; then: muster up", [["compare the node's file"], ['then', 'muster up']]],
+  ['add `a: muster up; b` (or: ls; so) to the file', [['add `a: muster up; b` (or: ls; so) to the file']]],
+  ['muster.service keeps trying; muster starts it', [['muster.service keeps trying'], ['muster starts it']]],
+  [
+    'install the package; find out why; free some space',
+    [['install the package'], ['find out why'], ['free some space']],
+  ],
+  ['restore it: install -m 600 BACKUP /x; kill PID', [['restore it', 'install -m 600 BACKUP /x', 'kill PID']]],
+])('the steps of "%s"', (advice, steps) => {
+  expect(stepsOf(advice).map(({ text, commands }) => [text, ...commands])).toEqual(steps);
+});
+
+test.each(['/srv/my data', "/srv/it's; rm -r x", '/srv/$(id)'])('the name %s stays one word of its command', name => {
+  const [step, ...others] = stepsOf(`look: ls ${typed(name)}`);
+  expect([step?.commands.length, others]).toEqual([1, []]);
+  const script = `ls() { printf %s "$1"; }; ${step?.commands[0] ?? ''}`;
+  expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(name);
+});
+
+test('the commands of all causes are shell, and contain no words of a sentence', () => {
+  const commands = catalogue.flatMap(({ todo }) => stepsOf(todo)).flatMap(step => step.commands);
+  const bare = commands.map(command => command.replaceAll(/'[^']*'|"[^"]*"/g, ''));
+  expect(commands.length).toBeGreaterThan(100);
+  expect(bare.filter(command => /, |\. | (?:and|or|the|then|which|is) /.test(command))).toEqual([]);
+  execFileSync('bash', ['-n'], { input: commands.join('\n') });
+});
+
+test('JSON gains the steps beside each advice, but not in events', () => {
+  const events = [{ advice: 'muster up' }];
+  expect(withSteps({ advice: 'muster up', findings: [{ remedy: 'wait' }], events })).toEqual({
+    advice: 'muster up',
+    steps: [{ text: '', commands: ['muster up'] }],
+    findings: [{ remedy: 'wait', steps: [{ text: 'wait', commands: [] }] }],
+    events,
+  });
+});

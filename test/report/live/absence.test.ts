@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { loginMessagePath } from '../../../src/boot/pointers.ts';
+import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
+import { memoryTree } from '../../install/support/memory-tree.ts';
+
+const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data } }\n';
+const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
+
+function booting(options: NodeOptions): { one: CliNode; login: () => string | undefined } {
+  const tree = memoryTree();
+  return {
+    one: node({ ...options, tree, system: { identity } }),
+    login: () => (tree.content.has(loginMessagePath) ? tree.text(loginMessagePath) : undefined),
+  };
+}
+
+test('a boot that waits has a login message until its cluster runs', async () => {
+  const { one, login } = booting({ file: waiting });
+  const run = await one.begin('up');
+  await one.world.host.clock.advance(2000);
+  expect(login()).toBeUndefined();
+  await one.world.host.clock.advance(2000);
+  expect(login()).toMatch(/^muster waits for its prerequisites .*\nTo see why: muster status\n$/);
+  one.world.host.files.put('/srv/data');
+  await run.end();
+  expect(login()).toBeUndefined();
+});
+
+test.each<[string, NodeOptions]>([
+  ['muster holds this node', { cmdline: 'nocluster' }],
+  ['muster could not start', { daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } }],
+])('"%s" stays after the run, until muster down', async (words, options) => {
+  const { one, login } = booting(options);
+  await one.run('up');
+  expect(login()).toContain(words);
+  await one.run('down');
+  expect(login()).toBeUndefined();
+});

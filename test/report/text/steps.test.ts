@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { catalogue } from '../../../src/diagnose/diagnosis.ts';
+import { shellWords, stepsOf } from '../../../src/lib/advice.ts';
+import { foldLine, logSteps, wrapSteps } from '../../../src/report/text/steps.ts';
+
+const first = '  to do:   ';
+const advice = 'restore the owner: chown -R hacluster:haclient /var/lib/pacemaker/cib; wait; then: muster up';
+
+test('each step and each command has a line', () => {
+  expect(wrapSteps(first, advice, 80)).toEqual([
+    '  to do:   - restore the owner:',
+    '               chown -R hacluster:haclient /var/lib/pacemaker/cib',
+    '           - wait',
+    '           - then:',
+    '               muster up',
+  ]);
+});
+
+test('on 40 columns the steps stand below their label, and a long command continues as in a shell', () => {
+  expect(wrapSteps(first, advice, 40)).toEqual([
+    '  to do:',
+    '  - restore the owner:',
+    '    chown -R hacluster:haclient \\',
+    '      /var/lib/pacemaker/cib',
+    '  - wait',
+    '  - then:',
+    '      muster up',
+  ]);
+});
+
+test('a lone command stands beside its label', () => {
+  expect(wrapSteps(first, 'muster up', 40)).toEqual(['  to do:   muster up']);
+});
+
+test.each([80, 40])(
+  'on %i columns, each command of each cause can be pasted, and only a long word sticks out',
+  columns => {
+    for (const { todo } of catalogue) {
+      const lines = wrapSteps(first, todo, columns);
+      const pasted = lines
+        .join('\n')
+        .replaceAll(/ \\\n +/g, ' ')
+        .split('\n')
+        .map(line => line.trim());
+      expect(pasted).toEqual(expect.arrayContaining(stepsOf(todo).flatMap(({ commands }) => commands)));
+      const tooLong = lines.filter(line => line.length > columns);
+      expect(tooLong.filter(line => shellWords(line.replace(/ \\$/, '')).length > 1)).toEqual([]);
+    }
+  },
+);
+
+test('a log has the label before each step, and each command whole', () => {
+  expect(logSteps(`muster check; ${advice}`)).toEqual([
+    'to do: muster check',
+    'to do: restore the owner:',
+    '    chown -R hacluster:haclient /var/lib/pacemaker/cib',
+    'to do: wait',
+    'to do: then:',
+    '    muster up',
+  ]);
+});
+
+test.each<[string, string[]]>([
+  ['short; see: muster status', ['short; see: muster status']],
+  [
+    'the address 10.77.0.11 is missing; nothing starts; see: ip -brief address',
+    ['the address 10.77.0.11 is missing;', 'nothing starts; see:', '  ip -brief address'],
+  ],
+  [
+    'muster down would stop pacemaker.service, then corosync.service',
+    ['muster down would stop', 'pacemaker.service, then corosync.service'],
+  ],
+])('a message for 40 columns: %s', (line, folded) => {
+  expect(foldLine(line, 40)).toEqual(folded);
+});

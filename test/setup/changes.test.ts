@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { summarise, type Change } from '../../src/setup/changes.ts';
+
+const all = (verb: Change['verb'], ...objects: string[]): Change[] => objects.map(object => ({ verb, object }));
+
+test("a summary counts muster's own files and units, and names whatever is the administrator's", () => {
+  const changes: Change[] = [
+    ...all('write', '/usr/local/sbin/muster', '/etc/systemd/system/a', '/etc/systemd/system/b'),
+    ...all('enable', 'muster-gate.service', 'muster.service', 'muster-guard.service', 'pacemaker.service'),
+    ...all('reload', 'the unit files of systemd'),
+    { verb: 'disable', object: 'pacemaker.timer', rest: ', because it starts the cluster', isNotable: true },
+  ];
+  expect(summarise(changes)).toEqual([
+    'wrote 3 files under /usr/local and /etc/systemd',
+    'enabled muster.service, pacemaker.service and 2 helper units of muster',
+    'disabled pacemaker.timer, because it starts the cluster',
+  ]);
+});
