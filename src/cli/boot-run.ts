@@ -1,6 +1,7 @@
 /** What only a run of muster.service does: it gives signs of life, and it leaves a disabled cluster down. */
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { keepClusterDown } from '../boot/parking.ts';
+import { removeLoginMessage } from '../boot/pointers.ts';
 import { giveSignsOfLife } from '../boot/signs-of-life.ts';
 import { bootUnit } from '../boot/units.ts';
 import type { Config } from '../config/config.ts';
@@ -31,6 +32,7 @@ export async function endIfDisabled(call: Call, config: Config, ports: Ports): P
   const { service } = await ports.systemd.details(bootUnit);
   if (service?.mainPid !== call.system.identity().pid) return false;
   call.notice('cluster-disabled');
+  await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
   call.system.giveSign('ended');
   await ports.systemd.stopAlone(bootUnit);

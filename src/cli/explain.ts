@@ -81,7 +81,7 @@ export interface CodeGroup {
 /** A report names only the command that its node needs. An explanation does not know what runs there. */
 const lastSteps: Readonly<Record<Rerun, string>> = {
   up: 'then: muster up',
-  restart: 'if pacemaker still runs: muster down; then: muster up',
+  restart: 'if pacemaker still runs, stop it after the usual checks: muster down; then: muster up',
   none: 'if the cluster is stopped on this node: muster up',
 };
 

@@ -90,8 +90,10 @@ export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean>
 
 /** An explanation with the commands of both, for readers on any node. */
 export function inBothTools(text: string): string {
-  const known = new RegExp(`\`(${commands})([^\`]*)\`|(${commands})`, 'g');
-  return text.replaceAll(known, (found, quoted: string | undefined, rest: string, bare: string) =>
-    quoted === undefined ? `${found} (or ${inCrmsh[bare] ?? ''})` : `${found} or \`${inCrmsh[quoted] ?? ''}${rest}\``,
-  );
+  const known = new RegExp(`\`(${commands})([^\`]*)\`|(?:${commands})(?:; (?:${commands}))*`, 'g');
+  return text.replaceAll(known, (found, quoted: string | undefined, rest: string) => {
+    if (quoted !== undefined) return `${found} or \`${inCrmsh[quoted] ?? ''}${rest}\``;
+    const others = found.split('; ').map(command => inCrmsh[command] ?? '');
+    return `${found}; or with crmsh: ${others.join('; ')}`;
+  });
 }

@@ -9,20 +9,18 @@ import type {
   UnitEvidence,
 } from '../cluster/evidence.ts';
 import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
-import { sbdDisksOf } from '../cluster/sbd.ts';
 import { qdevice, sbds } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
-import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { typed } from '../systemd/unit-name.ts';
 import { hitStartLimit, type Cause } from './cause.ts';
 import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
 import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
 import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
+import { withOwnNames } from './own-names.ts';
 
 type Answer = { readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined };
 
@@ -37,17 +35,8 @@ export async function diagnose(ports: Ports, question: Question, signal: AbortSi
   const { todo, rerun, ...cause } = found;
   return {
     diagnosis: { cause, ...evidence },
-    remedy: { todo: await inOwnTool(await withSbdDisks(todo, ports), ports.files), rerun },
+    remedy: { todo: await withOwnNames(todo, ports), rerun },
   };
-}
-
-/** Puts the disks of this node into the commands of sbd. */
-async function withSbdDisks(todo: string, { files }: Ports): Promise<string> {
-  const anyDisk = 'sbd -d DEVICE';
-  if (!todo.includes(anyDisk)) return todo;
-  const disks = sbdDisksOf((await daemonSettings('sbd', files).catch(() => noSettings)).values);
-  if (disks.length === 0) return todo;
-  return todo.replaceAll(anyDisk, () => ['sbd', ...disks.map(disk => `-d ${disk}`)].join(' '));
 }
 
 /** The first cause that fits. The catalogue lists the ones that explain most first. */

@@ -271,7 +271,7 @@ export class Waits {
       alone ? `prerequisite ${first} ${ofOne}: ${reason}` : `${names.length} prerequisites ${ofMany}: ${each}`;
     const look = `to check it now: muster check ${shown.join(' ')}`;
     const ending = { outcome: is, culprit: first, why, again: 'muster up' };
-    const others = alone ? '' : ` (and ${names.length - 1} more: muster report)`;
+    const others = alone ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
     if (is === 'broken') return { ...ending, reason: say('is broken', 'are broken'), advice: (hint ?? look) + others };
 
     const point = standpoints.get(first);

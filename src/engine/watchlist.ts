@@ -60,7 +60,13 @@ export class Watchlist {
     this.#moving.clear();
     let judgement = judgeNow();
     const all = [...this.#watches.values()];
-    if (this.#beginDue(all, judgement.standpoints).length > 0) judgement = judgeNow();
+    if (this.#beginDue(all, judgement.standpoints).length > 0) {
+      const before = judgement.standpoints;
+      judgement = judgeNow();
+      // A time may have run out in between, and those that come after it have not had their turn.
+      for (const watch of all)
+        if (before.get(watch.name)?.is !== judgement.standpoints.get(watch.name)?.is) this.#moving.add(watch);
+    }
 
     const { verdict, standpoints } = judgement;
     this.#isWaiting = verdict.is === 'waiting';

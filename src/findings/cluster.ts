@@ -23,6 +23,7 @@ import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import { isUp } from '../systemd/systemd.ts';
+import { typed } from '../systemd/unit-name.ts';
 import type { NodeFacts } from './node-facts.ts';
 
 /** corosync accepts a file without a quorum provider, but pacemaker's controller exits again and again. */
@@ -112,7 +113,8 @@ type Answer = { readonly peer: string; readonly conf: string } | { readonly prob
 export async function checkPeers(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
   const own = await node.files.read(usualConf);
   if (own === undefined) return [];
-  const left = (await peersOf(own, node)).entries();
+  const peers = await peersOf(own, node);
+  const left = peers.entries();
   const answers: Answer[] = [];
   const askOnAndOn = async () => {
     for (const [i, peer] of left) answers[i] = await ask(peer, commands, signal);
@@ -122,15 +124,16 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   const differing = Map.groupBy(told, ({ conf }) => differingKeys(own, conf).join(', '));
   differing.delete('');
   const found = [...differing].map(([keys, alike]): Finding => {
-    const peers = alike.map(({ peer }) => peer);
-    const message = `corosync.conf on ${shortList(peers)} differs from the one here (${shortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
-    const remedy = `compare: pcs cluster corosync ${peers[0] ?? ''} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
+    const names = alike.map(({ peer }) => peer);
+    const message = `corosync.conf on ${shortList(names)} differs from the one here (${shortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
+    const remedy = `compare: pcs cluster corosync ${typed(names[0] ?? '')} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
     return { code: 'corosync-conf-differs', severity: 'warning', message, remedy };
   });
   const problems = answers.flatMap(answer => ('problem' in answer ? answer.problem : []));
   if (problems.length === 0) return found;
   const message = `not checked: whether the peers have the same corosync.conf (${shortList(problems, 5, '; ')})`;
-  const remedy = 'start pcsd on these nodes, or log in to them: pcs host auth NODE; then: muster plan';
+  const silent = peers.filter(peer => !told.some(answer => answer.peer === peer));
+  const remedy = `start pcsd on these nodes, or log in to them: pcs host auth ${silent.map(typed).join(' ')}; then: muster plan`;
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
 }
 

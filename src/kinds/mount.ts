@@ -141,7 +141,7 @@ function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }
   }
   if (startIsQueued(details)) return unmet(`${absent} yet, because its mount is queued`, seeJobsBefore(name));
   if (details.activeState === 'failed') {
-    const hint = `nothing mounts it again; ${lookAt(name)}; then: systemctl restart ${typed(name)}`;
+    const hint = `systemd does not try again; ${lookAt(name)}; then: systemctl restart ${typed(name)}`;
     return unmet(`${path} could not be mounted`, hint);
   }
   const automount = starters.find(starter => starter.endsWith('.automount'));

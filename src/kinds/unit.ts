@@ -267,14 +267,14 @@ function howToStart({ name, unitFileState }: UnitDetails): string {
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
   // A unit without an [Install] section cannot be enabled.
   const enable = unitFileState === 'static' ? '' : `systemctl enable ${typed(name)}; or `;
-  return `nothing starts it; to start it now: ${start}; at each boot${enable ? `: ${enable}` : ', '}add \`start: true\` to its prerequisite`;
+  return `no other unit starts it, so start it now: ${start}; at each boot${enable ? `: ${enable}` : ', '}add \`start: true\` to its prerequisite`;
 }
 
 function idleByState(state: UnitState): Observation | undefined {
   const { name, activeState } = state;
   if (isUp(state)) {
     if (state.job?.type === 'stop') return unmet(`${name} is active, and its stop is queued`);
-    return unmet(`${name} is ${stateOf(state)}`, `nothing stops it; to stop it: systemctl stop ${typed(name)}`);
+    return unmet(`${name} is ${stateOf(state)}`, `no other unit stops it, so stop it: systemctl stop ${typed(name)}`);
   }
   if (!isDown(state)) return unmet(`${name} is ${stateOf(state)}`);
   if (startIsQueued(state)) return unmet(`${name} is ${activeState}, and its start is queued`);

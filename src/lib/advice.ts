@@ -15,39 +15,46 @@ const programs = [
   String.raw`muster (?:${verbs}|--help)|systemctl|journalctl|coredumpctl|timedatectl|systemd-(?:analyze|escape|tmpfiles)|busctl|udevadm`,
   String.raw`pcs|crm\w*|corosync-(?:\w+tool|cmapctl|keygen|q\w+-tool)|stonith_admin|attrd_updater|cibadmin|dlm_tool`,
   String.raw`nmcli|networkctl|iscsiadm|lsblk|findmnt|chronyc|ntpq|ip|ss|nc|getent|ausearch|dmesg|uptime|vmstat`,
-  String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser`,
+  String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser|modprobe|man`,
 ].join('|');
 /** These are also words of a sentence, so only an option, a path, a number or a placeholder makes them a command. */
-const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping';
+const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch';
 const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-/A-Z\d])`;
 
 const inQuotes = String.raw`'[^']*'|"[^"]*"|\\.`;
-const command = new RegExp(String.raw`${commandStart}(?:${inQuotes}|(?!; ).)*`, 'ys');
-/** Words end at a semicolon, or at the colon before a command. Neither counts in backticks or brackets. */
-const words = new RegExp(String.raw`(?:\`[^\`]*\`|\([^()]*\)|(?!; |: ${commandStart}).)*`, 'ys');
+const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`, 's');
+/** A sentence may begin with a program too, as in `crm_mon did not answer`. */
+const ofSentence = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
 
 export function stepsOf(advice: string): Step[] {
   const steps: Step[] = [];
-  let at = 0;
-  const read = (part: RegExp): string => {
-    part.lastIndex = at;
-    const [found = ''] = part.exec(advice) ?? [];
-    if (found !== '') at += found.length + '; '.length;
-    return found;
-  };
-
-  while (at < advice.length) {
-    const found = read(command);
-    if (found !== '') {
+  let rest = advice;
+  while (rest !== '') {
+    const found = leadingCommand(rest);
+    const part = found ?? leadingWords(rest);
+    rest = rest.slice(part.length + '; '.length);
+    if (found === undefined) steps.push({ text: part, commands: [] });
+    else {
       const { text = '', commands = [] } = steps.pop() ?? {};
       steps.push({ text, commands: [...commands, found] });
-      continue;
     }
-    const text = read(words);
-    if (text === '') at++;
-    else steps.push({ text, commands: [] });
   }
   return steps;
+}
+
+function leadingCommand(text: string): string | undefined {
+  const [found] = command.exec(text) ?? [];
+  const bare = found?.replaceAll(new RegExp(inQuotes, 'g'), '');
+  return bare === undefined || ofSentence.test(bare) ? undefined : found;
+}
+
+/** Words end at a semicolon, or at the colon before a command. Neither counts in backticks or brackets. */
+function leadingWords(text: string): string {
+  for (const { 0: mark, index } of text.matchAll(/`[^`]*`|\([^()]*\)|; |: /g)) {
+    const isEnd = mark === '; ' || (mark === ': ' && leadingCommand(text.slice(index + mark.length)) !== undefined);
+    if (isEnd) return text.slice(0, index);
+  }
+  return text;
 }
 
 export function hasCommand(advice: string): boolean {

@@ -211,7 +211,7 @@ export const changeMessages = {
     'Remove the ordering or the prerequisite, as the message says, then run `muster install`. See also `muster explain deadlock`.',
   ),
   'install-unusable': failure(
-    'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}, or remove it from services: in the prerequisites file',
+    'nothing was changed, because muster could not start the cluster on this node: {missing}; {remedy}; or remove it from services: in the prerequisites file',
     'A required service up to pacemaker is missing, masked or broken. muster would start nothing, and keep back what starts today.',
     'Do what the message says, then run `muster install`.',
   ),

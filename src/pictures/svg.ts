@@ -197,7 +197,8 @@ function drawLane(plot: Plot, { name, note, verdict, facts, bars, marks, critica
   const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
   const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
   const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
-  const isFailure = verdict === 'bad';
+  // A service that muster has stopped again has not failed itself.
+  const isFailure = verdict === 'bad' && marks.some(({ look }) => look === 'failed');
   const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
   const drawn = markup`${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}`;
   return markup`<g><title>${[name, note, ...facts].join('; ')}</title>

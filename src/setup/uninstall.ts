@@ -3,6 +3,7 @@
  * record goes last, so that an interrupted run can be repeated.
  */
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
+import { removeLoginMessage } from '../boot/pointers.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { lastValidPath } from '../config/load-config.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
@@ -49,6 +50,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     ...own.map(({ name }) => unitStep('disable', name, unitFiles)),
     ...earlier.unlinking,
     { run: () => forgetRuns(files) },
+    { run: () => removeLoginMessage(context) },
     ...generated,
     ...stepsOf(removals),
     reloadStep(context),

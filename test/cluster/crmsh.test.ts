@@ -36,7 +36,7 @@ describe('the tool that a text names', () => {
     ['Run `pcs cluster setup`.', 'Run `pcs cluster setup` or `crm cluster init`.'],
     [
       'for a new one: pcs cluster setup NAME NODE NODE',
-      'for a new one: pcs cluster setup NAME NODE NODE (or crm cluster init)',
+      'for a new one: pcs cluster setup NAME NODE NODE; or with crmsh: crm cluster init',
     ],
   ])('in an explanation is either: %s', (text, both) => expect(inBothTools(text)).toBe(both));
 });
@@ -61,7 +61,7 @@ describe('no text of the product', () => {
     const entries = codeGroups().flatMap(group => group.entries);
     const named = entries.filter(({ cause, remedy }) => ofPcs.test(`${cause} ${remedy}`.replaceAll(pcsAlone, '')));
     expect(named.length).toBeGreaterThan(5);
-    expect(named.filter(({ remedy }) => !/\bor `?(?:crm|stonith_admin) /.test(remedy))).toEqual([]);
+    expect(named.filter(({ remedy }) => !/\bor (?:with crmsh: |`)?(?:crm|stonith_admin) /.test(remedy))).toEqual([]);
   });
 });
 

@@ -78,7 +78,7 @@ describe.each(suites)('a node with afterUncleanShutdown: hold on %s', suite => {
     const status = (await node.muster(['status'])).stdout;
     expect(status).toMatch(/^HELD on n1/);
     expect(status).toContain('muster release');
-    expect(await node.read('/run/console-text')).toMatch(/muster: held: .*muster release/);
+    expect(await node.read('/run/console-text')).toMatch(/muster: held: [^]*muster release/);
     await takeConsole(node);
   });
 

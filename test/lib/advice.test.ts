@@ -19,6 +19,11 @@ test.each<[string, string[][]]>([
     'install the package; find out why; free some space',
     [['install the package'], ['find out why'], ['free some space']],
   ],
+  [
+    'a: crm_mon did not answer; needs-root: muster up starts it: run it, as root',
+    [['a: crm_mon did not answer'], ['needs-root: muster up starts it: run it, as root']],
+  ],
+  ['compare: grep name: /etc/corosync/corosync.conf', [['compare', 'grep name: /etc/corosync/corosync.conf']]],
   ['restore it: install -m 600 BACKUP /x; kill PID', [['restore it', 'install -m 600 BACKUP /x', 'kill PID']]],
 ])('the steps of "%s"', (advice, steps) => {
   expect(stepsOf(advice).map(({ text, commands }) => [text, ...commands])).toEqual(steps);
@@ -31,11 +36,13 @@ test.each(['/srv/my data', "/srv/it's; rm -r x", '/srv/$(id)'])('the name %s sta
   expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(name);
 });
 
-test('the commands of all causes are shell, and contain no words of a sentence', () => {
-  const commands = catalogue.flatMap(({ todo }) => stepsOf(todo)).flatMap(step => step.commands);
-  const bare = commands.map(command => command.replaceAll(/'[^']*'|"[^"]*"/g, ''));
+test('the commands of all causes are shell, and none is left among the words', () => {
+  const steps = catalogue.flatMap(({ todo }) => stepsOf(todo));
+  const commands = steps.flatMap(step => step.commands);
   expect(commands.length).toBeGreaterThan(100);
-  expect(bare.filter(command => /, |\. | (?:and|or|the|then|which|is) /.test(command))).toEqual([]);
+  expect(
+    steps.map(({ text }) => text).filter(text => /: \S+ [-/]| [|&]/.test(text.replaceAll(/`[^`]*`|\(.*\)/g, ''))),
+  ).toEqual([]);
   execFileSync('bash', ['-n'], { input: commands.join('\n') });
 });
 

@@ -131,6 +131,7 @@ describe('a node of a cluster of three', () => {
         severity: 'note',
         message: expect.stringMatching(/the cluster provides.* \(EACCES/) as string,
         remedy: expect.stringContaining('root') as string,
+        steps: expect.any(Array) as unknown[],
       });
     }
   });

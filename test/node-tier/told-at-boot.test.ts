@@ -47,9 +47,13 @@ describe('a boot that waits is told of', () => {
   });
 
   it('by the login message', async () => {
-    await node.execChecked(['useradd', '--shell', '/bin/true', 'colleague']);
-    const login = "script --quiet --command 'login -f colleague' /dev/null";
-    expect((await node.exec(['sh', '-c', login])).stdout).toContain('To see why: muster status');
+    const login = `
+      mkdir -p /root/.ssh
+      ssh-keygen -q -N '' -t ed25519 -f /root/.ssh/id_ed25519
+      cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
+      systemctl start ssh
+      echo exit | ssh -o StrictHostKeyChecking=no -T localhost`;
+    expect(await node.execChecked(['sh', '-ec', login])).toContain('To see why: muster status');
   });
 
   it('on the console, by systemd itself', async () => {

@@ -1,7 +1,9 @@
 /** Follows a run of the boot, and says once why this node is not in its cluster. */
 import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
+import { lastOfTheCluster } from '../../cluster/units.ts';
 import { goesOnStatus } from '../../engine/ending.ts';
 import type { EventSink, RunEvent } from '../../engine/event.ts';
+import { apply, initialState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
@@ -17,6 +19,8 @@ const waits = 'muster waits for its prerequisites before it starts the cluster o
 
 export function followAbsence(units: readonly string[], ports: PointerPorts & { readonly clock: Clock }): Absence {
   const waiting = new AbortController();
+  const last = lastOfTheCluster(units);
+  let state = initialState;
   let writing = Promise.resolve();
   const point = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
   const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
@@ -28,10 +32,13 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
 
   return {
     sink(event) {
+      state = apply(state, event);
       if (event.type === 'gate-passed' || event.type === 'service-found-active') endWait();
       if (event.type !== 'run-ended') return;
       endWait();
-      const fact = factAfter(event);
+      // A run may fail because of pcsd or a later service, while the node is in its cluster.
+      const isInCluster = last === undefined || state.services.get(last)?.status === 'ready';
+      const fact = isInCluster ? undefined : factAfter(event);
       void (fact === undefined ? withdraw() : point(fact));
     },
     async close() {

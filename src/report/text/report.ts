@@ -121,6 +121,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   const shown = sorted.filter(row => !hiddenMet.has(row) && !hiddenUnmet.has(row));
   const names = page.widest(shown, 20);
   const hints = new Set<string>();
+  const advice = headingOf(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
   page.section();
   page.say('', `Prerequisites: ${summaryOf(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
@@ -134,8 +135,8 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
       page.add(before.replace(word, page.paint(word, verdict)) + name);
       page.say(indent, fact);
     } else page.say(`${before}${padEnd(name, names)}  `, fact, word, verdict);
-    // A hint that several share stands only at the first.
-    if (row.state === 'met' || row.hint === '' || hints.has(row.hint)) continue;
+    // Each hint stands only once: in the head of the report, or at the first prerequisite that has it.
+    if (row.state === 'met' || hints.has(row.hint) || advice.includes(row.hint)) continue;
     hints.add(row.hint);
     page.remedy(indent, row.hint);
   }

@@ -61,7 +61,8 @@ export function foldLine(line: string, columns: number): string[] {
     const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
     parts.push(before ? { ...step, text: `${before.text}; ${step.text}` } : step);
   }
-  // A sentence may begin with the name of a program.
-  if (parts[0]?.text === '') return wrap(first, line.slice(first.length), columns);
+  if (parts[0]?.text === '' && first !== '') return commandLines(line.slice(first.length), first.length, columns);
+  // Without a margin, it is a sentence that begins with the name of a program.
+  if (parts[0]?.text === '') return wrap(first, line, columns);
   return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
 }

@@ -95,6 +95,8 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
   const grave = planned.required ? 'error' : 'warning';
   const optional = planned.required ? '' : ' (optional)';
   const hint = observation?.hint;
+  // An earlier line has listed the steps.
+  const withoutSteps = hasCommand(hint ?? '') ? undefined : hint;
   const seen = prefixed(': ', observation?.reason);
   switch (event.type) {
     case 'prerequisite-watched':
@@ -115,7 +117,11 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
     case 'prerequisite-lost': {
       const often = losses.count < toldAtOnce ? '' : timed(` ${times(row.lost)} in `, losses.lastAt - losses.firstAt);
       const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
-      return sayWithAdvice('warning', losses.untold === 0 && `${name}: lost${often}${seen}${rarely}`, hint);
+      return sayWithAdvice(
+        'warning',
+        losses.untold === 0 && `${name}: lost${often}${seen}${rarely}`,
+        row.lost > 1 ? withoutSteps : hint,
+      );
     }
     case 'prerequisite-broken':
       return sayWithAdvice(grave, `${name}: broken${optional}: ${event.reason}`, hint);
@@ -128,7 +134,7 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
         peers: 'before this node had to follow its peers, which may fence a late node',
       };
       const limit = limits[event.limit] || limits.deadline;
-      return sayWithAdvice(grave, `${name}: late${optional}: not met ${limit}; ${last}`, hint);
+      return sayWithAdvice(grave, `${name}: late${optional}: not met ${limit}; ${last}`, withoutSteps);
     }
     case 'prerequisite-skipped':
       return say(event.by === undefined ? 'info' : 'warning', `${name}: skipped: ${event.reason}`);

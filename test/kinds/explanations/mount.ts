@@ -150,7 +150,7 @@ export const mount: readonly Explanation[] = rows([
     is: { activeState: 'failed', subState: 'failed' },
     status: 'unmet',
     reason: `${path} could not be mounted`,
-    hint: `nothing mounts it again; see why: systemctl status ${unit}; journalctl -b -u ${unit}; then: systemctl restart ${unit}`,
+    hint: `systemd does not try again; see why: systemctl status ${unit}; journalctl -b -u ${unit}; then: systemctl restart ${unit}`,
   },
   {
     title: 'masked',

@@ -52,7 +52,7 @@ export const active: readonly Explanation[] = rows('active', [
     is: { inactiveExitAt: 10, inactiveEnterAt: 20, stateChangeAt: 30, service: plainService({ type: 'oneshot' }) },
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
+    hint: `no other unit starts it, so start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'starting',
@@ -142,7 +142,7 @@ export const active: readonly Explanation[] = rows('active', [
     timer: 'inactive',
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
+    hint: `no other unit starts it, so start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'inactive though enabled',
@@ -227,7 +227,7 @@ export const finished: readonly Explanation[] = rows('finished', [
     is: {},
     status: 'unmet',
     reason: `${name} is inactive`,
-    hint: `nothing starts it; to start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
+    hint: `no other unit starts it, so start it now: systemctl start ${name}; at each boot: systemctl enable ${name}; or add \`start: true\` to its prerequisite`,
   },
   {
     title: 'ended with a failure',
@@ -252,7 +252,7 @@ export const inactive: readonly Explanation[] = rows('inactive', [
     is: { activeState: 'active', subState: 'running' },
     status: 'unmet',
     reason: `${name} is active (running)`,
-    hint: `nothing stops it; to stop it: systemctl stop ${name}`,
+    hint: `no other unit stops it, so stop it: systemctl stop ${name}`,
   },
   {
     title: 'is to be stopped',

@@ -36,3 +36,9 @@ test.each<[string, NodeOptions]>([
   await one.run('down');
   expect(login()).toBeUndefined();
 });
+
+test('a node in its cluster has none, even if pcsd fails', async () => {
+  const { one, login } = booting({ daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
+  expect((await one.run('up')).code).toBe(1);
+  expect(login()).toBeUndefined();
+});

@@ -92,7 +92,6 @@ describe('the text report', () => {
         unmet         2ms  data   /srv/data: not mounted
         broken        2ms  store  store.service: failed (exit-code): exited with
                                   status 1, and will not be restarted
-                                  see journalctl -b -u store.service
 
       Services                      requested    active     ready
         corosync.service   skipped          -         -         -
@@ -295,8 +294,6 @@ describe('the text report', () => {
         late          30s  clock  not synchronised (optional)
         unmet         30s  san    10.9.0.1:3260: connection refused
         unmet         30s  data   /srv/data: not mounted
-                                  srv-data.mount is inactive and nothing starts it:
-                                    systemctl start srv-data.mount
 
       Services                      requested    active     ready
         corosync.service   pending          -         -         -

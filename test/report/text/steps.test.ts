@@ -70,6 +70,10 @@ test.each<[string, string[]]>([
     'muster down would stop pacemaker.service, then corosync.service',
     ['muster down would stop', 'pacemaker.service, then corosync.service'],
   ],
+  [
+    '    journalctl -b -u pacemaker.service | tail -30',
+    ['    journalctl -b -u pacemaker.service \\', '      | tail -30'],
+  ],
 ])('a message for 40 columns: %s', (line, folded) => {
   expect(foldLine(line, 40)).toEqual(folded);
 });

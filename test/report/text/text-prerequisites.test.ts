@@ -79,8 +79,7 @@ describe('of many that were not met', () => {
   test('some are shown, and what they have in common once', () => {
     const lines = renderText(report, plain).split('\n');
     expect(lines.filter(line => / unmet /.test(line))).toHaveLength(20);
-    const listed = lines.slice(lines.findIndex(line => line.startsWith('Prerequisites')));
-    expect(listed.filter(line => line.includes('the share is not mounted'))).toHaveLength(1);
+    expect(lines.filter(line => line.includes('the share is not mounted'))).toHaveLength(1);
     expect(lines).toContain('  not met: 280 more (-v shows all)');
   });
 

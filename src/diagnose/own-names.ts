@@ -1,0 +1,48 @@
+/** Puts the disks, nodes and servers of this cluster into the commands of a remedy. */
+import { clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { inOwnTool } from '../cluster/remedies.ts';
+import { sbdDisksOf } from '../cluster/sbd.ts';
+import { nodeByHostname } from '../kinds/peers.ts';
+import { canonicalAddress } from '../lib/ip-address.ts';
+import type { Ports } from '../ports.ts';
+import { daemonSettings } from '../systemd/environment-file.ts';
+import { typed } from '../systemd/unit-name.ts';
+
+/** Each pattern matches a word in capitals within its command. The function gives the words for it. */
+const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string[]>])[] = [
+  [/(?<=\bsbd )-d DEVICE/g, sbdDisks],
+  [/(?<=\bping (?:-M do -s \d+ )?)ADDRESS/g, peerAddress],
+  [/(?<=\bgetent ahosts )NAME/g, ringNames],
+  [/(?<=\bnc -vz )HOST 5403/g, quorumServer],
+];
+
+/** Never rejects. A word in capitals stays if muster cannot find out what it stands for. */
+export async function withOwnNames(remedy: string, ports: Ports): Promise<string> {
+  let text = remedy;
+  for (const [placeholder, ask] of placeholders) {
+    const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(() => []);
+    if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(typed).join(' '));
+  }
+  return inOwnTool(text, ports.files);
+}
+
+async function sbdDisks({ files }: Ports): Promise<string[]> {
+  return sbdDisksOf((await daemonSettings('sbd', files)).values).flatMap(disk => ['-d', disk]);
+}
+
+async function peerAddress(ports: Ports): Promise<string[]> {
+  const nodes = clusterNodes((await readCorosyncConf(ports.files)) ?? '');
+  const own = await nodeByHostname(nodes, ports);
+  return own === undefined ? [] : (nodes.find(node => node !== own)?.addresses.slice(0, 1) ?? []);
+}
+
+async function ringNames({ files }: Ports): Promise<string[]> {
+  const addresses = clusterNodes((await readCorosyncConf(files)) ?? '').flatMap(node => node.addresses);
+  return addresses.filter(address => canonicalAddress(address) === undefined);
+}
+
+async function quorumServer({ files }: Ports): Promise<string[]> {
+  const net = confSections((await readCorosyncConf(files)) ?? '').find(({ path }) => path === 'quorum.device.net');
+  const host = net?.values.get('host');
+  return host === undefined ? [] : [host, net?.values.get('port') ?? '5403'];
+}

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { withOwnNames } from '../../src/diagnose/own-names.ts';
+import { node } from '../cli/support/node.ts';
+import { corosyncConf } from '../lab/cluster-files.ts';
+
+const conf = corosyncConf(3)
+  .replace('10.77.0.13', 'ring-n3')
+  .replace('quorum {', 'quorum {\ndevice {\nmodel: net\nnet {\nhost: arbiter\nport: 5500\n}\n}');
+
+test.each([
+  ['test it: ping -M do -s 1472 ADDRESS; ping ADDRESS', 'test it: ping -M do -s 1472 10.77.0.12; ping 10.77.0.12'],
+  ['see: getent ahosts NAME', 'see: getent ahosts ring-n3'],
+  ['test it: nc -vz HOST 5403', 'test it: nc -vz arbiter 5500'],
+])('%s gets the names of corosync.conf, and stays without that file', async (remedy, filled) => {
+  const { host, ports } = node().world;
+  host.files.remove(usualConf);
+  host.files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
+  expect(await withOwnNames(remedy, ports)).toBe(remedy);
+  host.files.put(usualConf, { text: conf });
+  expect(await withOwnNames(remedy, ports)).toBe(filled);
+});
