@@ -8,7 +8,7 @@ import type { Kind } from '../src/kinds/condition.ts';
 import { unitPattern } from '../src/kinds/fields.ts';
 import { kinds as allKinds } from '../src/kinds/spec.ts';
 import { durationPattern, writeDuration } from '../src/lib/duration.ts';
-import { noteOf } from '../src/lib/schema.ts';
+import { schemaNoteOf } from '../src/lib/schema.ts';
 import {
   commonFields,
   mostPrerequisites,
@@ -182,7 +182,7 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
     io: 'input',
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema: json }) => {
-      const { values, ...note } = noteOf(zodSchema) ?? {};
+      const { values, ...note } = schemaNoteOf(zodSchema) ?? {};
       Object.assign(
         json,
         note,

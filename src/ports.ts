@@ -1,6 +1,6 @@
 /** Everything of the real world that muster touches. The real ports are in host/ and systemd/. */
 import type { Milliseconds } from './lib/duration.ts';
-import type { NetworkWhy } from './lib/why.ts';
+import type { NetworkReasonCode } from './lib/reason-code.ts';
 import type { Systemd } from './systemd/systemd.ts';
 
 export interface Ports {
@@ -119,7 +119,7 @@ export interface NetworkFailure {
   /** In words, for people. */
   readonly reason: string;
   /** Where anything depends on it. Of several addresses one that refuses counts, and then only what is true of all. */
-  readonly why?: NetworkWhy | undefined;
+  readonly reasonCode?: NetworkReasonCode | undefined;
 }
 
 export type Connection =

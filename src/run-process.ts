@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { isatty } from 'node:tty';
 import { runCli } from './cli/program.ts';
 import type { CliContext, Console } from './cli/context.ts';
-import { goesOnStatus } from './engine/ending.ts';
+import { restartStatus } from './engine/ending.ts';
 import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
 import { labelled } from './messages/catalogue.ts';
@@ -39,7 +39,7 @@ export async function runProcess(): Promise<void> {
     const trace = error instanceof Error ? error.stack : String(error);
     process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
     // At boot the next attempt may be spared.
-    return context.system.identity().trigger === 'boot' ? goesOnStatus : 1;
+    return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
   // Flushed, then ended: nothing that was left open may hold up a boot.
   await progress?.drained();

@@ -5,7 +5,7 @@ import { removeLoginMessage } from '../boot/pointers.ts';
 import { giveSignsOfLife } from '../boot/signs-of-life.ts';
 import { bootUnit } from '../boot/units.ts';
 import type { Config } from '../config/config.ts';
-import { goesOnStatus } from '../engine/ending.ts';
+import { restartStatus } from '../engine/ending.ts';
 import type { RunResult } from '../engine/run.ts';
 import { scope } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
@@ -20,7 +20,7 @@ export function signsOfLife(call: Call, ports: Ports): Disposable {
 
 /** A run that could not reach systemd has decided nothing, so it leaves the cluster to the fallback. */
 export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }: RunResult): void {
-  if (atBoot && !lostSystemd) system.giveSign(exitCode === goesOnStatus ? 'again' : 'ended');
+  if (atBoot && !lostSystemd) system.giveSign(exitCode === restartStatus ? 'again' : 'ended');
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Prints what `muster install` and `muster uninstall` would change, or have changed. */
 import { foldLine } from '../report/text/steps.ts';
-import { asDone, summarise, type Change } from '../setup/changes.ts';
+import { asDone, summariseChanges, type Change } from '../setup/changes.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import type { Call } from './context.ts';
 
@@ -31,7 +31,7 @@ export class ChangeLog {
   };
 
   end(): void {
-    for (const line of [...summarise(this.#changes), ...this.#notes]) this.#print(line);
+    for (const line of [...summariseChanges(this.#changes), ...this.#notes]) this.#print(line);
   }
 
   #print(line: string): void {

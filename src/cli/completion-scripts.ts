@@ -1,6 +1,6 @@
 /** `muster completion`: the script of each shell, and the names that the scripts ask for. */
 import { timedOut } from '../lib/async.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { UserError } from '../messages/catalogue.ts';
 import { numberBoots, readBoots } from '../report/history.ts';
 import type { Call } from './context.ts';
 import { load } from './load.ts';
@@ -15,7 +15,7 @@ export async function completion(call: Call<{ names?: string }>, [shell = '']: r
   const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
   if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));
   else if (script) call.console.out(script());
-  else throw new ToldError('no-shell');
+  else throw new UserError('no-shell');
   return 0;
 }
 

@@ -7,7 +7,7 @@ import { withSteps } from '../lib/advice.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printableLines } from '../lib/terminal-text.ts';
-import { labelled, ToldError, type Said } from '../messages/catalogue.ts';
+import { labelled, UserError, type Message } from '../messages/catalogue.ts';
 import type { Ports, Program } from '../ports.ts';
 import type { History } from '../report/history.ts';
 import { foldLine } from '../report/text/steps.ts';
@@ -100,21 +100,21 @@ export function complain({ console }: CliContext, text: string): void {
   console.err(`${told.join('\n')}\n`);
 }
 
-export function misplaced(options: string, what: string): ToldError {
-  return new ToldError('option-misplaced', { what, options });
+export function misplaced(options: string, what: string): UserError {
+  return new UserError('option-misplaced', { what, options });
 }
 
-export function wrongValue(option: string, what: string, given: string): ToldError {
-  return new ToldError('option-value', { option, what, given });
+export function wrongValue(option: string, what: string, given: string): UserError {
+  return new UserError('option-value', { option, what, given });
 }
 
 /** How long to wait for the bus. A run survives a restart of the bus, but a command by hand should fail soon. */
 const patienceOfRuns: Milliseconds = 25_000;
 const patienceOfLooks: Milliseconds = 5_000;
 
-export type Style = Call['style'];
+export type CallStyle = Call['style'];
 /** Returns a text, or a document to print as JSON. */
-type Renderer<Result> = (result: Result, style: Style) => string | object;
+type Renderer<Result> = (result: Result, style: CallStyle) => string | object;
 
 /** One call of a verb: its options, and what they mean for its output and for its access to the machine. */
 export class Call<Options = object> implements CliContext {
@@ -192,7 +192,7 @@ export class Call<Options = object> implements CliContext {
   };
 
   /** Prints a message under its code, to the journal as a warning. */
-  readonly notice = (...said: Said): void =>
+  readonly notice = (...said: Message): void =>
     this.#printLines((this.console.errIsJournal ? '<4>' : 'muster: ') + labelled(...said));
 
   #printLines(text: string): void {
@@ -200,7 +200,7 @@ export class Call<Options = object> implements CliContext {
   }
 
   /** Prints a message under its code, to the journal as an error. */
-  error(...said: Said): void {
+  error(...said: Message): void {
     complain(this, `muster: ${labelled(...said)}`);
   }
 

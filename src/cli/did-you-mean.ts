@@ -1,9 +1,9 @@
 /** Turns commander's errors into muster's messages, and suggests what the user may have meant. */
 import { nearest } from '../lib/nearest.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { count } from '../lib/words.ts';
-import { ToldError, type Said } from '../messages/catalogue.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { count } from '../lib/text.ts';
+import { UserError, type Message } from '../messages/catalogue.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
 /** What other tools call muster's verbs and options. */
@@ -52,9 +52,9 @@ function withGuess(word: string, guess: string | undefined, otherwise = 'see: mu
 }
 
 /** One error for all these names. Each gets a suggestion, or `otherwise` if no known name is like it. */
-export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): ToldError {
+export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
   const told = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
-  return new ToldError('unknown-name', { what, names: told.join(', ') });
+  return new UserError('unknown-name', { what, names: told.join(', ') });
 }
 
 /** Throws if a name belongs to none of these prerequisites. */
@@ -73,11 +73,11 @@ export function expectTwoDashes([name, ...words]: readonly string[]): void {
   const known = verb ? visibleOptions(verb).map(({ long }) => long) : [];
   const given = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
   if (given)
-    throw new ToldError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
+    throw new UserError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
 }
 
 /** `message` is commander's text, including `error: `. */
-export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Said {
+export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Message {
   const command = verb ? `muster ${verb.name}` : 'muster';
   const [, problem, word = ''] = /^error: ([a-z ]+) '([^']*)'/.exec(message) ?? [];
   const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
@@ -117,7 +117,7 @@ function unknownOption(word: string, guess: string | undefined, verb: VerbDefini
   return withGuess(word, guess, `see: muster ${verb.name} --help`);
 }
 
-function wrongChoice(message: string, command: string): Said | undefined {
+function wrongChoice(message: string, command: string): Message | undefined {
   const pattern =
     /(?:option '[^']*?(--[\w-]+)[^']*' argument|command-argument value) '([^']*)' is invalid(?: for argument '[^']*')?\. Allowed choices are ([^\n]*)\.\n?$/;
   const [, option = command, written = '', choices] = pattern.exec(message) ?? [];
@@ -127,10 +127,10 @@ function wrongChoice(message: string, command: string): Said | undefined {
   return ['option-value', { option, what: choices.replace(/, (\S+)$/, ' or $1'), given }];
 }
 
-function tooMany(message: string, verb: string): Said | undefined {
+function tooMany(message: string, verb: string): Message | undefined {
   const [, most, words] = /^error: too many .* Expected (\d+) arguments? but got \d+: (.*)\.\n?$/.exec(message) ?? [];
   if (words === undefined) return undefined;
   const extra = words.split(', ').slice(Number(most)).map(printable).join(' ');
-  if (/^\S+\.ya?ml$/i.test(extra)) return ['file-as-argument', { verb, file: typed(extra) }];
+  if (/^\S+\.ya?ml$/i.test(extra)) return ['file-as-argument', { verb, file: shellQuote(extra) }];
   return ['arguments-left', { verb, most: most === '0' ? 'no argument' : count(Number(most), 'argument'), extra }];
 }

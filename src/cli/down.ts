@@ -10,8 +10,8 @@ import { exitCodeOf } from '../engine/ending.ts';
 import { isDown, leftOf, stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
 import { Stop, Stopped } from '../engine/context.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { shortList } from '../lib/words.ts';
-import { labelled, ToldError } from '../messages/catalogue.ts';
+import { shortList } from '../lib/text.ts';
+import { labelled, UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
@@ -43,7 +43,7 @@ interface Result {
 export async function down(call: DownCall): Promise<number> {
   const { dryRun = false } = call.options;
   if (!call.isPrivileged && !dryRun)
-    throw new ToldError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
+    throw new UserError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
   const toStop = await servicesToStop(call);
   const lock = dryRun ? undefined : await takeLock(call, 'down');
   try {

@@ -10,9 +10,9 @@ import { problems } from '../messages/problems.ts';
 import { clean } from '../report/text/layout.ts';
 import { wrapSteps } from '../report/text/steps.ts';
 import { cut, wrap } from '../report/text/wrap.ts';
-import { outcomeMeaning } from '../report/words/outcome.ts';
+import { outcomeMeaning } from '../report/phrases/outcome.ts';
 import { objections } from '../services/stop-objections.ts';
-import type { Call, Style } from './context.ts';
+import type { Call, CallStyle } from './context.ts';
 import { unknownNames } from './did-you-mean.ts';
 
 /** Results that `systemctl status` shows, and muster's codes for them. */
@@ -43,7 +43,7 @@ function paragraphsOf({ words, says, cause, remedy }: CodeEntry): string[] {
   return [...(words === undefined ? [] : [words]), `${says}: ${cause}`, `To do: ${remedy}`];
 }
 
-function renderEntries(entries: readonly CodeEntry[], style: Style): string {
+function renderEntries(entries: readonly CodeEntry[], style: CallStyle): string {
   const blocks = entries.flatMap(entry => [
     wrap('', `${entry.code} (${entry.kind})`, style.columns),
     ...paragraphsOf(entry)
@@ -55,7 +55,7 @@ function renderEntries(entries: readonly CodeEntry[], style: Style): string {
 }
 
 /** One line for each code. */
-function renderList(groups: readonly CodeGroup[], style: Style): string {
+function renderList(groups: readonly CodeGroup[], style: CallStyle): string {
   const width = Math.max(...groups.flatMap(({ entries }) => entries.map(({ code }) => code.length)));
   const line = ({ code, words, cause }: CodeEntry) =>
     cut(clean(`  ${code.padEnd(width)}  ${words ?? cause}`, style), style.columns, style);
@@ -125,13 +125,13 @@ export function codeGroups(): readonly CodeGroup[] {
       title: 'Causes of a failure',
       intro:
         'If the cluster does not start, muster looks for the cause. The report names it, with the line of a log or the state that showed it.',
-      entries: catalogue.toSorted(byCode).map(({ code, message, why, todo, rerun }) => ({
+      entries: catalogue.toSorted(byCode).map(({ code, message, effect, remedy, rerun }) => ({
         code,
         kind: 'cause of a failure',
         words: inCapitals(message),
         says: 'Effect' as const,
-        cause: inCapitals(why),
-        remedy: `${inBothTools(inCapitals(todo))}; ${lastSteps[rerun]}`,
+        cause: inCapitals(effect),
+        remedy: `${inBothTools(inCapitals(remedy))}; ${lastSteps[rerun]}`,
       })),
     },
     {

@@ -6,7 +6,7 @@ import type { SourceText } from '../config/source-text.ts';
 import type { Orders } from '../engine/context.ts';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/words.ts';
+import { count } from '../lib/text.ts';
 import { complain, type Call } from './context.ts';
 import { load } from './load.ts';
 

@@ -3,8 +3,8 @@ import type { Orders } from '../engine/context.ts';
 import { oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printable, printableLines } from '../lib/terminal-text.ts';
-import { joinNames, messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { joinNames, messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { parseSkips, parseState, skipFileName, stateFileName, writeSkips, type RunKey } from '../report/state-file.ts';
 import type { StatusView } from '../status/view.ts';
@@ -52,11 +52,11 @@ const pause: Milliseconds = 250;
 /** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
 export async function skip(call: Call, names: readonly string[]): Promise<number> {
   const what = 'muster skip changes what the current run waits for';
-  if (!call.isPrivileged) throw new ToldError('needs-root', { what, look: 'muster status' });
+  if (!call.isPrivileged) throw new UserError('needs-root', { what, look: 'muster status' });
   const run = await readLiveRun(call);
   if (!run?.running) {
     const last = run?.report.outcome ? `the last one ended ${run.report.outcome}` : 'none is recorded in this boot';
-    throw new ToldError('no-run', { last, name: 'NAME' });
+    throw new UserError('no-run', { last, name: 'NAME' });
   }
   expectNames(names, run.report.prerequisites, 'the current run');
   for (const one of run.report.prerequisites)
@@ -84,7 +84,7 @@ function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly s
   const last = events.findLast(({ type }) => type === 'service-waiting' || type === 'service-requested');
   const awaited = last?.type === 'service-waiting' ? last.prerequisites : [];
   const late = open.filter(one => gateMs !== null && one.requiredBy.length === 0 && !awaited.includes(one.name));
-  if (late.length > 0) throw new ToldError('skip-too-late', { names: joinNames(late.map(({ name }) => name)) });
+  if (late.length > 0) throw new UserError('skip-too-late', { names: joinNames(late.map(({ name }) => name)) });
   return open.map(({ name }) => name);
 }
 
@@ -97,11 +97,11 @@ async function ask(call: Call, asked: readonly string[], key: RunKey, signal: Ab
     await request(call, asked, key);
     await clock.sleep(pause, signal);
     const live = await readLiveRun(call);
-    if (live?.report.startedAt !== key.startedAt) throw new ToldError('run-replaced');
+    if (live?.report.startedAt !== key.startedAt) throw new UserError('run-replaced');
     const open = leftToSkip(live.report, asked);
     if (open.length === 0) return live.report;
-    if (!live.running) throw new ToldError('skip-refused', { names: joinNames(open), state: nowText(live.report) });
-    if (clock.now() >= until) throw new ToldError('skip-ignored', { pid: `${key.pid}`, state: nowText(live.report) });
+    if (!live.running) throw new UserError('skip-refused', { names: joinNames(open), state: nowText(live.report) });
+    if (clock.now() >= until) throw new UserError('skip-ignored', { pid: `${key.pid}`, state: nowText(live.report) });
   }
 }
 
@@ -113,7 +113,7 @@ async function request(call: Call, asked: readonly string[], key: RunKey): Promi
     const own = asked.map(name => ({ name, by: whoAsks(call) }));
     await call.host.files.write(file, writeSkips(key, [...others, ...own]));
   } catch (error) {
-    throw new ToldError('skip-unwritable', { file, reason: messageOf(error) });
+    throw new UserError('skip-unwritable', { file, reason: messageOf(error) });
   }
 }
 

@@ -8,8 +8,8 @@ import type { Finding } from '../engine/event.ts';
 import { createRejoinGuard, type RejoinGuard } from '../engine/guard.ts';
 import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { count } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import { complain, type Call } from './context.ts';
 
 /** A hanging disk must delay neither the boot nor the next run. */
@@ -39,7 +39,7 @@ export async function loadOrExplain(call: Call, reading?: Reading): Promise<Conf
 function refuse(call: Call, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
   complain(call, printDiagnostics(diagnostics, sources));
-  throw new ToldError('file-invalid', { problems: count(diagnostics.length, 'problem') });
+  throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
 export interface FileToRun {

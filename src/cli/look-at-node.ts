@@ -20,12 +20,12 @@ import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { BootUnit, LiveDaemon, SecondLook, StatusView } from '../status/view.ts';
-import { missedPrerequisites } from '../report/words/outcome.ts';
+import type { BootUnit, LiveDaemon, Recheck, StatusView } from '../status/view.ts';
+import { missedPrerequisites } from '../report/phrases/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
 import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { endOf, whyServiceDown } from '../systemd/why.ts';
+import { endOf, whyServiceDown } from '../systemd/failures.ts';
 import type { Call } from './context.ts';
 import { guardOf } from './load.ts';
 import { askNextBoot } from './next-boot.ts';
@@ -181,26 +181,26 @@ async function inTime<Seen>(looking: Looking, look: (bounded: Looking) => Promis
 const patience: Milliseconds = 3000;
 
 /** Empty if only another start can tell. */
-export async function lookAgain(report: Report, config: Config, looking: Looking): Promise<SecondLook[]> {
-  const attempt = (look: (bounded: Looking) => Promise<SecondLook | undefined>) =>
+export async function recheck(report: Report, config: Config, looking: Looking): Promise<Recheck[]> {
+  const attempt = (look: (bounded: Looking) => Promise<Recheck | undefined>) =>
     inTime({ ...looking, patience }, look).catch(() => undefined);
   const looks = missedPrerequisites(report).map(async then => {
     const seen = await attempt(bounded => atPrerequisite(then, config, bounded));
     const fact = `${then.name} gave no answer now, and was not met in the last run: ${then.detail}`;
-    return { name: then.name, ...(seen ?? { isOver: false, fact }) };
+    return { name: then.name, ...(seen ?? { isResolved: false, fact }) };
   });
   if (looks.length > 0) return Promise.all(looks);
   const cause = await attempt(bounded => atCause(report, config, bounded));
   return cause ? [cause] : [];
 }
 
-async function atPrerequisite(then: ReportedPrerequisite, config: Config, looking: Looking): Promise<SecondLook> {
+async function atPrerequisite(then: ReportedPrerequisite, config: Config, looking: Looking): Promise<Recheck> {
   const { name } = then;
   const now = config.prerequisites.find(one => one.name === name);
-  if (!now) return { isOver: true, fact: `${name} is no longer in the file` };
+  if (!now) return { isResolved: true, fact: `${name} is no longer in the file` };
   const { status, reason, hint } = await conditionOf(now.spec, now.polling, looking.ports).look(looking.signal);
-  if (status === 'met') return { isOver: true, fact: `${name} is met now` };
-  return { isOver: false, fact: reason === then.detail ? '' : `${name} is not met: ${reason}`, hint };
+  if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
+  return { isResolved: false, fact: reason === then.detail ? '' : `${name} is not met: ${reason}`, hint };
 }
 
 /** By the code of a cause. */
@@ -209,10 +209,10 @@ const needSpace: Readonly<Record<string, readonly string[]>> = {
   'shared-memory-full': ['/dev/shm'],
 };
 
-async function atCause(report: Report, config: Config, looking: Looking): Promise<SecondLook | undefined> {
+async function atCause(report: Report, config: Config, looking: Looking): Promise<Recheck | undefined> {
   const { outcome, events, diagnosis } = report;
   const { call, ports, signal } = looking;
-  const overIf = (isOver: boolean, fact: string) => ({ isOver, fact: isOver ? fact : '' });
+  const overIf = (isResolved: boolean, fact: string) => ({ isResolved, fact: isResolved ? fact : '' });
   const heldBy = events.findLast(event => event.type === 'run-ended')?.heldBy;
   if (heldBy === guardUnit) {
     const guard = await guardOf(call, config)?.look();
@@ -246,7 +246,7 @@ export async function lookAtFall(
   const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
   if (culprit === undefined || report.exitCode !== 0) return undefined;
   const question = { reason: '', culprit, services: worked, since: dateOf(report.startedAt) };
-  const { diagnosis, remedy } = await diagnose(ports, question, signal);
+  const { diagnosis, repair } = await diagnose(ports, question, signal);
   const { cause } = diagnosis;
-  return cause && remedy ? { why: `${cause.message} [${cause.code}]`, remedy: remedy.todo } : undefined;
+  return cause && repair ? { reason: `${cause.message} [${cause.code}]`, remedy: repair.remedy } : undefined;
 }

@@ -1,6 +1,6 @@
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
-import { cannotTell, forecastNextBoot, type Question } from '../findings/next-boot.ts';
+import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../findings/next-boot.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
 import type { Call } from './context.ts';
@@ -9,7 +9,7 @@ import type { Call } from './context.ts';
 export async function askNextBoot(
   call: Call,
   config: Config,
-  how: Pick<Question, 'ports' | 'signal' | 'isThorough'>,
+  how: Pick<NextBootQuestion, 'ports' | 'signal' | 'isThorough'>,
 ): Promise<NextBoot | undefined> {
   if (call.options.user) return undefined;
   // To others, a prerequisite may only seem to be missing.

@@ -1,7 +1,7 @@
 /** The command line: from its words to a verb and an exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
-import { messageOf } from '../lib/words.ts';
-import { labelled, messages, ToldError } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import { labelled, messages, UserError } from '../messages/catalogue.ts';
 import { usage } from '../messages/entry.ts';
 import { problems } from '../messages/problems.ts';
 import { wrap } from '../report/text/wrap.ts';
@@ -81,7 +81,7 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
   } catch (error) {
     // Help, or a typing error whose message says it all.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? usage);
-    if (!(error instanceof ToldError)) throw error;
+    if (!(error instanceof UserError)) throw error;
     complain(context, `muster: ${error.code}: ${error.message}`);
     exitCode = refused ?? error.exitCode;
   }

@@ -1,9 +1,9 @@
 import type { EventSink } from '../engine/event.ts';
 import { openScreen, startLive } from '../report/live/live.ts';
-import { createJournalLines, createProgressLines } from '../report/words/journal.ts';
+import { createJournalLines, createProgressLines } from '../report/phrases/journal.ts';
 import { fitted, type Call } from './context.ts';
 
-export interface Progress {
+export interface ProgressOutput {
   readonly sink: EventSink;
   /** Prints other text on stderr without damaging the live view. */
   readonly err: (text: string) => void;
@@ -11,7 +11,7 @@ export interface Progress {
 }
 
 /** Shows the progress on stderr: lines in the journal, a live view on a terminal, plain lines elsewhere. */
-export function startProgress(call: Call): Progress {
+export function startProgress(call: Call): ProgressOutput {
   const { console, options } = call;
   const { err, errIsJournal, errIsTerminal } = console;
   // Events as JSON would damage the live view.

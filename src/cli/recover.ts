@@ -5,7 +5,7 @@ import type { Config } from '../config/config.ts';
 import type { EventSink, Finding } from '../engine/event.ts';
 import * as recovery from '../engine/recover.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { labelled, ToldError } from '../messages/catalogue.ts';
+import { labelled, UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { complain, misplaced, type Call } from './context.ts';
 import { endInterrupted, holdSuspend, stopServices, stopSignal, tellObjections } from './down.ts';
@@ -21,9 +21,9 @@ type Recovered = { readonly exitCode?: number; readonly finding?: Finding | unde
  */
 export async function recover(call: UpCall, config: Config): Promise<Recovered> {
   const { user, dryRun, yes } = call.options;
-  if (call.atBoot) throw new ToldError('by-hand-only');
+  if (call.atBoot) throw new UserError('by-hand-only');
   if (user) throw misplaced('--user', '--recover is about the daemons of the system');
-  if (!dryRun && !yes && !call.console.confirm) throw new ToldError('no-terminal');
+  if (!dryRun && !yes && !call.console.confirm) throw new UserError('no-terminal');
   const signal = stopSignal(call);
   const repairing = call.withPorts(ports => repair(call, config, ports, signal));
   return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(call, error, 'muster up') }));
@@ -36,7 +36,7 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
   const wouldHarm = async ({ troubles }: recovery.Diagnosed) => {
     const units = recovery.toRestart(config, troubles);
     const unmet = units.includes(corosync) ? await recovery.unmetNow(config, without, ports, signal) : [];
-    if (unmet.length > 0) throw new ToldError('recover-would-wait', { unmet: unmet.join('; ') });
+    if (unmet.length > 0) throw new UserError('recover-would-wait', { unmet: unmet.join('; ') });
     const objections = await recovery.objectionsToRestart(units, troubles, ports, signal);
     if (objections.length > 0) tellObjections(call, labelled('would-harm', { done: 'restarted' }), objections);
     return objections.length > 0;
@@ -46,7 +46,7 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
   const resume = async (units: readonly string[]) => {
     for (const unit of units) {
       const reason = await recovery.goOn(unit, ports, signal);
-      if (reason !== undefined) throw new ToldError('resume-failed', { unit, reason });
+      if (reason !== undefined) throw new UserError('resume-failed', { unit, reason });
     }
     const ringStood = units.includes(corosync) || units.includes(pacemaker);
     const wasUp = ringStood && (await recovery.pacemakerIsUp(ports));
@@ -59,7 +59,7 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
     const left = await recovery.findTroubles(config, ports, signal);
     // pacemaker stays down after its node was fenced, and an administrator has to find out why. systemd may have lost
     // the exit status 100.
-    if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new ToldError('fell-meanwhile');
+    if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new UserError('fell-meanwhile');
     return left;
   };
 
@@ -86,7 +86,7 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
   if (units.length > 0) {
     if (stalled.length > 0 && (await wouldHarm(left))) return { exitCode: 1 };
     const stuck = (await stopServices(call, units, ports, signal)).find(({ result }) => result === 'failed');
-    if (stuck) throw new ToldError('stop-failed', stuck);
+    if (stuck) throw new UserError('stop-failed', stuck);
     await refuseWithAbandonedLockspace(call);
     const why = left.troubles.map(recovery.describeTrouble).join('; ');
     done.push(`stopped ${units.toReversed().join(', ')}, because ${why}`);
@@ -97,7 +97,7 @@ async function repair(call: UpCall, config: Config, ports: Ports, signal: AbortS
 /** A boot goes on all the same, as one without muster does. Its reset brings the node back, and a refusal would not. */
 export async function refuseWithAbandonedLockspace(call: Call): Promise<void> {
   const found = call.atBoot || call.options.user ? undefined : await abandonedLockspace(call.host.files);
-  if (found) throw new ToldError('needs-reboot', { message: found.message, remedy: found.remedy });
+  if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });
 }
 
 /** One line for each problem and each action; empty if there is nothing to do. */

@@ -3,8 +3,8 @@ import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { formatDuration, parseDuration, type Milliseconds } from '../lib/duration.ts';
 import { longestDuration } from '../lib/schema.ts';
 import { quote } from '../lib/terminal-text.ts';
-import { count, messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { count, messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
 import { explore, type Exploration } from '../rehearsal/explore.ts';
@@ -15,7 +15,7 @@ import { renderJson } from '../report/report.ts';
 import { renderText } from '../report/text/report.ts';
 import { wrap } from '../report/text/wrap.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import { Call, complain, misplaced, wrongValue, type Style } from './context.ts';
+import { Call, complain, misplaced, wrongValue, type CallStyle } from './context.ts';
 import { expectNames, unknownNames } from './did-you-mean.ts';
 import { loadOrExplain } from './load.ts';
 import { startProgress } from './progress.ts';
@@ -63,20 +63,20 @@ export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
 function refuseBesideExplore({ options }: Call<RehearseOptions>): void {
   const { delay, never, flap, fail, shutdownAt, scenario, format } = options;
   for (const [name, value] of Object.entries({ delay, never, flap, fail, 'shutdown-at': shutdownAt, scenario }))
-    if (value) throw new ToldError('explore-alone', { option: `--${name}` });
+    if (value) throw new UserError('explore-alone', { option: `--${name}` });
   if (format === 'svg' || format === 'html') throw wrongValue('--format', 'text or json with --explore', format);
 }
 
 async function loadScenario(call: Call, path: string, config: Config): Promise<Scenario> {
   const file = call.system.absolute(path);
   const text = await call.host.files.read(file).catch((error: unknown) => {
-    throw new ToldError('scenario-unreadable', { file, reason: messageOf(error) });
+    throw new UserError('scenario-unreadable', { file, reason: messageOf(error) });
   });
-  if (text === undefined) throw new ToldError('scenario-unreadable', { file, reason: 'there is no such file' });
+  if (text === undefined) throw new UserError('scenario-unreadable', { file, reason: 'there is no such file' });
   const { scenario, diagnostics } = readScenario({ file, text }, config);
   if (scenario) return scenario;
   complain(call, printDiagnostics(diagnostics, [{ file, text }]));
-  throw new ToldError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
+  throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
 /** Options override the scenario file. */
@@ -155,7 +155,7 @@ function endingsAsDocument({ runs, endings, longest }: Exploration): object {
 }
 
 /** Prints each scenario as the text of a file, so that it can be copied and rehearsed. */
-function endingsAsText({ runs, endings, longest }: Exploration, { columns }: Style): string {
+function endingsAsText({ runs, endings, longest }: Exploration, { columns }: CallStyle): string {
   const indent = (scenario: Scenario) => writeScenario(scenario).replaceAll(/^(?=.)/gm, '    ');
   const told = endings.map(
     ({ outcome, exitCode, reason, count, scenario }) =>

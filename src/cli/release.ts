@@ -3,8 +3,8 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFolder } from '../engine/guard.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { misplaced, type Call } from './context.ts';
@@ -21,7 +21,7 @@ export async function release(call: Call<{ once?: boolean }>): Promise<number> {
   const { user, once = false } = call.options;
   if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');
   const what = 'muster release lets this node join its cluster';
-  if (!call.isPrivileged) throw new ToldError('needs-root', { what, look: 'muster status' });
+  if (!call.isPrivileged) throw new UserError('needs-root', { what, look: 'muster status' });
   const finish = (released: boolean, detail: string) => {
     call.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
     return 0;
@@ -34,7 +34,7 @@ export async function release(call: Call<{ once?: boolean }>): Promise<number> {
     if ((await systemd.list([corosync, pacemaker])).some(isUp)) return 'the cluster is running';
     if ((await guard?.look())?.held === undefined) return 'this node is not held; to start the cluster: muster up';
     await guard?.release(once).catch((error: unknown) => {
-      throw new ToldError('release-unwritable', { folder: guardFolder, reason: messageOf(error) });
+      throw new UserError('release-unwritable', { folder: guardFolder, reason: messageOf(error) });
     });
     return undefined;
   });
@@ -45,7 +45,7 @@ export async function release(call: Call<{ once?: boolean }>): Promise<number> {
       await audit(call, once ? 'muster release --once' : 'muster release', signal);
       const reason = await startUnit(ports, signal);
       const released = once ? 'released for this start' : 'released';
-      if (reason !== undefined) throw new ToldError('released-not-started', { released, unit: bootUnit, reason });
+      if (reason !== undefined) throw new UserError('released-not-started', { released, unit: bootUnit, reason });
       return finish(true, `${released}; ${bootUnit} is starting; see: muster status`);
     }),
   );

@@ -1,7 +1,7 @@
 /** `muster report`: one kept run, the list of all, or a comparison. */
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
-import { count, joinNames, messageOf } from '../lib/words.ts';
-import { ToldError, wordsOf, type Said } from '../messages/catalogue.ts';
+import { count, joinNames, messageOf } from '../lib/text.ts';
+import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
 import {
@@ -32,7 +32,7 @@ import {
 } from '../report/runs.ts';
 import { renderText } from '../report/text/report.ts';
 import { foldLine } from '../report/text/steps.ts';
-import { describeTrigger, endedWell } from '../report/words/outcome.ts';
+import { describeTrigger, endedWell } from '../report/phrases/outcome.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
 import { readLiveRun, type LiveRun } from './live-run.ts';
 
@@ -56,7 +56,7 @@ export async function report(call: ReportCall): Promise<number> {
   }
 
   const boots = await readKept(call, live);
-  if (!boots[0]) throw new ToldError('no-report', { folder: call.history.folder });
+  if (!boots[0]) throw new UserError('no-report', { folder: call.history.folder });
   const boot = which === undefined ? boots[0] : chooseBoot(boots, which);
   if (list) {
     const runs = (which === undefined ? boots : [boot]).flatMap(one => runsOf(one).reverse());
@@ -92,7 +92,7 @@ function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
 }
 
 /** Readers expect the last run of the current boot, so anything else has to be said where they look. */
-function sayAbove(call: Call, ...said: Said): void {
+function sayAbove(call: Call, ...said: Message): void {
   const { format, quiet } = call.options;
   if (format !== 'text') call.notice(...said);
   else if (!quiet) call.console.out(`${foldLine(`NOTE: ${wordsOf(...said)}`, call.style.columns).join('\n')}\n\n`);
@@ -128,7 +128,7 @@ async function readKept(call: Call, live: LiveRun | undefined): Promise<Boots> {
   }
   if (unreadable !== undefined) {
     const facts = { folder: history.folder, reason: `${unreadable}${system.userId === 0 ? '' : '; try as root'}` };
-    if (withLive.length === 0) throw new ToldError('reports-unreadable', facts);
+    if (withLive.length === 0) throw new UserError('reports-unreadable', facts);
     call.notice('reports-unreadable', facts);
   }
   return numberBoots(withLive, system.identity().bootId);
@@ -140,27 +140,27 @@ function chooseBoot(boots: Boots, which: string): KeptBoot {
   if (!name) {
     const back = /^\+?\d+$/.test(which) ? '; boots are counted back, -1 is the one before this one' : '';
     const takes = '0, -1, -2 and so on, or at least 4 characters of a boot id';
-    throw new ToldError('boot-name', { name: which, what: `${takes}${back}` });
+    throw new UserError('boot-name', { name: which, what: `${takes}${back}` });
   }
   const [boot, ...more] = findBoots(boots, name);
-  if (more.length > 0) throw new ToldError('boot-ambiguous', { name: which, count: String(more.length + 1) });
+  if (more.length > 0) throw new UserError('boot-ambiguous', { name: which, count: String(more.length + 1) });
   if (boot) return boot;
   if ('prefix' in name)
-    throw new ToldError('boot-not-kept', { what: `no boot is kept whose id begins with ${name.prefix}` });
+    throw new UserError('boot-not-kept', { what: `no boot is kept whose id begins with ${name.prefix}` });
   const missing = name.offset === 0 ? 'no run of this boot has ended yet' : `boot ${name.offset} is not kept`;
   const offsets = boots.map(({ offset }) => String(offset));
   const kept = offsets.length > 4 ? `${offsets[0]} to ${offsets.at(-1)}` : joinNames(offsets);
-  throw new ToldError('boot-not-kept', { what: `${missing}; kept ${offsets.length === 1 ? 'is' : 'are'} ${kept}` });
+  throw new UserError('boot-not-kept', { what: `${missing}; kept ${offsets.length === 1 ? 'is' : 'are'} ${kept}` });
 }
 
 /** `which` counts from 1; undefined: the last one. */
 function chooseRun(boot: KeptBoot, which: string | undefined): KeptRun {
   const runs = runsOf(boot);
   if (which === undefined) return runs.at(-1) as KeptRun;
-  if (!/^[1-9]\d{0,3}$/.test(which)) throw new ToldError('run-name', { name: which, most: String(mostRuns) });
+  if (!/^[1-9]\d{0,3}$/.test(which)) throw new UserError('run-name', { name: which, most: String(mostRuns) });
   const run = runs[Number(which) - 1];
   if (run) return run;
-  throw new ToldError('run-not-kept', { name: which, boot: describeBoot(boot), has: count(runs.length, 'run') });
+  throw new UserError('run-not-kept', { name: which, boot: describeBoot(boot), has: count(runs.length, 'run') });
 }
 
 /**
@@ -182,16 +182,16 @@ function comparisonOf(boots: Boots, boot: KeptBoot, which: string | undefined, a
   const alike = others.filter(one => isLike(one, run));
   if (against === 'all') {
     const [newest, ...more] = alike;
-    if (!newest) throw new ToldError('nothing-to-compare', { why: whyNoneIsLike(run, others) });
+    if (!newest) throw new UserError('nothing-to-compare', { why: whyNoneIsLike(run, others) });
     return compare(run, [newest, ...more], { leftOut: others.filter(one => !isLike(one, run)) });
   }
   const chosen = against === true ? boots[boots.indexOf(boot) + 1] : chooseBoot(boots, against);
   const name = describeBoot(boot);
-  if (chosen === boot) throw new ToldError('compared-with-itself', { boot: name });
+  if (chosen === boot) throw new UserError('compared-with-itself', { boot: name });
   const other = others.find(one => one.boot.bootId === chosen?.bootId);
   if (other) return compare(run, [other], { spreadFrom: alike });
   const why = boots.length === 1 ? `only ${name} is kept` : `${name} is the oldest one that is kept`;
-  throw new ToldError('nothing-to-compare', { why });
+  throw new UserError('nothing-to-compare', { why });
 }
 
 function whyNoneIsLike({ boot, number, report }: KeptRun, others: readonly KeptRun[]): string {

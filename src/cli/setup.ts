@@ -5,8 +5,8 @@ import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
 import { timedOut } from '../lib/async.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
@@ -32,14 +32,14 @@ export async function init(
   const { stdout, force, format, requireStorage = false } = call.options;
   const file = call.givenFile ?? configPath;
   if (!stdout && !call.givenFile) expectRoot(call, `muster init writes ${file}`, 'muster init --stdout');
-  if (!stdout && !force && (await isEdited(call, file))) throw new ToldError('file-exists', { file });
+  if (!stdout && !force && (await isEdited(call, file))) throw new UserError('file-exists', { file });
   return call.interruptible(signal =>
     call.withPortsToLook(async ports => {
       const layout = await layoutOf(ports.files, call.system.program());
       const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
       const sources = [{ file, text }];
       const { diagnostics } = readConfig(sources);
-      if (diagnostics) throw new ToldError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
+      if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
       taken.forEach(call.say);
       signal.throwIfAborted();
       call.print({ schema: 'muster.init/1', file, taken, text });
@@ -171,14 +171,14 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
 }
 
 export function expectRoot({ system }: Call, what: string, look: string): void {
-  if (system.userId !== 0) throw new ToldError('needs-root', { what, look });
+  if (system.userId !== 0) throw new UserError('needs-root', { what, look });
 }
 
 /** An error of the system becomes a message. A bug in muster keeps its stack trace. */
 export function throwInWords(error: unknown): never {
   const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
-  if (!(error instanceof Error) || error instanceof ToldError || isBug) throw error;
-  throw new ToldError('install-failed', { reason: error.message });
+  if (!(error instanceof Error) || error instanceof UserError || isBug) throw error;
+  throw new UserError('install-failed', { reason: error.message });
 }
 
 export function installContext(
@@ -195,7 +195,7 @@ export function installContext(
 /** Two installations at the same time could lose what the other one recorded. */
 async function takeInstallLock(call: Call): Promise<{ release(): void }> {
   const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
-  if (!lock.acquired) throw new ToldError('install-in-progress');
+  if (!lock.acquired) throw new UserError('install-in-progress');
   return lock;
 }
 

@@ -17,11 +17,11 @@ import { renderCluster } from '../status/cluster-table.ts';
 import { renderStatus } from '../status/text.ts';
 import type { FileView, StatusView } from '../status/view.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
-import { whyNotLoaded } from '../systemd/why.ts';
+import { whyNotLoaded } from '../systemd/failures.ts';
 import { Call, misplaced, withConsole } from './context.ts';
 import { readLiveRun, statePath } from './live-run.ts';
 import { load } from './load.ts';
-import { lookAgain, lookAtFall, lookAtNextBoot, lookAtUnits, readFallbackNote } from './look-at-node.ts';
+import { recheck, lookAtFall, lookAtNextBoot, lookAtUnits, readFallbackNote } from './look-at-node.ts';
 
 /** How long a daemon may take to answer. A person waits at a console, but a busy node must not wake anybody. */
 const patienceOfPeople: Milliseconds = 2000;
@@ -59,20 +59,20 @@ async function lookAt(call: Call, signal: AbortSignal, patience: Milliseconds, k
   const ended = call.isPrivileged && run.report?.bootId === bootId && run.report.outcome ? run.report : undefined;
   const asking = call.withPortsToLook(async ports => {
     const looking = { call, ports, signal, patience };
-    const [units, again, nextBoot] = await Promise.all([
+    const [units, rechecks, nextBoot] = await Promise.all([
       lookAtUnits(config, looking),
-      ended && config ? lookAgain(ended, config, looking) : [],
+      ended && config ? recheck(ended, config, looking) : [],
       config && !run.running ? lookAtNextBoot(config, looking, known) : undefined,
     ]);
     const fall = ended && (await lookAtFall(ended, units.daemons, looking));
     const disabled = config && call.usesBootFile && (await isClusterDisabled(config, ports));
-    return { ...units, again, fall, nextBoot, isDisabled: disabled === true, sawSystemd: true };
+    return { ...units, rechecks, fall, nextBoot, isDisabled: disabled === true, sawSystemd: true };
   });
   const live = await asking.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     call.notice('daemons-unseen', { reason: error.message });
     const obstacles = await readFallbackNote(call.host.files);
-    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles, again: [] };
+    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles, rechecks: [] };
   });
   const optional = config?.services.flatMap(({ unit, required }) => (required ? [] : unit)) ?? [];
   return { host, bootId, file: await fileViewOf(call, loaded), optional, sawSystemd: false, ...run, ...live };

@@ -10,8 +10,8 @@ import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { formatMoment } from '../lib/iso-time.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
 import type { Call, Lock } from './context.ts';
@@ -37,7 +37,7 @@ export async function takeLock(call: Call, verb: Verb): Promise<Held> {
   const { holder, trigger } = readHolder(lock.holder);
   const isOfBoot = trigger === 'boot' && call.bus === 'system';
   const own = isOfBoot ? await call.withPorts(ports => takeOver(call, ports, verb)) : undefined;
-  if (!own?.acquired) throw new ToldError('run-in-progress', { holder });
+  if (!own?.acquired) throw new UserError('run-in-progress', { holder });
   if (verb === 'down') call.notice('boot-run-ended');
   else call.notice('boot-run-put-off', { holder });
   return own;
@@ -76,7 +76,7 @@ export async function takeLockToStart(call: Call, ports: Ports): Promise<Held> {
     });
     if (lock?.acquired) return { ...lock, waited };
     const other = lock ? readHolder(lock.holder) : undefined;
-    if (other?.verb === 'down') throw new ToldError('run-in-progress', other);
+    if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
       call.notice('run-awaited', other);
       void giveSignsOfLife(call.system.giveSign, ports, waiting.signal);
@@ -99,7 +99,7 @@ export async function tryLock({ system }: Call, path: string, holder: string): P
   try {
     return await system.lock(path, holder);
   } catch (error) {
-    throw new ToldError('lock-untried', { reason: messageOf(error) });
+    throw new UserError('lock-untried', { reason: messageOf(error) });
   }
 }
 

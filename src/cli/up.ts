@@ -7,7 +7,7 @@ import { noneKnown, planRun } from '../config/plan.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
 import { unitsOf, type Orders } from '../engine/context.ts';
-import { endsWell, exitCodeOf, goesOnStatus } from '../engine/ending.ts';
+import { endsWell, exitCodeOf, restartStatus } from '../engine/ending.ts';
 import type { Attempt, EventSink, Finding, Outcome } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState } from '../engine/state.ts';
@@ -16,12 +16,12 @@ import { findings } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
 import { timedOut } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { joinNames } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { joinNames } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { addRun } from '../report/history.ts';
 import { followAbsence } from '../report/live/absence.ts';
-import { createServiceStatus } from '../report/live/service-status.ts';
+import { createStatusNotifier } from '../report/live/service-status.ts';
 import { renderJson, type Report } from '../report/report.ts';
 import { createStateFile } from '../report/state-file.ts';
 import { renderText } from '../report/text/report.ts';
@@ -47,7 +47,7 @@ export async function up(call: UpCall): Promise<number> {
   try {
     return await lockAndRun(call);
   } catch (error) {
-    if (!(error instanceof ToldError)) throw error;
+    if (!(error instanceof UserError)) throw error;
     // Without a run there is no report, so `systemctl status` and the console show the reason.
     const isFile = error.code === 'file-invalid';
     const { diagnostics = [] } = isFile ? await load(call) : {};
@@ -59,7 +59,7 @@ export async function up(call: UpCall): Promise<number> {
     if (error.code !== 'lock-untried' || !call.atBoot) throw error;
     // The cause may be temporary, such as a lack of memory, so let systemd start muster again.
     complain(call, `muster: ${error.code}: ${reason}`);
-    return goesOnStatus;
+    return restartStatus;
   }
 }
 
@@ -67,7 +67,7 @@ function lockAndRun(call: UpCall): Promise<number> {
   const { options } = call;
   if (options.yes && !options.recover) throw misplaced('--yes', '--yes means nothing without --recover');
   if (!call.isPrivileged && !options.dryRun)
-    throw new ToldError('needs-root', { what: 'muster up starts system services', look: 'muster up --dry-run' });
+    throw new UserError('needs-root', { what: 'muster up starts system services', look: 'muster up --dry-run' });
   const read = async () => {
     const file = await loadToRun(call);
     expectNames(options.without ?? [], file.config.prerequisites);
@@ -109,7 +109,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   // Only the prerequisites and the deadline change when the file is read again.
   const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, limits).longest.total;
   // Updates the status line of `systemctl status`, and tells systemd that muster is alive.
-  const status = system.notify && createServiceStatus({ notify: system.notify, clock: ports.clock, longest });
+  const status = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });
   const { pid } = identity;
   // A failure of the state file or the history does not fail the run.
   const stateFile = dryRun ? undefined : createStateFile({ ...ports, folder: call.runtime, pid, notice: call.notice });
@@ -179,7 +179,7 @@ function attemptAfter(state: EarlierRun, call: Call): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== call.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
   // systemd starts muster again only after this exit status or a crash.
-  if (exitCode !== goesOnStatus && outcome !== null) return undefined;
+  if (exitCode !== restartStatus && outcome !== null) return undefined;
   const sinceItBegan = call.host.clock.now() - (state.writtenAtMs - durationMs);
   const lost = prerequisites.filter(one => one.state === outcome && one.required).map(({ name }) => name);
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');

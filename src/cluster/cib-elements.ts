@@ -12,7 +12,7 @@ export interface Element {
 export function cibElements(text: string): Element[] | undefined {
   const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
   const document = elementsOf(parser.parse(text));
-  return document.some(({ name }) => name === 'cib') ? document.flatMap(within) : undefined;
+  return document.some(({ name }) => name === 'cib') ? document.flatMap(elementsWithin) : undefined;
 }
 
 /** The parser returns each element with its children as a list under its name, and its attributes under `:@`. */
@@ -24,8 +24,8 @@ function elementsOf(parsed: unknown): Element[] {
   });
 }
 
-export function within(one: Element): Element[] {
-  return [one, ...one.children.flatMap(within)];
+export function elementsWithin(one: Element): Element[] {
+  return [one, ...one.children.flatMap(elementsWithin)];
 }
 
 export function named(elements: readonly Element[], ...names: readonly string[]): Element[] {

@@ -1,7 +1,15 @@
 /** The resources and options of the cluster, from the CIB on this node's disk. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
-import { cibElements, named, optionsOf, pairs, resourceElements, within, type Element } from './cib-elements.ts';
+import {
+  cibElements,
+  named,
+  optionsOf,
+  pairs,
+  resourceElements,
+  elementsWithin,
+  type Element,
+} from './cib-elements.ts';
 
 export const cibPath = '/var/lib/pacemaker/cib/cib.xml';
 
@@ -35,7 +43,7 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   const all = cibElements(text);
   if (all === undefined) throw new Error(`${cibPath} holds no CIB`);
   const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
-  const inClones = named(all, 'clone', 'master', 'bundle').flatMap(within);
+  const inClones = named(all, 'clone', 'master', 'bundle').flatMap(elementsWithin);
   const cloned = new Set(inClones.map(each => each.get('id')));
   const isOffByDefault = isStopped(named(all, 'rsc_defaults')[0]) ?? false;
   const tops = named(all, 'resources').flatMap(({ children }) => children);
@@ -89,7 +97,7 @@ function disabledIn(resource: Element, isInherited: boolean): string[] {
 }
 
 function primitivesIn(resource: Element): string[] {
-  return named(within(resource), 'primitive').map(each => each.get('id'));
+  return named(elementsWithin(resource), 'primitive').map(each => each.get('id'));
 }
 
 function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {

@@ -1,11 +1,11 @@
 /** What the constraints and groups of a CIB demand before a resource may run. Each fact is kept by the id that they name. */
 import { pacemakerFlag } from './cib.ts';
-import { infinity, named, pairs, resourceElements, scoreOf, within, type Element } from './cib-elements.ts';
+import { infinity, named, pairs, resourceElements, scoreOf, elementsWithin, type Element } from './cib-elements.ts';
 
 /** A resource cannot run without this other one. */
 export interface Dependency {
   readonly on: string;
-  readonly role: Role;
+  readonly role: ResourceRole;
   readonly needsSameNode: boolean;
 }
 
@@ -37,10 +37,10 @@ export interface Constraints {
 
 export const anyResource = '*';
 
-export type Role = 'promoted' | 'unpromoted' | 'any';
+export type ResourceRole = 'promoted' | 'unpromoted' | 'any';
 
 /** Pacemaker said `Master` and `Slave` before 2.1. An order names the action that leads to the role. */
-export function roleOf(word: string): Role {
+export function roleOf(word: string): ResourceRole {
   if (/^(promoted?|master)$/i.test(word)) return 'promoted';
   return /^(unpromoted|slave)$/i.test(word) ? 'unpromoted' : 'any';
 }
@@ -48,7 +48,7 @@ export function roleOf(word: string): Role {
 /** Resources that a constraint names together, and the role or action that it is about. */
 interface Side {
   readonly ids: readonly string[];
-  readonly role: Role;
+  readonly role: ResourceRole;
 }
 type Pair = readonly [Side, Side];
 
@@ -94,7 +94,7 @@ function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly str
   return id => tags.get(id) ?? (users.has(id) ? idsOf(users.get(id) ?? []) : [id]);
 }
 
-const side = (id: string, role: Role = 'any'): Side => ({ ids: [id], role });
+const side = (id: string, role: ResourceRole = 'any'): Side => ({ ids: [id], role });
 
 /** Each with the one before it. */
 function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[] {
@@ -168,7 +168,7 @@ function namedBy(constraint: Element): string[] {
 }
 
 function locationsIn(constraint: Element): (readonly [string, Location])[] {
-  const parts = within(constraint);
+  const parts = elementsWithin(constraint);
   const location = {
     id: constraint.get('id'),
     node: constraint.get('node'),

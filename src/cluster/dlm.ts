@@ -1,5 +1,5 @@
 /** The lockspaces of dlm on this node, and who uses them. */
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
 import type { Resource } from './cib.ts';

@@ -1,5 +1,5 @@
 /** The evidence about a node whose cluster did not come up. Plain data, as in the report. */
-import type { Why } from '../lib/why.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
 import type { FailedCommand } from '../systemd/systemd.ts';
 import type { CrmView } from './crm-mon.ts';
 
@@ -15,7 +15,7 @@ export interface Evidence {
 /** What causes are matched against. Reasons of muster itself are matched by their code, so that their words can change. */
 export interface Case extends Evidence {
   /** Why the run ends. */
-  readonly why?: Why | undefined;
+  readonly reasonCode?: ReasonCode | undefined;
   /** The commands that did not answer in time. */
   readonly silent?: readonly string[];
 }
@@ -49,7 +49,7 @@ export interface OutputEvidence {
   readonly cut: number;
 }
 
-export interface Question extends Pick<Case, 'reason' | 'why' | 'culprit'> {
+export interface Question extends Pick<Case, 'reason' | 'reasonCode' | 'culprit'> {
   readonly services: readonly string[];
   /** Earlier lines in log files and in the kernel log belong to another run. */
   readonly since: Date;
@@ -65,7 +65,7 @@ export interface FoundCause {
   /** Stable, kebab-case. */
   readonly code: string;
   readonly message: string;
-  /** The effect. */
+  /** The effect. The name is a key of the JSON report. */
   readonly why: string;
   /** The log line, command output or unit state that proves it. */
   readonly seen: string;
@@ -73,8 +73,8 @@ export interface FoundCause {
 
 export const noCause = 'muster does not recognise the cause';
 
-export interface Remedy {
-  readonly todo: string;
+export interface Repair {
+  readonly remedy: string;
   readonly rerun: Rerun;
 }
 

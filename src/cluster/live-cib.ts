@@ -1,7 +1,15 @@
 /** What the running cluster knows about its resources beyond crm_mon: its whole CIB, and whether its DC is at work. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { pacemakerFlag } from './cib.ts';
-import { cibElements, named, optionsOf, pairs, resourceElements, within, type Element } from './cib-elements.ts';
+import {
+  cibElements,
+  named,
+  optionsOf,
+  pairs,
+  resourceElements,
+  elementsWithin,
+  type Element,
+} from './cib-elements.ts';
 import { constraintsOf, type Constraints } from './constraints.ts';
 import { withoutNumber, type Failure, type Tools } from './crm-mon.ts';
 
@@ -49,7 +57,7 @@ export function readLiveCib(text: string): LiveCib | undefined {
     meta: new Map(resources.map(each => [each.get('id'), pairs(named(each.children, 'meta_attributes'))])),
     withUtilization: valuesOf('id', resources.filter(hasUtilization)),
     heldTickets: valuesOf('id', named(all, 'ticket_state').filter(isHeld)),
-    permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(within), 'nvpair')),
+    permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
     inStandbyUntilReboot: valuesOf('uname', nodes.filter(hasTransientStandby)),
     failedProbes: operations.flatMap(asFailedProbe),
     lockedTo: new Map(nodes.flatMap(locksOn)),
@@ -81,7 +89,9 @@ function hasTransientStandby({ children }: Element): boolean {
 }
 
 function locksOn(state: Element): [resource: string, node: string][] {
-  const locked = named(within(state), 'lrm_resource').filter(history => Number(history.get('shutdown-lock')) > 0);
+  const locked = named(elementsWithin(state), 'lrm_resource').filter(
+    history => Number(history.get('shutdown-lock')) > 0,
+  );
   return locked.map(history => [history.get('id'), state.get('uname')]);
 }
 
@@ -92,7 +102,7 @@ interface Operation {
 }
 
 function operationsOn(state: Element): Operation[] {
-  return named(within(state), 'lrm_resource').flatMap(history =>
+  return named(elementsWithin(state), 'lrm_resource').flatMap(history =>
     history.children.map(result => ({ node: state.get('uname'), resource: withoutNumber(history.get('id')), result })),
   );
 }

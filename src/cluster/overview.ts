@@ -1,5 +1,5 @@
 /** All nodes as one of them sees them, with what muster published of each. Pure. */
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import type { CrmNode, CrmView } from './crm-mon.ts';
 
 /** A stable contract with programs that read it: keys may be added, never renamed or removed. */

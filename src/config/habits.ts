@@ -2,10 +2,10 @@
 import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { durationPattern } from '../lib/duration.ts';
-import { noteOf } from '../lib/schema.ts';
+import { schemaNoteOf } from '../lib/schema.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { commonFields, longestName, topFields } from './fields.ts';
-import type { Span } from './source-text.ts';
+import type { SourceSpan } from './source-text.ts';
 import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.ts';
 
 /** YAML 1.1, which Ansible speaks, and systemd have these words too. */
@@ -52,7 +52,7 @@ function respelled(node: Node, field: z.core.$ZodType): Node {
   if (type === 'boolean' && new RegExp(flagPattern).test(text))
     return scalarAt(node, new RegExp(`^(${yes})$`).test(text), text);
   if (element && definitionOf(coreOf(element)).type === 'string') return asList(node);
-  return noteOf(field)?.pattern === durationPattern.source ? scalarAt(node, text) : node;
+  return schemaNoteOf(field)?.pattern === durationPattern.source ? scalarAt(node, text) : node;
 }
 
 /** A single name in the place of a list. */
@@ -109,15 +109,15 @@ function nameFor(unit: string): string {
   return name.slice(0, longestName - 5) || 'unit';
 }
 
-function scalarAt({ range }: Span, value: string | boolean, source = String(value)): Scalar.Parsed {
+function scalarAt({ range }: SourceSpan, value: string | boolean, source = String(value)): Scalar.Parsed {
   return Object.assign(new Scalar(value), { range, source }) as Scalar.Parsed;
 }
 
-function listAt({ range }: Span, items: Node[]): Node {
+function listAt({ range }: SourceSpan, items: Node[]): Node {
   return Object.assign(new YAMLSeq<Node>(), { range, items });
 }
 
-function mapAt(place: Span, entries: readonly (readonly [string, Node])[]): MapNode {
+function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {
   const items = entries.map(([key, value]) => new Pair(scalarAt(value, key), value) as Entry);
   return Object.assign(new YAMLMap(), { range: place.range, items }) as MapNode;
 }

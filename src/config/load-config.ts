@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as z from 'zod/mini';
 import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import type { FileEntry, Files } from '../ports.ts';
 import type { Config } from './config.ts';
 import type { Diagnostic, Problem } from './diagnostic.ts';
@@ -122,7 +122,7 @@ async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<Di
   for (let part = ahead.shift(); part !== undefined; part = ahead.shift()) {
     here = join(here, part);
     const entry = await files.entry(here);
-    const distrust = entry && judge(printable(here), entry);
+    const distrust = entry && distrustOfEntry(printable(here), entry);
     if (!entry || distrust) return distrust;
     if (entry.target === undefined) continue;
     if (++links > mostLinks)
@@ -133,7 +133,7 @@ async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<Di
   return undefined;
 }
 
-function judge(path: string, { type, owner, mode }: FileEntry): Distrust | undefined {
+function distrustOfEntry(path: string, { type, owner, mode }: FileEntry): Distrust | undefined {
   const shellWord = /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
   const distrust = (why: string, command: string) => ({
     message: `${path} ${why}, who could then run commands as root`,

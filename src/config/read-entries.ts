@@ -7,7 +7,7 @@ import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts'
 import type { Prerequisite, Service } from './config.ts';
 import * as fields from './fields.ts';
 import { asList, withUnitKinds } from './habits.ts';
-import type { Source, Span } from './source-text.ts';
+import type { Source, SourceSpan } from './source-text.ts';
 import {
   adviceForKind,
   adviceForPrerequisite,
@@ -28,7 +28,7 @@ type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'on
 export interface Mention {
   readonly name: string;
   readonly source: Source;
-  readonly at: Span;
+  readonly at: SourceSpan;
 }
 
 /** A unit with `start: true`, at the key `start`. */
@@ -236,7 +236,7 @@ interface Scope {
 const deepestNesting = 5;
 
 /** The one kind that the mapping names. A problem is reported at `owner` if no key is to blame. */
-function chooseKind(map: MapNode, owner: Span, scope: Scope): TableKind | null {
+function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | null {
   const { source, kinds } = scope;
   const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
   const kind = first && kinds[first.source];
@@ -255,7 +255,7 @@ function chooseKind(map: MapNode, owner: Span, scope: Scope): TableKind | null {
 }
 
 /** An unknown key that looks like a common key is that key misspelt. The first other one was meant to be the kind. */
-function reportNoKind(map: MapNode, owner: Span, { source, kinds, common, isReady }: Scope): null {
+function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, isReady }: Scope): null {
   const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
   const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
   let meant: Entry['key'] | undefined;

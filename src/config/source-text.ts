@@ -14,11 +14,11 @@ export interface SourceText {
 }
 
 /** A stretch of the text. Every YAML node is one. */
-export interface Span {
+export interface SourceSpan {
   readonly range: readonly [start: number, end: number, ...number[]];
 }
 
-export function span(start: number, end = start + 1): Span {
+export function span(start: number, end = start + 1): SourceSpan {
   return { range: [start, end] };
 }
 
@@ -57,7 +57,7 @@ export class Source {
   }
 
   /** Returns null. Readers return that in place of a value that is wrong and has been reported. */
-  report({ range: [start, end] }: Span, ...problem: Problem): null {
+  report({ range: [start, end] }: SourceSpan, ...problem: Problem): null {
     const { text, found } = this;
     if (found.length > mostProblems) return null;
     const from = Math.min(Math.max(start, 0), text.length);
@@ -73,7 +73,7 @@ export class Source {
   }
 
   /** Counted from 1. It is cheap, while the column of a place is counted along its whole line. */
-  lineOf({ range: [start] }: Span): number {
+  lineOf({ range: [start] }: SourceSpan): number {
     return this.lines.linePos(start).line;
   }
 

@@ -3,10 +3,10 @@ import { Composer, isAlias, isMap, isScalar, isSeq, Parser, Scalar, YAMLParseErr
 import type { CST, Document, ErrorCode, Pair, ParsedNode, YAMLError, YAMLMap, YAMLSeq } from 'yaml';
 import { quote } from '../lib/terminal-text.ts';
 import type { Problem } from './diagnostic.ts';
-import { span, tokensOf, type Source, type Span } from './source-text.ts';
+import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
 
 /** A node after `normalise`: it has no aliases, and each key is a scalar, occurs once and has a value. */
-export type Node = Scalar.Parsed | MapNode | (YAMLSeq<Node> & Span);
+export type Node = Scalar.Parsed | MapNode | (YAMLSeq<Node> & SourceSpan);
 /** Its `source` is the word as written, without quotes. */
 type Key = Scalar.Parsed;
 export interface Entry extends Pair<Key, Node> {
@@ -63,7 +63,8 @@ function* parsed(tokens: readonly string[]): Generator<CST.Token> {
 
 function checkSyntax({ errors, warnings, directives }: Document.Parsed, source: Source): boolean | null {
   const { text } = source;
-  const report = (at: Span, message: string, hint?: string) => source.report(at, 'yaml-syntax', message, { hint });
+  const report = (at: SourceSpan, message: string, hint?: string) =>
+    source.report(at, 'yaml-syntax', message, { hint });
   const found = [...errors, ...warnings];
   const startsOf = (code: ErrorCode) => new Set(found.filter(each => each.code === code).map(({ pos }) => pos[0]));
   const exhausted = found.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
@@ -105,7 +106,7 @@ function checkSyntax({ errors, warnings, directives }: Document.Parsed, source: 
   return found.length === 0 && templates.length === 0 && !isOtherVersion;
 }
 
-function spanOf({ pos: [start, end] }: YAMLError, text: string): Span {
+function spanOf({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
   const indent = /^ +(?=\S)/.exec(text.slice(start, start + 1000))?.[0].length ?? 0;
   return span(start + indent, end);
 }
@@ -144,9 +145,9 @@ const hints: Readonly<Partial<Record<ErrorCode, string>>> = {
 };
 
 /** `{{ x }}` and `${X}` outside of quotes, of which YAML makes mappings within mappings. */
-function templatesIn(text: string): Span[] {
+function templatesIn(text: string): SourceSpan[] {
   if (!/[{$]\{/.test(text)) return [];
-  const found: Span[] = [];
+  const found: SourceSpan[] = [];
   let behind = 0;
   for (const { token, at } of tokensOf(text)) {
     const before = text.charAt(at - 1);
@@ -282,7 +283,7 @@ export function follow(node: Node, path: readonly PropertyKey[]): [Node, key: Ke
 }
 
 /** Where to point for a value: at its key if the value itself is not there. */
-export function placeOf(node: Node, key: Node = node): Span {
+export function placeOf(node: Node, key: Node = node): SourceSpan {
   return isNothing(node) && textOf(node) === '' ? key : node;
 }
 

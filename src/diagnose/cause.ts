@@ -1,12 +1,13 @@
 /** What a cause is, and the parts that causes are made of. */
-import type { Case, Evidence, FoundCause, OutputEvidence, Remedy, UnitEvidence } from '../cluster/evidence.ts';
+import type { Case, Evidence, FoundCause, OutputEvidence, Repair, UnitEvidence } from '../cluster/evidence.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
-import type { Why } from '../lib/why.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
 
-/** One entry of the catalogue. In `message` and `todo`, `{name}` stands for a word of the sign. */
-export interface Cause extends Omit<FoundCause, 'seen'>, Remedy {
-  /** What it can break. A cause is tried only if one of these has failed. */
-  readonly of: readonly string[] | 'any';
+/** One entry of the catalogue. In `message` and `remedy`, `{name}` stands for a word of the sign. */
+export interface Cause extends Pick<FoundCause, 'code' | 'message'>, Repair {
+  readonly effect: string;
+  /** muster tries this cause only if one of these units has failed. */
+  readonly appliesTo: readonly string[] | 'any';
   readonly find: Find;
 }
 
@@ -27,7 +28,7 @@ export function causes<Shared extends keyof Cause>(
 }
 
 const cluster = [corosync, qdevice, ...sbds, pacemaker, pacemakerRemote, 'dlm.service', 'corosync-config'];
-export const ofCluster = { of: cluster, rerun: 'restart' } as const;
+export const ofCluster = { appliesTo: cluster, rerun: 'restart' } as const;
 
 /** The last matching line. Named groups become words. */
 export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
@@ -47,11 +48,12 @@ export function outputOf({ outputs }: Evidence, tool: string): OutputEvidence | 
   return outputs.find(({ command }) => command.startsWith(tool));
 }
 
-export function endsFor(...whys: readonly Why[]): Find {
-  return ({ why, reason }) => (why !== undefined && whys.includes(why) ? { seen: reason } : undefined);
+export function endsFor(...whys: readonly ReasonCode[]): Find {
+  return ({ reasonCode, reason }) =>
+    reasonCode !== undefined && whys.includes(reasonCode) ? { seen: reason } : undefined;
 }
 
-export const withoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-member');
+export const endsWithoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-member');
 
 /** The unit that made the run end is in a state for which `test` has words. */
 export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {

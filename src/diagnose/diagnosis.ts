@@ -5,7 +5,7 @@ import type {
   FoundCause,
   OutputEvidence,
   Question,
-  Remedy,
+  Repair,
   UnitEvidence,
 } from '../cluster/evidence.ts';
 import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
@@ -15,44 +15,44 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { hitStartLimit, type Cause } from './cause.ts';
 import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
 import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
 import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
 import { withOwnNames } from './own-names.ts';
 
-type Answer = { readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined };
+type Answer = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
 
 /** Collects the evidence and finds the cause. Bounded in time and size; rejects only on abort. */
 export async function diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Answer> {
-  const collected = await collect(ports, question, signal);
+  const collected = await collectEvidence(ports, question, signal);
   signal.throwIfAborted();
   const { reason, culprit, units, outputs } = collected;
   const evidence = { reason, culprit, units, outputs };
   const found = recognise(collected);
-  if (found === undefined) return { diagnosis: { cause: null, ...evidence }, remedy: undefined };
-  const { todo, rerun, ...cause } = found;
+  if (found === undefined) return { diagnosis: { cause: null, ...evidence }, repair: undefined };
+  const { remedy, rerun, ...cause } = found;
   return {
     diagnosis: { cause, ...evidence },
-    remedy: { todo: await withOwnNames(todo, ports), rerun },
+    repair: { remedy: await withOwnNames(remedy, ports), rerun },
   };
 }
 
 /** The first cause that fits. The catalogue lists the ones that explain most first. */
-export function recognise(evidence: Case): (FoundCause & Remedy) | undefined {
+export function recognise(evidence: Case): (FoundCause & Repair) | undefined {
   const { culprit } = evidence;
   // Without a culprit, systemd itself failed, and no cause explains that.
   if (culprit === '') return undefined;
-  for (const { code, of, message, why, todo, rerun, find } of catalogue) {
-    const sign = (of === 'any' || of.includes(culprit)) && find(evidence);
+  for (const { code, appliesTo, message, effect, remedy, rerun, find } of catalogue) {
+    const sign = (appliesTo === 'any' || appliesTo.includes(culprit)) && find(evidence);
     if (!sign) continue;
     const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.words };
     const fill = (text: string) => text.replace(/\{(\w+)\}/g, (place, name: string) => words[name] ?? place);
     // Any cause may drive a unit with Restart= into its start limit. systemd then refuses the start after the repair.
     const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
-    const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${typed(culprit)}` : '';
-    return { code, message: fill(message), why, seen: sign.seen, todo: fill(todo + reset), rerun };
+    const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${shellQuote(culprit)}` : '';
+    return { code, message: fill(message), why: effect, seen: sign.seen, remedy: fill(remedy + reset), rerun };
   }
   return undefined;
 }
@@ -104,8 +104,8 @@ interface Search extends Question {
 }
 
 /** Never rejects. The evidence says which tool did not answer. */
-export async function collect(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
-  const { reason, why, culprit, services } = question;
+export async function collectEvidence(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
+  const { reason, reasonCode, culprit, services } = question;
   const search = { ...question, ports, signal };
   const names = [...services, ...companions.filter(unit => !services.includes(unit))];
   const [units, told, kernel] = await Promise.all([
@@ -115,7 +115,14 @@ export async function collect(ports: Ports, question: Question, signal: AbortSig
   ]);
   const outputs = [...told, ...kernel];
   const silent = outputs.filter(({ problem }) => problem === noAnswer).map(({ command }) => command);
-  return { reason: redact(reason), why, culprit, units: units.filter(unit => unit !== undefined), outputs, silent };
+  return {
+    reason: redact(reason),
+    reasonCode,
+    culprit,
+    units: units.filter(unit => unit !== undefined),
+    outputs,
+    silent,
+  };
 }
 
 /** What the kernel denied or killed since the run began. */

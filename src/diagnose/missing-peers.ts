@@ -5,12 +5,12 @@ import { corosync } from '../cluster/units.ts';
 import { probe } from '../kinds/peers.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isLoopback } from '../lib/ip-address.ts';
-import { count, joinNames } from '../lib/words.ts';
+import { count, joinNames } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { quorumAfterLeaving, quorumLook, waitsForAll, type QuorumAfter } from '../services/corosync.ts';
 import { isRingPortClosed } from '../services/peer-corosync.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { diagnose } from './diagnosis.ts';
 import { droppedByDevice, onSampleFile } from './lone-node.ts';
 
@@ -82,7 +82,7 @@ async function searchPeers(
 
   const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
   const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
-  const obstacle = judge({ ...known, peers: await askPeers(known, ports, signal) });
+  const obstacle = membershipObstacle({ ...known, peers: await askPeers(known, ports, signal) });
   return obstacle && withCause(obstacle, ports, signal);
 }
 
@@ -130,11 +130,11 @@ export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boole
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
   const peers = [{ ...peer, addresses: [], isPortClosed: false, isProvenOff: false }];
-  const found = judge({ votes, waits, peers, view: undefined, conf: '' });
+  const found = membershipObstacle({ votes, waits, peers, view: undefined, conf: '' });
   return found ? [found] : [];
 }
 
-function judge(scene: Scene): Obstacle | undefined {
+function membershipObstacle(scene: Scene): Obstacle | undefined {
   const { votes, waits, view, conf } = scene;
   const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
   const found = onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : withoutEnoughVotes(scene));
@@ -249,12 +249,12 @@ const exactCauses = [
 async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal): Promise<Obstacle> {
   if (obstacle.code !== 'peer-unseen' && obstacle.code !== 'peer-silent') return obstacle;
   const question = { reason: '', culprit: corosync, services: [corosync], since: ports.clock.wallTime() };
-  const { diagnosis, remedy } = await diagnose(ports, { ...question, why: 'not-quorate' }, signal);
+  const { diagnosis, repair } = await diagnose(ports, { ...question, reasonCode: 'not-quorate' }, signal);
   const { cause } = diagnosis;
-  if (!cause || !remedy || !exactCauses.includes(cause.code)) return obstacle;
+  if (!cause || !repair || !exactCauses.includes(cause.code)) return obstacle;
   const message = `${cause.message}; ${obstacle.message}`;
-  if (remedy.rerun === 'none') return { ...obstacle, message, remedy: remedy.todo };
-  return { ...obstacle, message, remedy: `${remedy.todo}; then: ${restart}` };
+  if (repair.rerun === 'none') return { ...obstacle, message, remedy: repair.remedy };
+  return { ...obstacle, message, remedy: `${repair.remedy}; then: ${restart}` };
 }
 
 function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
@@ -263,7 +263,7 @@ function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
 }
 
 function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
-  return nodes.map(({ name }) => `stonith_admin --fence ${typed(name)}`).join(' && ');
+  return nodes.map(({ name }) => `stonith_admin --fence ${shellQuote(name)}`).join(' && ');
 }
 
 /** Without `mcastport`, knet takes one port for each of its eight links. */

@@ -6,7 +6,7 @@ import { nodeByHostname } from '../kinds/peers.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 
 /** Each pattern matches a word in capitals within its command. The function gives the words for it. */
 const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string[]>])[] = [
@@ -21,7 +21,7 @@ export async function withOwnNames(remedy: string, ports: Ports): Promise<string
   let text = remedy;
   for (const [placeholder, ask] of placeholders) {
     const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(() => []);
-    if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(typed).join(' '));
+    if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(shellQuote).join(' '));
   }
   return inOwnTool(text, ports.files);
 }

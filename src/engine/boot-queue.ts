@@ -10,7 +10,7 @@ import { clusterDaemons } from '../cluster/units.ts';
 import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import { isUp, startersOf, SystemdError } from '../systemd/systemd.ts';
 import { isBoot, isGateShut, isRestarted, stackOf, Wakeup, type RunContext } from './context.ts';
 
@@ -39,7 +39,7 @@ export class BootQueue {
   /** Call this once the state of the gate is known. It looks after the gate until the run is over. */
   begin(): void {
     if (!this.#isInUse) return;
-    this.#context.board.onChange(gateUnit, () => this.#changes.poke());
+    this.#context.unitStates.onChange(gateUnit, () => this.#changes.poke());
     this.#inTurn(async () => this.#remember(await readParked(this.#context.ports))).catch(() => undefined);
     // It ends only by the order to stop, or with the run.
     this.#tend().catch(() => undefined);
@@ -84,14 +84,14 @@ export class BootQueue {
   async letThrough(daemonsFirst: boolean): Promise<void> {
     this.#isStarting = true;
     if (!this.#isInUse) return;
-    const { ports, board, done, stop } = this.#context;
+    const { ports, unitStates, progress, stop } = this.#context;
     const mustWait = ({ unit, role, isLate, comesWithDaemon }: QueuedUnit): boolean => {
       if (!daemonsFirst) return true;
-      if (comesWithDaemon || clusterDaemons.includes(unit) || done.requested.has(unit)) return false;
+      if (comesWithDaemon || clusterDaemons.includes(unit) || progress.requested.has(unit)) return false;
       return role === 'own' || isLate;
     };
     await this.#inTurn(async () => {
-      if (board.get(gateUnit)?.job === undefined) return;
+      if (unitStates.get(gateUnit)?.job === undefined) return;
       const graph = await jobsBehindTheGate(ports.systemd);
       if (graph.size === 0) return;
       const queued = await this.#look(graph);
@@ -115,9 +115,9 @@ export class BootQueue {
 
   /** All services have had their turn, so nothing has to stay parked. */
   async finish(): Promise<void> {
-    const { ports, board } = this.#context;
+    const { ports, unitStates } = this.#context;
     // A run by hand may have another file, which does not start the cluster.
-    const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(board.get(unit)));
+    const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
     await this.#inTurn(async () => {
       await unpark(() => true, ports);
@@ -133,8 +133,8 @@ export class BootQueue {
   }
 
   get #isInUse(): boolean {
-    const { board, dryRun } = this.#context;
-    return !dryRun && board.get(gateUnit)?.loadState === 'loaded';
+    const { unitStates, dryRun } = this.#context;
+    return !dryRun && unitStates.get(gateUnit)?.loadState === 'loaded';
   }
 
   #review(): void {
@@ -150,8 +150,8 @@ export class BootQueue {
 
   /** The gate may shut again at any time, for example at `systemctl isolate multi-user.target`. */
   async #tend(): Promise<never> {
-    const { ports, stop, over } = this.#context;
-    const signal = AbortSignal.any([stop.signal, over]);
+    const { ports, stop, finished } = this.#context;
+    const signal = AbortSignal.any([stop.signal, finished]);
     let parkAt: Milliseconds | undefined;
     for (;;) {
       try {
@@ -174,7 +174,7 @@ export class BootQueue {
     }
     if (this.#isStarting) {
       // A run that has begun to start the cluster has a gate only if that has shut again.
-      if (this.#context.done.handled.size > 0) await this.letThrough(true);
+      if (this.#context.progress.handled.size > 0) await this.letThrough(true);
       return undefined;
     }
     if (parkAt === undefined || (await this.#hasJobsAhead())) return clock.now() + parkAfter;

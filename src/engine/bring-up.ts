@@ -3,16 +3,16 @@ import { gateUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
-import { clauses, listing } from '../lib/words.ts';
+import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
-import { unmetKernelCondition, whyKeptByKernel } from '../systemd/why.ts';
+import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, stackOf, unitsOf, warn, type RunContext, type Stack } from './context.ts';
+import { isBoot, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
 import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
 import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
-import { takeBack } from './stop-in-order.ts';
+import { rollBack } from './stop-in-order.ts';
 import { heedStops } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
@@ -21,7 +21,7 @@ const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
 export async function bringUp(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
-  const { config, board, done, stop } = context;
+  const { config, unitStates, progress, stop } = context;
   const hopeless = await untilAborted(preflight(context), stop.signal);
   if (hopeless) return hopeless;
   queue.begin();
@@ -32,7 +32,7 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
   const stack = units.slice(0, units.findLastIndex(unit => daemons.includes(unit)) + 1);
   for (let number = 1; ; number += 1) {
     const ending = await attempt(context, inquiry, queue);
-    const isOurs = stack.every(unit => done.attempts.has(unit) || !isUp(board.get(unit)));
+    const isOurs = stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
     if (context.dryRun || ending.outcome !== 'failed' || !stack.includes(ending.culprit ?? '') || !isOurs)
       return ending;
 
@@ -43,7 +43,7 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     // The diagnosis must see the stack before it is stopped.
     if (isLast) void inquiry.diagnose(ending);
     if (isLast && onFailure === 'leave') return giveUp();
-    const { stuck, stopped } = await takeBack(context, stack);
+    const { stuck, stopped } = await rollBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
     // Another start would reset a node with such a lockspace. Only at boot is that better than to stay down.
     const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
@@ -53,22 +53,22 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     if (stopped) queue.noteStoppedStack();
     context.emit({ type: 'stack-retry', attempt: number + 1, of: attempts, reason: ending.reason });
     // A service that is still up, such as pcsd, stays known as started by this run.
-    for (const unit of units) if (!isUp(board.get(unit)) || !done.started.has(unit)) done.forget(unit);
+    for (const unit of units) if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.forget(unit);
   }
 }
 
 /** Reads the services once, in parallel. Returns a reason to start nothing at all, which no waiting can change. */
 async function preflight(context: RunContext): Promise<Ending | undefined> {
-  const { config, ports, board, done } = context;
+  const { config, ports, unitStates, progress } = context;
   const units = unitsOf(config);
   // Do this first. Otherwise systemd loads and drops an inactive unit with each question about it, which takes 10 ms
   // and signals from all ordered units. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
-  const [read] = await Promise.all([reading, board.follow([gateUnit, ...units])]);
-  for (const facts of read) done.facts.set(facts.name, facts);
+  const [read] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
+  for (const facts of read) progress.facts.set(facts.name, facts);
   if (stackOf(context) === 'running') return undefined;
-  const unusable = unusableService(config, done.facts);
+  const unusable = unusableService(config, progress.facts);
   if (unusable) return unusable;
   const later = behindTheCluster(config.services).map(({ unit }) => unit);
   for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
@@ -89,12 +89,12 @@ async function whyNotAgain({ probes, stop }: RunContext, { hopeless }: Ending): 
 
 /** One start of the stack: waits for the prerequisites, then starts the services in order. */
 async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
-  const { ports, done, stop } = context;
+  const { ports, progress, stop } = context;
   const waits = new Waits(context, queue);
   try {
     const stack = stackOf(context);
     // The cluster is up, so this cannot delay its start.
-    if (stack === 'running' && !context.recover) void inquiry.findings(done.facts);
+    if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
     if (stack !== 'down') return await goOnAtOnce(context, waits, stack);
 
     const asking = Promise.all([watchJobsAhead(context, queue), heedStops(context)]);
@@ -102,7 +102,7 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
     if (answers === timedOut) throw new SystemdError('systemd-late');
     const [gate, heldByStop] = answers;
     const waiting = waits.atTheGate(gate, heldByStop);
-    void inquiry.findings(done.facts);
+    void inquiry.findings(progress.facts);
     const waited = await waiting;
     if (typeof waited === 'object') return waited;
     if (waited !== 'go') return await goOnAtOnce(context, waits, waited);
@@ -123,7 +123,7 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
  * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
  * report, starts in order what is down, and verifies every service.
  */
-async function goOnAtOnce(context: RunContext, waits: Waits, stack: Stack): Promise<Ending> {
+async function goOnAtOnce(context: RunContext, waits: Waits, stack: StackState): Promise<Ending> {
   const { config, dryRun } = context;
   context.orders.accept([]);
   if (stack === 'corosync-alone' && !context.recover) {
@@ -158,7 +158,7 @@ function degradedWithout({ config }: RunContext, ending: Ending, unmet: readonly
 }
 
 function dryRunEnding(context: RunContext, waits: Waits): Ending {
-  const { leftOut } = context.done;
+  const { leftOut } = context.progress;
   const isUnmet = (name: string) => !leftOut.has(name) && waits.watchlist.observationOf(name).status !== 'met';
   const waiting = context.config.services.filter(service => waits.waitsFor(service));
   const later = clauses(

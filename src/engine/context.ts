@@ -1,6 +1,6 @@
 /** What the parts of a run share: its request, its progress, its orders and the states of units. */
 import { gateUnit } from '../boot/units.ts';
-import type { Diagnosis, Question, Remedy, Running } from '../cluster/evidence.ts';
+import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
 import { corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
@@ -38,20 +38,20 @@ export interface Examiner {
   findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }
 
-type Diagnosed = { readonly diagnosis: Diagnosis; readonly remedy: Remedy | undefined };
+type Diagnosed = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
 
 export interface RunContext extends RunSettings {
   readonly probes: Probes;
   readonly emit: Emit;
   readonly stop: Stop;
-  readonly board: UnitBoard;
+  readonly unitStates: UnitStates;
   readonly wakeup: Wakeup;
   readonly orders: Orders;
-  readonly done: Progress;
+  readonly progress: Progress;
   /** By the wall clock. */
   readonly beganAt: Date;
   /** Aborts when the run is over, and ends every watch. */
-  readonly over: AbortSignal;
+  readonly finished: AbortSignal;
 }
 
 /** What a run has read and done so far. */
@@ -177,10 +177,10 @@ const tooLate = { reason: 'it comes too late for this run, and counts from the n
 export class Orders {
   /** Oldest first. */
   readonly queue: Order[] = [];
-  readonly #run: Pick<RunContext, 'wakeup' | 'emit' | 'over'>;
+  readonly #run: Pick<RunContext, 'wakeup' | 'emit' | 'finished'>;
   #accepted: readonly Order['is'][] = ['skip', 'reload'];
 
-  constructor(run: Pick<RunContext, 'wakeup' | 'emit' | 'over'>) {
+  constructor(run: Pick<RunContext, 'wakeup' | 'emit' | 'finished'>) {
     this.#run = run;
   }
 
@@ -188,7 +188,7 @@ export class Orders {
     if (this.#accepted.includes(order.is)) {
       this.queue.push(order);
       this.#run.wakeup.poke();
-    } else if (order.is !== 'skip' && !this.#run.over.aborted) {
+    } else if (order.is !== 'skip' && !this.#run.finished.aborted) {
       const { reason, problems } = order.is === 'keep' ? order : tooLate;
       this.#run.emit({ type: 'config-kept', reason, problems });
     }
@@ -204,7 +204,7 @@ export class Orders {
 type Listener = (state: UnitState) => void;
 
 /** The latest states of the units that a run follows, from systemd's signals. Each change wakes the run. */
-interface UnitBoard {
+interface UnitStates {
   /** Adds units. Resolves when the state of each is known. */
   follow(units: readonly string[]): Promise<unknown>;
   get(unit: string): UnitState | undefined;
@@ -214,13 +214,13 @@ interface UnitBoard {
   when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 
-export function createUnitBoard(systemd: Systemd, wakeup: Wakeup, over: AbortSignal): UnitBoard {
+export function createUnitStates(systemd: Systemd, wakeup: Wakeup, finished: AbortSignal): UnitStates {
   const states = new Map<string, UnitState>();
   const known = new Map<string, Promise<UnitState>>();
   const listeners = new Map<Listener, string>();
   const follow = (unit: string) => {
     const { promise, resolve, reject } = Promise.withResolvers<UnitState>();
-    over.addEventListener('abort', () => reject(over.reason), { once: true });
+    finished.addEventListener('abort', () => reject(finished.reason), { once: true });
     known.set(unit, promise);
     const changed: Listener = state => {
       states.set(unit, state);
@@ -228,13 +228,13 @@ export function createUnitBoard(systemd: Systemd, wakeup: Wakeup, over: AbortSig
       wakeup.poke();
       for (const [listener, its] of listeners) if (its === unit) listener(state);
     };
-    systemd.watch(unit, changed, over);
+    systemd.watch(unit, changed, finished);
     return promise;
   };
   return {
     follow: units => Promise.all(units.map(unit => known.get(unit) ?? follow(unit))),
     get: unit => states.get(unit),
-    onChange(unit, listener, signal = over) {
+    onChange(unit, listener, signal = finished) {
       if (!signal.aborted) listeners.set(listener, unit);
       signal.addEventListener('abort', () => listeners.delete(listener), { once: true });
     },
@@ -256,11 +256,11 @@ export function isInactive(state: UnitState | undefined): boolean {
  * starts corosync. `corosync-alone`: corosync votes without pacemaker, and its peers may fence the node, so the run
  * does not wait. `running`: pacemaker (or pacemaker_remote) is active, so muster starts only what is down.
  */
-export type Stack = 'down' | 'starting' | 'corosync-alone' | 'running';
+export type StackState = 'down' | 'starting' | 'corosync-alone' | 'running';
 
-export function stackOf(context: RunContext): Stack {
-  const { config, board } = context;
-  const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? board.get(unit) : undefined);
+export function stackOf(context: RunContext): StackState {
+  const { config, unitStates } = context;
+  const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? unitStates.get(unit) : undefined);
   const manager = stateOf(managerOf(config));
   if (isUp(manager)) return 'running';
   // A signal reports a job without its type, and the job may be a stop. So it counts only when the unit changes.
@@ -270,8 +270,8 @@ export function stackOf(context: RunContext): Stack {
 }
 
 /** The start jobs of the daemons are then those of the boot, and they wait for muster. */
-export function isGateShut({ board }: RunContext): boolean {
-  return board.get(gateUnit)?.job !== undefined;
+export function isGateShut({ unitStates }: RunContext): boolean {
+  return unitStates.get(gateUnit)?.job !== undefined;
 }
 
 /** Lets a loop sleep until a change or a time. Changes while the loop is awake are not lost, and count as one. */

@@ -2,11 +2,11 @@
 import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Why } from '../lib/why.ts';
-import { listing, mostNamed } from '../lib/words.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
+import { listing, mostNamed } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import { lookAt } from '../systemd/why.ts';
+import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { isBoot, unitsOf, type RunContext } from './context.ts';
 import type { Finding, Outcome } from './event.ts';
 
@@ -20,17 +20,17 @@ export interface Ending {
   /** systemd did not answer, so the run has decided nothing. `culprit` cannot tell, because a prerequisite may have any name. */
   readonly lostSystemd?: true;
   /** The reason as a code, where the diagnosis depends on it. */
-  readonly why?: Why | undefined;
+  readonly reasonCode?: ReasonCode | undefined;
   /** Starting again cannot help. */
   readonly hopeless?: boolean;
   /** Comes before the advice if the cluster works nevertheless. */
-  readonly beside?: string;
+  readonly clusterNote?: string;
   /** The command that follows the advice. None where the node recovers by itself, or where the advice names it. */
-  readonly again?: string | undefined;
+  readonly rerunCommand?: string | undefined;
   /** The last step of the advice of a held run, for places that have no room for more. */
   readonly step?: string | undefined;
   /** A prerequisite ended the run before any start. A boot then exits with 124, even if that one is broken. */
-  readonly mayGoOn?: boolean;
+  readonly retriesAtBoot?: boolean;
   /** The prerequisites that the next attempt of a boot will wait for again. */
   readonly skippable?: readonly string[];
   /** What keeps the running cluster from its work. The outcome stays, because this node has done its part. */
@@ -41,7 +41,7 @@ export interface Ending {
 const exitCodes = { ready: 0, degraded: 0, failed: 1, held: 3, broken: 4, late: 124 };
 
 /** systemd restarts muster.service after this exit status. */
-export const goesOnStatus = exitCodes.late;
+export const restartStatus = exitCodes.late;
 
 /** The exit status that stands for an outcome; 130 for an interruption by SIGINT, 143 by anything else. */
 export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined): number {
@@ -50,8 +50,8 @@ export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined):
 }
 
 /** True if systemd restarts the run: always after a deadline, and also if an administrator may repair the cause. */
-export function goesOn(context: RunContext, { outcome, mayGoOn = false }: Ending): boolean {
-  return isBoot(context) && (outcome === 'late' || mayGoOn);
+export function willRestart(context: RunContext, { outcome, retriesAtBoot = false }: Ending): boolean {
+  return isBoot(context) && (outcome === 'late' || retriesAtBoot);
 }
 
 export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';
@@ -64,7 +64,7 @@ export function toSkip(names: readonly string[]): string {
 }
 
 export function failedBy(unit: string, reason: string): Ending {
-  return { outcome: 'failed', reason, advice: lookAt(unit), again: 'muster up', culprit: unit };
+  return { outcome: 'failed', reason, advice: inspectUnitRemedy(unit), rerunCommand: 'muster up', culprit: unit };
 }
 
 /** A service that does not work, and how the run ends if that service is required. */
@@ -115,22 +115,22 @@ async function tellFindings(context: RunContext, known: ReadonlyMap<string, Unit
 
 /** Reports what an administrator would look at, if the run ends because of the stack. */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
-  const { config, ports, examiner, board } = context;
+  const { config, ports, examiner, unitStates } = context;
   const culprit = stackCulprit(context, ending);
   if (culprit === undefined) return {};
-  using looking = scope(context.stop.signal, context.over);
-  const { reason, why, again = 'muster up' } = ending;
-  const question = { reason, why, culprit, services: unitsOf(config), since: context.beganAt };
+  using looking = scope(context.stop.signal, context.finished);
+  const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
+  const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
   const asked = examiner.diagnose(ports, question, looking.signal);
   const found = await within(asked, limit, ports.clock, looking.signal).catch((): typeof timedOut => timedOut);
   if (found === timedOut) return {};
   context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
-  if (!found.remedy) return {};
-  const { todo: advice, rerun } = found.remedy;
+  if (!found.repair) return {};
+  const { remedy: advice, rerun } = found.repair;
   // Quorum returns by itself, but nothing starts a service that the run gave up.
-  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(board.get(one.unit)));
-  if (rerun === 'none') return { advice, again: isLeftDown ? 'muster up' : undefined };
-  return { advice, again: rerun === 'restart' && isUp(board.get(pacemaker)) ? stopFirst : again };
+  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
+  if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
+  return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
 }
 
 /**

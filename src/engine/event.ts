@@ -30,7 +30,7 @@ export interface ClusterView {
   readonly maintenance: boolean | undefined;
 }
 
-export interface PlannedPrerequisite {
+export interface AnnouncedPrerequisite {
   readonly name: string;
   readonly kind: string;
   readonly description?: string;
@@ -73,10 +73,10 @@ export interface Identity {
   readonly attempt?: Attempt;
 }
 
-export interface Plan {
+export interface RunPlan {
   readonly sources: readonly string[];
   readonly deadline: Milliseconds;
-  readonly prerequisites: readonly PlannedPrerequisite[];
+  readonly prerequisites: readonly AnnouncedPrerequisite[];
 }
 
 type AttemptOf = { unit: string; attempt: number };
@@ -85,7 +85,7 @@ type Verdict = { reason: string; advice: string; step?: string | undefined };
 /** The fields of each type of event. */
 interface Events {
   /** `startedAt` is ISO 8601 with offset. */
-  'run-started': Identity & Plan & { dryRun: boolean; startedAt: string; services: readonly string[] };
+  'run-started': Identity & RunPlan & { dryRun: boolean; startedAt: string; services: readonly string[] };
   finding: { finding: Finding };
   /** The first check of a prerequisite begins. Its timeout runs from here. */
   'prerequisite-watched': { name: string };
@@ -100,7 +100,7 @@ interface Events {
   /** The cluster was already running, the run ended, or an administrator (`by`) skipped it. */
   'prerequisite-skipped': { name: string; reason: string; by?: string };
   /** The file was read again during the wait. Changed prerequisites are checked again, removed ones are skipped. */
-  'config-reloaded': Plan & Record<'added' | 'changed' | 'removed', readonly string[]>;
+  'config-reloaded': RunPlan & Record<'added' | 'changed' | 'removed', readonly string[]>;
   /** The file was read again but does not apply, because of its `problems`. The run keeps its settings. */
   'config-kept': { reason: string; problems: readonly string[] };
   /** Jobs are queued ahead of the cluster's units. Comes again when the list changes. */

@@ -27,7 +27,7 @@ export class PeerFollower {
 
   /** Asks the peers only while that can matter. */
   watchIf(isOptionalOpen: boolean): void {
-    const { config, ports, over, wakeup } = this.#context;
+    const { config, ports, finished, wakeup } = this.#context;
     if (!isOptionalOpen) {
       this.#watch?.abort(new Error('no optional prerequisite delays the start'));
       this.#watch = undefined;
@@ -36,7 +36,7 @@ export class PeerFollower {
     if (this.#watch || !config.stack.followPeers || !unitsOf(config).includes(pacemaker)) return;
 
     this.#watch = new AbortController();
-    const signal = AbortSignal.any([this.#watch.signal, over]);
+    const signal = AbortSignal.any([this.#watch.signal, finished]);
     const giveUp = (isDue: boolean) => {
       this.mustStart ||= isDue;
       wakeup.poke();

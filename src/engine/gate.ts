@@ -4,9 +4,9 @@ import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts'
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -25,11 +25,11 @@ export interface Gate {
 
 /** Follows all that the services up to pacemaker (or pacemaker_remote) need or come after, and starts their targets. */
 export async function watchJobsAhead(context: RunContext, queue: BootQueue): Promise<Gate> {
-  const { board, config, done, ports } = context;
+  const { unitStates, config, progress, ports } = context;
   const services = unitsOf(config);
   const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
-  const facts = upToLast.flatMap(unit => done.facts.get(unit) ?? []);
+  const facts = upToLast.flatMap(unit => progress.facts.get(unit) ?? []);
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   // pacemaker waits for sbd, and sbd for the iSCSI login.
   const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
@@ -37,7 +37,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
-  const [heldBack] = await Promise.all([queue.unitsHeldBack(), board.follow([...ahead, ...stops])]);
+  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
   // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.
   const starting = new Set<string>();
   const targets = pulledIn.filter(target => ahead.has(target));
@@ -47,16 +47,16 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
     blockers: () => [
       ...[...ahead].flatMap(unit => {
         if (heldBack.has(unit) && isGateShut(context)) return [];
-        const job = board.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
+        const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
         return job ? [`${unit}/${job.type ?? 'job'}`] : [];
       }),
-      ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
+      ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
     async giveUp(isDeadline) {
       const spare = notNeeded(context, isDeadline);
       // If a service is ordered after the unit by itself, systemd would still hold that service back.
       for (const unit of after) spare.delete(unit);
-      const busy = [...ahead].filter(unit => board.get(unit)?.job !== undefined && !heldBack.has(unit));
+      const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
@@ -64,9 +64,9 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   };
 }
 
-function notNeeded({ config, done }: RunContext, isDeadline: boolean): Set<string> {
+function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
   const named = prerequisiteUnits(config);
-  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => done.leftOut.has(prerequisite.name);
+  const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.leftOut.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
   const units = new Set(isDeadline ? unitsUnderTheCluster(config) : skipped);
   for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
@@ -78,8 +78,8 @@ function notNeeded({ config, done }: RunContext, isDeadline: boolean): Set<strin
  * target is active, pacemaker does not wait for that unit.
  */
 async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
-  const { board, ports, stop, dryRun } = context;
-  const job = board.get(agentDepsTarget)?.job;
+  const { unitStates, ports, stop, dryRun } = context;
+  const job = unitStates.get(agentDepsTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
   units.delete(agentDepsTarget);
@@ -89,7 +89,7 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
     return false;
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
-    warn(context, 'job-given-up', message, `see what it waits for: systemctl status ${typed(unit)}`);
+    warn(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
   }
   return true;
 }
@@ -100,8 +100,8 @@ function isBeingStopped(state: UnitState | undefined): boolean {
 }
 
 async function startTarget(context: RunContext, target: string, starting: Set<string>): Promise<void> {
-  const { board, stop, dryRun, wakeup } = context;
-  const state = board.get(target);
+  const { unitStates, stop, dryRun, wakeup } = context;
+  const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
   const request = await requestStart(context, target);
   if ('job' in request) {
@@ -113,7 +113,7 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
     request.job.ended.then(ended, ended);
   } else {
     const message = `${target}, which the cluster's units pull in, could not be started: ${request.refused.message}`;
-    warn(context, 'target-refused', message, `see: systemctl status ${typed(target)}`);
+    warn(context, 'target-refused', message, `see: systemctl status ${shellQuote(target)}`);
   }
 }
 
@@ -121,10 +121,13 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
 const answerWithin: Milliseconds = 1000;
 
 /** The ending of a wait that only systemd has held up. */
-export async function blockedEnding({ config, board, ports, stop }: RunContext, blockers: string[]): Promise<Ending> {
+export async function blockedEnding(
+  { config, unitStates, ports, stop }: RunContext,
+  blockers: string[],
+): Promise<Ending> {
   // A target does nothing itself, so the administrator needs the service that it waits for.
   const asked = blockers.map(async job => {
-    const id = board.get(job.split('/')[0] ?? '')?.job?.id;
+    const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
     const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);
     return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
   });
@@ -135,7 +138,7 @@ export async function blockedEnding({ config, board, ports, stop }: RunContext, 
     outcome: 'late',
     reason,
     advice: 'see what they wait for: systemctl list-jobs --before',
-    again: 'muster up',
+    rerunCommand: 'muster up',
   };
 }
 

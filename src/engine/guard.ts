@@ -4,7 +4,7 @@ import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Clock, Files } from '../ports.ts';
 
 export const guardUnit = 'muster-guard.service';
@@ -31,16 +31,16 @@ export interface GuardOptions {
 }
 
 /** The parts of the judgement are unset if they are unknown. */
-export interface Verdict extends Partial<Judgement> {
+export interface GuardAnswer extends Partial<RejoinDecision> {
   /** Describes a problem of the guard that does not stop the run. */
   readonly trouble: string | undefined;
 }
 
 export interface RejoinGuard {
   /** Decides without changing anything. Call it only while the cluster and the guard unit are stopped. Never throws. */
-  look(): Promise<Verdict>;
+  look(): Promise<GuardAnswer>;
   /** Decides, and records on disk that a run is waiting. Never throws. */
-  enter(): Promise<Verdict>;
+  enter(): Promise<GuardAnswer>;
   /** Records that the run has ended, so that a later reset does not count as one of a waiting node. Never throws. */
   leave(): Promise<void>;
   /** True if the guard unit has recorded that the cluster runs. Throws if that cannot be read. */
@@ -56,7 +56,7 @@ export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejo
 
 export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions): RejoinGuard {
   const save = (record: GuardRecord) => files.write(pathOf(recordName), printRecord(record));
-  const consider = async (write: boolean): Promise<Verdict> => {
+  const consider = async (write: boolean): Promise<GuardAnswer> => {
     if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
     const step = 'if only the record is damaged: muster release';
     const advice = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}; then: muster up`;
@@ -64,7 +64,7 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
       const { damaged, ...stored } = await read(files);
       const damage = `${pathOf(recordName)}, which counts the crashes of this node, is damaged`;
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
-      const judgement = judge({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
+      const judgement = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
       if (write) await save(judgement.record);
       return { ...judgement, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
@@ -73,7 +73,7 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
     }
   };
 
-  let entered: Promise<Verdict> | undefined;
+  let entered: Promise<GuardAnswer> | undefined;
   return {
     look: () => consider(false),
     enter: () => (entered = consider(true)),
@@ -82,14 +82,14 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
       if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(() => undefined);
     },
     isMarked: async () => (await files.read(pathOf(runningMark))) !== undefined,
-    release: async once => save(release({ ...(await read(files)), bootId, now: '' }, once)),
+    release: async once => save(recordRelease({ ...(await read(files)), bootId, now: '' }, once)),
   };
 }
 
 export const seeDisk = `df ${guardFolder}; findmnt -T ${guardFolder}`;
 
 /** With `hold`, an unknown state counts as a crash. */
-export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advice: string, step: string): Verdict {
+export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advice: string, step: string): GuardAnswer {
   if (afterUncleanShutdown !== 'hold') return { held: undefined, trouble };
   const reason = `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`;
   return { held: { reason, advice: `${advice}; ${step}`, step }, trouble };
@@ -103,13 +103,13 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
   const paths = [runningMark, cleanMark, recordName].map(pathOf);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
-  const record = text === undefined ? emptyRecord : parseRecord(text);
+  const record = text === undefined ? emptyGuardRecord : parseRecord(text);
   const end = running !== undefined ? runningMark : clean !== undefined ? cleanMark : undefined;
   const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
   // On a full disk the file has no id of the run, so use its time instead.
   const run = (running ?? clean ?? '').trim() || (at ?? '');
-  return { lastRun: end && { run, end, at }, record: record ?? emptyRecord, damaged: record === undefined };
+  return { lastRun: end && { run, end, at }, record: record ?? emptyGuardRecord, damaged: record === undefined };
 }
 
 /** The last run of the cluster; undefined if none is known. */
@@ -130,7 +130,7 @@ export interface GuardFacts {
   readonly now: string;
 }
 
-export interface Judgement {
+export interface RejoinDecision {
   /** Undefined if the node may join. `step` is the last step of the advice. */
   readonly held: { readonly reason: string; readonly advice: string; readonly step: string } | undefined;
   /** True if the node has crashed since the cluster was last stopped in order. */
@@ -145,7 +145,7 @@ const thenRelease = 'then: muster release';
 const mostRemembered = 101;
 
 /** Decides if this node may join, while the cluster and the guard unit are stopped. Only `within` uses a clock. */
-export function judge(facts: GuardFacts): Judgement {
+export function decideRejoin(facts: GuardFacts): RejoinDecision {
   const { rejoin, lastRun, record, bootId, now } = facts;
   const { maxUncleanBoots: most, within = Infinity } = rejoin;
   const known = learn(facts);
@@ -159,7 +159,7 @@ export function judge(facts: GuardFacts): Judgement {
 }
 
 /** The record after `muster release`. It names the run, so it never covers a later crash. `once` keeps the count. */
-export function release({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
+export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
   const run = lastRun?.run ?? null;
   if (once) return { ...record, once: { run, boot: bootId } };
   return { ...record, unclean: [], tooMany: false, released: run, once: null };
@@ -176,7 +176,7 @@ function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   return { ...record, seen, unclean: unclean.slice(-mostRemembered) };
 }
 
-function holdUnclean({ rejoin, lastRun, record }: GuardFacts): Judgement['held'] {
+function holdUnclean({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['held'] {
   if (rejoin.afterUncleanShutdown !== 'hold' || lastRun?.end !== 'running' || record.released === lastRun.run) return;
   const since = lastRun.at === undefined ? '' : `, up since ${formatMoment(lastRun.at)},`;
   return {
@@ -186,7 +186,7 @@ function holdUnclean({ rejoin, lastRun, record }: GuardFacts): Judgement['held']
   };
 }
 
-function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): Judgement['held'] {
+function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): RejoinDecision['held'] {
   const { maxUncleanBoots: most = 0, within } = rejoin;
   const limit = `rejoin: maxUncleanBoots: ${most}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
   const waited = counted.filter(({ what }) => what === 'waiting').length;
@@ -225,7 +225,7 @@ const schema = z.looseObject({
 
 export type GuardRecord = Readonly<z.infer<typeof schema>>;
 
-export const emptyRecord: GuardRecord = {
+export const emptyGuardRecord: GuardRecord = {
   schema: 'muster.guard/1',
   seen: null,
   unclean: [],

@@ -4,10 +4,10 @@ import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
 import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import type { Why } from '../lib/why.ts';
-import { listing } from '../lib/words.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
+import { listing } from '../lib/text.ts';
 import { isUp, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
-import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/why.ts';
+import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
 import { isInactive, Wakeup, type RunContext } from './context.ts';
 
 /**
@@ -25,7 +25,7 @@ export interface StartFailure {
   readonly detail: string;
   /** `held`: the kernel command line keeps the node out. `late`: the job stays in systemd's queue. */
   readonly outcome?: 'failed' | 'held' | 'broken' | 'late';
-  readonly why?: Why;
+  readonly reasonCode?: ReasonCode;
 }
 
 export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'failed'): StartFailure {
@@ -44,7 +44,7 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
   const { code, fact } = whyNotStarted(end);
   if (!final.includes(code)) return { is: 'failed', detail: `it ${fact}` };
   const failure = hopeless(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
-  return code === 'ended-for-good' ? { ...failure, why: code } : failure;
+  return code === 'ended-for-good' ? { ...failure, reasonCode: code } : failure;
 }
 
 /** systemd would refuse another request, too. A masked or missing unit is `broken` (exit status 4). */
@@ -109,11 +109,11 @@ export async function awaitJob(context: RunContext, start: Starting, job: Job): 
 type LeftQueue = 'running' | 'ended' | typeof timedOut;
 
 async function inQueue(context: RunContext, unit: string, job: Job, limit: Milliseconds): Promise<LeftQueue> {
-  const { ports, board, stop, emit } = context;
+  const { ports, unitStates, stop, emit } = context;
   using listening = scope();
   const running = new Promise<'running'>(resolve => {
     const runs = () => resolve('running');
-    board.when(unit, state => !isInactive(state), runs, listening.signal);
+    unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
   });
   const left = Promise.race([running, job.ended.then(() => 'ended' as const)]);
   try {
@@ -136,15 +136,15 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
 }
 
 /** If this fails, the run still stops for the same reason. */
-async function cancelQueued({ ports, emit, done, over }: RunContext, unit: string, job: Job): Promise<void> {
-  const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, over).catch(() => false);
+async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
+  const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(() => false);
   if (cancelled !== true) return;
   // pacemaker's job is in the same transaction, and has ended with that of corosync.
-  if (unit === corosync) done.requested.delete(pacemaker);
+  if (unit === corosync) progress.requested.delete(pacemaker);
   // The job may have left the queue meanwhile. A unit whose start is cancelled half-way continues to start.
   const [state] = await ports.systemd.list([unit]).catch(() => [undefined]);
   if (isInactive(state)) {
-    done.requested.delete(unit);
+    progress.requested.delete(unit);
     const detail = 'its start job was still queued and was cancelled';
     emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
   } else if (unit === corosync) {
@@ -177,8 +177,8 @@ export async function hasStopped(
   const { systemd, clock } = context.ports;
   using listening = scope();
   const changes = new Wakeup();
-  context.board.onChange(unit, () => changes.poke(), listening.signal);
-  context.board.follow([unit]).catch(() => undefined);
+  context.unitStates.onChange(unit, () => changes.poke(), listening.signal);
+  context.unitStates.follow([unit]).catch(() => undefined);
   // Ask systemd, because the signal that reports the job may come after the refusal.
   while ((await systemd.list([unit]))[0]?.job) {
     if (clock.now() >= by) return false;
@@ -188,25 +188,25 @@ export async function hasStopped(
 }
 
 /** Stops the run as soon as the system begins to go down. A run by hand gets its SIGTERM only at the very end. */
-export function stopAtShutdown({ board, stop }: RunContext): void {
-  board.onChange('shutdown.target', ({ activeState, job }) => {
+export function stopAtShutdown({ unitStates, stop }: RunContext): void {
+  unitStates.onChange('shutdown.target', ({ activeState, job }) => {
     // The stop of an inactive unit is never queued, so this job is a start.
     // Do not ask systemd, because the bus may be gone before it answers.
     if (activeState === 'inactive' && job) stop.request('shutdown');
   });
-  board.follow(['shutdown.target']).catch(() => undefined);
+  unitStates.follow(['shutdown.target']).catch(() => undefined);
 }
 
 /** How long a run that was told to stop waits to learn why. */
 const answerLimit: Milliseconds = 250;
 
 /** Asks whether the system goes down, because at a shutdown systemd's SIGTERM comes before its signal on the bus. */
-export async function noticeShutdown({ ports, stop, over }: RunContext): Promise<void> {
-  const state = await within(ports.systemd.systemState(), answerLimit, ports.clock, over).catch(() => undefined);
+export async function noticeShutdown({ ports, stop, finished }: RunContext): Promise<void> {
+  const state = await within(ports.systemd.systemState(), answerLimit, ports.clock, finished).catch(() => undefined);
   // In the last stage the bus is gone, and process 1 is systemd-shutdown, which sends SIGTERM to all that is left.
   const firstProcess = () => ports.files.read('/proc/1/comm').catch(() => undefined);
   const goesDown = state === 'stopping' || (await firstProcess())?.startsWith('systemd-shutdow');
-  if (goesDown && !over.aborted) stop.request('shutdown');
+  if (goesDown && !finished.aborted) stop.request('shutdown');
 }
 
 /** At a shutdown systemd cancels and refuses every start. That is an order to stop, and no failure of the unit. */

@@ -76,11 +76,16 @@ async function startAfterFailures(
   }
 }
 
-async function untilFailed({ board }: RunContext, unit: string, signal: AbortSignal): Promise<void> {
+async function untilFailed({ unitStates }: RunContext, unit: string, signal: AbortSignal): Promise<void> {
   using listening = scope(signal);
   const failure = Promise.withResolvers<UnitState>();
-  board.follow([unit]).catch(() => undefined);
-  board.when(unit, state => state.activeState === 'failed' && !restartIsDue(state), failure.resolve, listening.signal);
+  unitStates.follow([unit]).catch(() => undefined);
+  unitStates.when(
+    unit,
+    state => state.activeState === 'failed' && !restartIsDue(state),
+    failure.resolve,
+    listening.signal,
+  );
   await untilAborted(failure.promise, signal);
 }
 

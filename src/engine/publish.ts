@@ -25,9 +25,9 @@ export class Publisher {
   #starting: AbortController | undefined;
   #writing: Promise<unknown> | undefined;
 
-  constructor(ports: Ports, over: AbortSignal) {
+  constructor(ports: Ports, finished: AbortSignal) {
     this.#ports = ports;
-    this.#over = over;
+    this.#over = finished;
   }
 
   /** Must get every event. When pacemaker becomes active, it publishes that the node is `starting`. */
@@ -41,10 +41,10 @@ export class Publisher {
 
   /** Publishes the outcome if pacemaker runs, within 5 s. Call it once. */
   async end(context: RunContext, outcome: Outcome): Promise<void> {
-    const { board, stop } = context;
+    const { unitStates, stop } = context;
     this.#starting?.abort(new Error('the run ends'));
     await this.#writing;
-    if (outcome === 'interrupted' || stop.signal.aborted || !isUp(board.get(pacemaker))) return;
+    if (outcome === 'interrupted' || stop.signal.aborted || !isUp(unitStates.get(pacemaker))) return;
     const why = await this.#publish(outcome, patienceAtEnd, stop.signal);
     if (why === undefined) return;
     const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${why}`;

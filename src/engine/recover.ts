@@ -59,8 +59,8 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
 }
 
 /** The first node elects itself only after dc-deadtime. A restart of pacemaker would begin that wait again. */
-async function waitsForPeers({ why }: Observation, { systemd, files, clock }: Ports): Promise<boolean> {
-  if (why !== 'no-dc') return false;
+async function waitsForPeers({ reasonCode }: Observation, { systemd, files, clock }: Ports): Promise<boolean> {
+  if (reasonCode !== 'no-dc') return false;
   const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(() => undefined), systemd.unit(pacemaker)]);
   const deadtime = pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 0;
   return clock.now() - activeEnterAt < deadtime + afterDeadtime;
@@ -136,7 +136,7 @@ export function describeTrouble({ unit, reason, stalled }: Trouble): string {
 }
 
 /** Keeps in the report what was done before the run began. */
-export function recovered(done: readonly string[]): Finding {
+export function recovered(progress: readonly string[]): Finding {
   const remedy = 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd';
-  return { code: 'recovered', severity: 'note', message: `before this run, --recover ${done.join('; ')}`, remedy };
+  return { code: 'recovered', severity: 'note', message: `before this run, --recover ${progress.join('; ')}`, remedy };
 }

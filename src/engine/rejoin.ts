@@ -3,7 +3,7 @@ import { ownStopNote } from '../boot/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { isInactive, stackOf, warn, type RunContext } from './context.ts';
@@ -39,7 +39,7 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
   if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
   const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
   if (delay > 0) {
-    context.done.pausedUntil = ports.clock.now() + delay;
+    context.progress.pausedUntil = ports.clock.now() + delay;
     context.emit({ type: 'stack-paused', delay });
   }
   return undefined;
@@ -50,11 +50,11 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
  * corosync is on its way. False if somebody's start of corosync takes longer: the mark is then no sign of a crash.
  */
 async function comesToRest(context: RunContext): Promise<boolean> {
-  const { board, wakeup, ports, stop } = context;
-  await board.follow([guardUnit]);
+  const { unitStates, wakeup, ports, stop } = context;
+  await unitStates.follow([guardUnit]);
   let giveUpAt = ports.clock.now() + corosyncSettles + guardSettles;
   for (;;) {
-    const [guard, own] = [board.get(guardUnit), board.get(corosync)];
+    const [guard, own] = [unitStates.get(guardUnit), unitStates.get(corosync)];
     if (guard?.loadState !== 'loaded' || isInactive(guard) || stackOf(context) !== 'down') return true;
     if (!own || isDown(own)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardSettles);
     if (ports.clock.now() >= giveUpAt) return own?.activeState !== 'activating' && own?.job?.type !== 'start';
@@ -75,8 +75,8 @@ async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
 }
 
 /** Also works if the guard was never entered. The time is limited, because the outcome is already decided. */
-export async function leaveGuard({ guard, ports, dryRun, over }: RunContext): Promise<void> {
-  if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, over);
+export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
+  if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, finished);
 }
 
 /**
@@ -84,8 +84,8 @@ export async function leaveGuard({ guard, ports, dryRun, over }: RunContext): Pr
  * starts the unit once more, and reports if the next crash would go unnoticed.
  */
 export async function watchOver(context: RunContext): Promise<void> {
-  const { guard, config, board, dryRun, ports, emit, stop } = context;
-  if (!guard || dryRun || stop.signal.aborted || !isUp(board.get(corosync))) return;
+  const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
+  if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
   // The guard has not stopped if the next start came first. A later stop of this cluster is an orderly one.
   if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
   const unit = await ports.systemd.unit(guardUnit);

@@ -3,11 +3,11 @@
  * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
  */
 import { abandonedLockspace } from '../cluster/dlm.ts';
-import { clauses, listing, mostNamed } from '../lib/words.ts';
+import { clauses, listing, mostNamed } from '../lib/text.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import {
   createEmitter,
-  createUnitBoard,
+  createUnitStates,
   Orders,
   Progress,
   Stop,
@@ -17,7 +17,7 @@ import {
   type RunContext,
   type RunSettings,
 } from './context.ts';
-import { endsWell, exitCodeOf, goesOn, goesOnStatus, Inquiry, toSkip, type Ending } from './ending.ts';
+import { endsWell, exitCodeOf, willRestart, restartStatus, Inquiry, toSkip, type Ending } from './ending.ts';
 import { wayOut, type EventSink } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
@@ -27,7 +27,7 @@ import { Publisher } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
 import { stopLoneCorosync } from './stop-in-order.ts';
-import { describePlan, withoutHaste } from './wait.ts';
+import { describePlan, withRelaxedTimeouts } from './wait.ts';
 
 export interface RunRequest extends RunSettings {
   /** Default: those of the ports. */
@@ -43,9 +43,10 @@ export type RunResult = Ending & { readonly exitCode: number };
 
 /** Runs to its end. Never rejects for anything that systemd, the network or a command does: that is an outcome. */
 export async function run(request: RunRequest): Promise<RunResult> {
-  const over = new AbortController();
-  const publisher = request.config.publish && !request.dryRun ? new Publisher(request.ports, over.signal) : undefined;
-  const context = begin({ ...request, sinks: [...request.sinks, event => publisher?.hear(event)] }, over.signal);
+  const finished = new AbortController();
+  const publisher =
+    request.config.publish && !request.dryRun ? new Publisher(request.ports, finished.signal) : undefined;
+  const context = begin({ ...request, sinks: [...request.sinks, event => publisher?.hear(event)] }, finished.signal);
   const inquiry = new Inquiry(context);
   try {
     const ending = await runToEnding(context, inquiry);
@@ -53,33 +54,33 @@ export async function run(request: RunRequest): Promise<RunResult> {
     await leaveGuard(context);
     const [found] = await Promise.all([inquiry.findings(), publisher?.end(context, ending.outcome)]);
     const { outcome, reason, step, culprit } = ending;
-    const exitCode = goesOn(context, ending) ? goesOnStatus : exitCodeOf(outcome, context.stop.cause);
+    const exitCode = willRestart(context, ending) ? restartStatus : exitCodeOf(outcome, context.stop.cause);
     const advice = wayOut(found, culprit) ?? wholeAdvice(context, ending);
     const held = outcome === 'held' && culprit !== undefined && { heldBy: culprit };
     context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step && { step }) });
     return { ...ending, advice, exitCode };
   } finally {
-    over.abort(new Error('the run is over'));
+    finished.abort(new Error('the run is over'));
   }
 }
 
-function begin({ sinks, onBegin, without, ...request }: RunRequest, over: AbortSignal): RunContext {
+function begin({ sinks, onBegin, without, ...request }: RunRequest, finished: AbortSignal): RunContext {
   const { ports, identity, dryRun, probes = probesOf(ports) } = request;
-  const config = withoutHaste(request.config, request);
+  const config = withRelaxedTimeouts(request.config, request);
   const emit = createEmitter(ports.clock, sinks);
   const stop = new Stop(cause => emit({ type: 'stop-requested', cause, deferred: false }));
   const wakeup = new Wakeup();
-  const board = createUnitBoard(ports.systemd, wakeup, over);
-  const orders = new Orders({ wakeup, emit, over });
-  const done = new Progress();
+  const unitStates = createUnitStates(ports.systemd, wakeup, finished);
+  const orders = new Orders({ wakeup, emit, finished });
+  const progress = new Progress();
   const beganAt = ports.clock.wallTime();
-  const context = { ...request, config, probes, emit, stop, wakeup, board, orders, done, beganAt, over };
+  const context = { ...request, config, probes, emit, stop, wakeup, unitStates, orders, progress, beganAt, finished };
 
   const startedAt = beganAt.toISOString();
   emit({ type: 'run-started', ...identity, dryRun, ...describePlan(config), services: unitsOf(config), startedAt });
   without?.names.forEach(name => {
     const left = { reason: `left out by --without, run by ${without.by}`, by: without.by };
-    done.leftOut.set(name, left);
+    progress.leftOut.set(name, left);
     emit({ type: 'prerequisite-skipped', name, ...left });
   });
   onBegin?.(stop, orders);
@@ -88,14 +89,14 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, over: AbortS
 }
 
 async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Ending> {
-  const { emit, done } = context;
+  const { emit, progress } = context;
   const queue = new BootQueue(context);
   const verdict = await bringUp(context, inquiry, queue).catch((error: unknown) => endingOf(context, error));
   context.orders.accept([]);
   const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, queue, verdict);
   const cause = context.dryRun ? 'dry-run' : ending.outcome === 'interrupted' ? 'stopped' : 'outcome';
   for (const unit of unitsOf(context.config)) {
-    if (!done.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
+    if (!progress.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
   }
   for (const finding of obstacles) emit({ type: 'finding', finding });
   const shown = obstacles.slice(0, mostNamed);
@@ -115,17 +116,17 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   if (!ending.lostSystemd) await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
   const advised = { ...ending, ...(await advising) };
-  const lockspace = context.done.isUntouched ? undefined : await abandonedLockspace(context.ports.files);
+  const lockspace = context.progress.isUntouched ? undefined : await abandonedLockspace(context.ports.files);
   if (lockspace === undefined) return advised;
-  return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, again: undefined };
+  return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, rerunCommand: undefined };
 }
 
 /** All steps from here to a running cluster. */
 function wholeAdvice(context: RunContext, ending: Ending): string {
-  const { beside, advice, again, skippable = [] } = ending;
-  if (goesOn(context, ending))
-    return clauses(beside, advice, toSkip(skippable), 'muster.service keeps trying by itself until it works');
-  return clauses(beside, advice, again === undefined || context.dryRun ? '' : `then: ${again}`);
+  const { clusterNote, advice, rerunCommand, skippable = [] } = ending;
+  if (willRestart(context, ending))
+    return clauses(clusterNote, advice, toSkip(skippable), 'muster.service keeps trying by itself until it works');
+  return clauses(clusterNote, advice, rerunCommand === undefined || context.dryRun ? '' : `then: ${rerunCommand}`);
 }
 
 /** After the verdict, neither an order to stop nor an unreachable systemd changes how the run ends. */
@@ -147,13 +148,13 @@ async function endingOf(context: RunContext, error: unknown): Promise<Ending> {
   return { outcome, culprit: 'systemd', lostSystemd: true, reason: error.message, advice };
 }
 
-function interruptedEnding({ done, stop }: RunContext): Ending {
+function interruptedEnding({ progress, stop }: RunContext): Ending {
   const by = stop.shuttingDown ? 'the system is shutting down' : `interrupted by ${stop.cause ?? 'nobody'}`;
-  const left = [...done.requested].filter(unit => !done.stopped.has(unit));
-  const started = left.filter(unit => done.started.has(unit));
-  const starting = left.filter(unit => !done.started.has(unit));
+  const left = [...progress.requested].filter(unit => !progress.stopped.has(unit));
+  const started = left.filter(unit => progress.started.has(unit));
+  const starting = left.filter(unit => !progress.started.has(unit));
   const onTheirWay = listing(stop.shuttingDown ? 'requested but not up yet:' : 'still starting:', starting);
-  const what = clauses(listing('stopped:', [...done.stopped]), listing('already started:', started), onTheirWay);
+  const what = clauses(listing('stopped:', [...progress.stopped]), listing('already started:', started), onTheirWay);
   const advice = stop.shuttingDown ? '' : 'start again with: muster up';
   return { outcome: 'interrupted', reason: clauses(by, what || 'nothing was started'), advice };
 }

@@ -10,14 +10,14 @@ import {
 } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
-import { clauses, listing } from '../lib/words.ts';
+import { clauses, listing } from '../lib/text.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
-import { lookAt } from '../systemd/why.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
+import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
 import { unmetOf } from './probes.ts';
-import { Start, Together } from './start-service.ts';
+import { Start, JointStart } from './start-service.ts';
 import { Verification } from './verify.ts';
 import { unusableEnding, type Waits } from './wait.ts';
 
@@ -28,10 +28,10 @@ import { unusableEnding, type Waits } from './wait.ts';
 export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
   const { config, emit } = context;
   const downBelow = await downBelowPacemaker(context);
-  const together = Together.isPossible(context) ? new Together(context) : undefined;
+  const together = JointStart.isPossible(context) ? new JointStart(context) : undefined;
   await waits.queue.letThrough(together ? comesFirst(context, corosync) : isOneDaemonLeft(context));
   if (downBelow) return downBelow;
-  using verifying = scope(context.over);
+  using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
   const unverified: Service[] = [];
   const verifyPrevious = () => unverified.splice(0).forEach(service => verification.begin(service));
@@ -40,7 +40,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
   let unusable: Ending | undefined;
   try {
     for (const service of together?.order ?? config.services) {
-      const notLoaded = unusableEnding(service.unit, context.board.get(service.unit));
+      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
       if (waits.waitsFor(service)) verifyPrevious();
       failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
       if (failure) break;
@@ -71,9 +71,9 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
 }
 
 /** True if all services before this one are up, so that systemd may start it at once. */
-function comesFirst({ config, board }: RunContext, unit: string): boolean {
+function comesFirst({ config, unitStates }: RunContext, unit: string): boolean {
   const units = unitsOf(config);
-  return units.slice(0, units.indexOf(unit)).every(earlier => isUp(board.get(earlier)));
+  return units.slice(0, units.indexOf(unit)).every(earlier => isUp(unitStates.get(earlier)));
 }
 
 /** As on a remote node or a node without pacemaker, or when the cluster runs already. */
@@ -84,18 +84,18 @@ function isOneDaemonLeft(context: RunContext): boolean {
 
 /** Starts and verifies what is needed even if the run fails: pcsd manages the node. */
 export async function startEvenIfHeld(context: RunContext): Promise<void> {
-  const { config, done, emit, probes, stop } = context;
+  const { config, progress, emit, probes, stop } = context;
   if (context.dryRun) return;
-  using verifying = scope(context.over);
+  using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
   for (const service of config.services) {
     const { unit, evenIfHeld, requires } = service;
-    if (!evenIfHeld || done.handled.has(unit)) continue;
-    const names = requires.filter(name => !done.leftOut.has(name));
+    if (!evenIfHeld || progress.handled.has(unit)) continue;
+    const names = requires.filter(name => !progress.leftOut.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
     const detail = listing('not started without what it requires:', await unmetOf(needed, probes, stop.signal));
     if (detail) {
-      done.handled.add(unit);
+      progress.handled.add(unit);
       emit({ type: 'service-skipped', unit, cause: 'requires', detail });
     } else if (typeof (await new Start(context, service).run()) === 'string') verification.begin(service);
   }
@@ -106,26 +106,29 @@ export async function startEvenIfHeld(context: RunContext): Promise<void> {
  * True if corosync is up but pacemaker never started. corosync is stopped next, so verifying it is pointless. If
  * corosync itself went down, that is the failure to report.
  */
-function leavesCorosyncAlone({ config, board, done }: RunContext): boolean {
-  const isMissing = unitsOf(config).includes(pacemaker) && !done.started.has(pacemaker) && !isUp(board.get(pacemaker));
-  return isMissing && isUp(board.get(corosync));
+function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): boolean {
+  const isMissing =
+    unitsOf(config).includes(pacemaker) && !progress.started.has(pacemaker) && !isUp(unitStates.get(pacemaker));
+  return isMissing && isUp(unitStates.get(corosync));
 }
 
 /** A required service below a running pacemaker is down. Somebody else runs that cluster, so muster starts nothing. */
 async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
-  const { config, board, emit, done } = context;
+  const { config, unitStates, emit, progress } = context;
   const manager = managerOf(config);
-  if (context.recover || !isUp(board.get(manager))) return undefined;
+  if (context.recover || !isUp(unitStates.get(manager))) return undefined;
   const place = unitsOf(config).indexOf(manager);
-  const down = config.services.slice(0, place).find(({ unit, required }) => required && !isUp(board.get(unit)))?.unit;
+  const down = config.services
+    .slice(0, place)
+    .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
   if (down === undefined) return undefined;
-  const detail = `it is ${board.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
-  done.handled.add(down);
+  const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
+  progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
   if (config.services[place]) await new Start(context, config.services[place]).run();
   const reason = `${down} does not work, because ${detail}`;
-  const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${typed(down)}`;
-  return { outcome: 'failed', reason, advice, culprit: down, again: 'muster up --recover' };
+  const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
+  return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
 }
 
 const qdeviceAdvice =
@@ -133,33 +136,33 @@ const qdeviceAdvice =
 
 /** All required services work. `lacking` are the optional ones that do not. */
 function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
-  const { done, config, board } = context;
-  const works = (unit: string) => isUp(board.get(unit)) && !lacking.some(other => other.unit === unit);
+  const { progress, config, unitStates } = context;
+  const works = (unit: string) => isUp(unitStates.get(unit)) && !lacking.some(other => other.unit === unit);
   const working = unitsOf(config).filter(works);
   const names = working.join(', ');
   const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
-  const up = done.started.size > 0 ? started : `everything was already running and works: ${names}`;
+  const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
   const without = namesLeftOut(context);
-  const unmet = [...missing].filter(name => !done.leftOut.has(name));
+  const unmet = [...missing].filter(name => !progress.leftOut.has(name));
   const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);
   const flaws = clauses(listing('skipped on request:', without), listing('missing but optional:', unmet), ...idle);
-  const looks = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : lookAt(unit)));
+  const looks = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
   const advice = clauses(seeMissing([...without, ...unmet]), ...looks);
   return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
 }
 
 /** In the order of the file. */
-export function namesLeftOut({ config, done }: RunContext): string[] {
-  return config.prerequisites.map(({ name }) => name).filter(name => done.leftOut.has(name));
+export function namesLeftOut({ config, progress }: RunContext): string[] {
+  return config.prerequisites.map(({ name }) => name).filter(name => progress.leftOut.has(name));
 }
 
 /** Adds that the cluster works despite the failure, or that pacemaker has to be stopped before another run. */
-function besideTheCluster({ config, board, done }: RunContext, ending: Ending): Ending {
+function besideTheCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
   const manager = managerOf(config);
   const [culpritAt, managerAt] = [unitsOf(config).indexOf(ending.culprit ?? ''), unitsOf(config).indexOf(manager)];
-  if (!isUp(board.get(manager)) || culpritAt === -1) return ending;
-  const beside = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
-  if (culpritAt > managerAt && done.ready.has(manager)) return { ...ending, beside };
+  if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
+  const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
+  if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };
   // A service that is only late may still start.
-  return culpritAt < managerAt && ending.outcome !== 'late' ? { ...ending, again: stopFirst } : ending;
+  return culpritAt < managerAt && ending.outcome !== 'late' ? { ...ending, rerunCommand: stopFirst } : ending;
 }

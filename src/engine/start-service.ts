@@ -5,7 +5,7 @@ import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { clauses, listing } from '../lib/words.ts';
+import { clauses, listing } from '../lib/text.ts';
 import {
   isUp,
   SystemdError,
@@ -55,13 +55,13 @@ export class Start {
   queueTime: Milliseconds;
   readonly #context: RunContext;
   readonly #waits: Waits | undefined;
-  readonly #together: Together | undefined;
+  readonly #together: JointStart | undefined;
   /** Set if the prerequisites did not allow another request. */
   #unmet: Ending | undefined;
 
-  constructor(context: RunContext, service: Service, waits?: Waits, together?: Together) {
+  constructor(context: RunContext, service: Service, waits?: Waits, together?: JointStart) {
     this.service = service;
-    this.attempt = context.done.attempts.get(service.unit) ?? 0;
+    this.attempt = context.progress.attempts.get(service.unit) ?? 0;
     this.queueTime = Math.max(context.config.deadline, leastQueueTime);
     this.#context = context;
     this.#waits = waits;
@@ -70,15 +70,15 @@ export class Start {
 
   /** The first request has been written to systemd by the time this returns its promise. */
   async run(): Promise<Started | FailedService> {
-    const { board, ports, emit, stop, done } = this.#context;
+    const { unitStates, ports, emit, stop, progress } = this.#context;
     const { unit, attempts, readyTimeout } = this.service;
     // It has been up since an earlier attempt of the stack.
-    if (isUp(board.get(unit)) && done.started.has(unit)) return 'active';
-    if (isUp(board.get(unit)) && !this.#together?.holds(unit)) {
+    if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return 'active';
+    if (isUp(unitStates.get(unit)) && !this.#together?.holds(unit)) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
-      done.handled.add(unit);
+      progress.handled.add(unit);
       // It is somebody else's now, even if an earlier attempt of the stack had started it.
-      done.attempts.delete(unit);
+      progress.attempts.delete(unit);
       return 'active';
     }
     try {
@@ -121,14 +121,14 @@ export class Start {
 
   /** If corosync went down, a start of pacemaker would pull it in again without any check. */
   #pullsCorosyncUp(): boolean {
-    const { board, done } = this.#context;
+    const { unitStates, progress } = this.#context;
     const { unit, evenIfHeld } = this.service;
-    return unit !== corosync && !evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync));
+    return unit !== corosync && !evenIfHeld && progress.handled.has(corosync) && !isUp(unitStates.get(corosync));
   }
 
   async #tryOnce(): Promise<Started> {
     const context = this.#context;
-    const { ports, emit, done } = context;
+    const { ports, emit, progress } = context;
     const { unit, readyTimeout } = this.service;
     const since = ports.clock.wallTime();
     const both = unit === corosync ? this.#together : undefined;
@@ -140,14 +140,14 @@ export class Start {
     if (verdict.is === 'active') {
       emit({ type: 'service-attempt-ended', unit, attempt, jobResult: end.result, active: true, detail: '', log: [] });
       emit({ type: 'service-active', unit, limit: readyTimeout });
-      if (both?.joined) done.attempts.delete(unit);
-      else done.started.add(unit);
+      if (both?.joined) progress.attempts.delete(unit);
+      else progress.started.add(unit);
       // A restarted run joins the request of an earlier run, so that start is still muster's own.
-      if (both?.joined && !isRestarted(context)) done.requested.delete(unit);
+      if (both?.joined && !isRestarted(context)) progress.requested.delete(unit);
       return isUp(end.unit) ? 'active' : 'finished';
     }
 
-    if (hasFallen(end.unit)) done.requested.delete(unit);
+    if (hasFallen(end.unit)) progress.requested.delete(unit);
     // A queued job stays in the queue, and so does pacemaker's behind it.
     const besides = end.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(job, end);
     const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
@@ -156,7 +156,7 @@ export class Start {
     const source = failed ? await ports.systemd.details(failed.id) : end.unit;
     const invocation = { ...invocationOf(source, context.identity.bootId), since };
     // A start that systemd skipped has no invocation, and so no log of its own.
-    const log = source.conditionResult ? await lastLog(ports, invocation, context.over) : [];
+    const log = source.conditionResult ? await lastLog(ports, invocation, context.finished) : [];
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
     const lack = verdict.detail + listing(':', culprits);
     const final = await whySbdCannotStart(context, down, since);
@@ -165,20 +165,20 @@ export class Start {
   }
 
   /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */
-  async #request(both: Together | undefined): Promise<Job> {
-    const { emit, done } = this.#context;
+  async #request(both: JointStart | undefined): Promise<Job> {
+    const { emit, progress } = this.#context;
     const { unit } = this.service;
     const ask = () => both?.request() ?? requestStart(this.#context, unit);
     const job = unit === pacemaker ? this.#together?.take() : undefined;
     const asked = job ? { job } : ask();
     emit({ type: 'service-requested', unit, attempt: this.attempt });
-    done.attempts.set(unit, this.attempt);
-    done.requested.add(unit);
-    done.handled.add(unit);
+    progress.attempts.set(unit, this.attempt);
+    progress.requested.add(unit);
+    progress.handled.add(unit);
     let request = await asked;
     try {
       while ('refused' in request) {
-        done.requested.delete(unit);
+        progress.requested.delete(unit);
         const failure = await this.#outlastStop(request.refused);
         const besides = both && `systemd starts it only together with ${pacemaker}`;
         if (failure) this.#fail('refused', { ...failure, detail: clauses(failure.detail, besides) }, []);
@@ -186,21 +186,21 @@ export class Start {
       }
     } catch (error) {
       const detail = 'systemd refused its start until something else had stopped';
-      if (error instanceof Stopped && !done.requested.has(unit))
+      if (error instanceof Stopped && !progress.requested.has(unit))
         emit({ type: 'service-skipped', unit, cause: 'stopped', detail });
       throw error;
     }
-    done.requested.add(unit);
+    progress.requested.add(unit);
     return request.job;
   }
 
   /** Waits for the stop that caused the refusal, which counts as time in the queue. Undefined means: ask again. */
   async #outlastStop(refusal: Refusal): Promise<StartFailure | undefined> {
-    const { ports, emit, done, stop } = this.#context;
+    const { ports, emit, progress, stop } = this.#context;
     const { unit } = this.service;
     const other = await stopInTheWay(this.#context, refusal);
     if (other === undefined) return judgeRefusal(unit, refusal);
-    if (done.started.has(other))
+    if (progress.started.has(other))
       return hopeless(`somebody stops ${other}, which this run has started, and muster does not override that`);
     const began = ports.clock.now();
     const limit = Math.max(0, this.queueTime);
@@ -245,12 +245,17 @@ async function missedResult(context: RunContext, end: JobEnd): Promise<string> {
   return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;
 }
 
-function endingOf(unit: string, { is, detail, outcome = 'failed', why }: StartFailure, unmet?: Ending): Ending {
+function endingOf(unit: string, { is, detail, outcome = 'failed', reasonCode }: StartFailure, unmet?: Ending): Ending {
   // A lost prerequisite is the reason to report, because it may have caused the failure.
   const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
   if (unmet) return { ...unmet, reason: `${unmet.reason}, so ${notAgain}` };
   if (outcome !== 'late')
-    return { ...failedBy(unit, `${unit} did not start, because ${detail}`), outcome, why, hopeless: is === 'hopeless' };
+    return {
+      ...failedBy(unit, `${unit} did not start, because ${detail}`),
+      outcome,
+      reasonCode,
+      hopeless: is === 'hopeless',
+    };
   const advice = 'see what it waits for: systemctl list-jobs --before';
   return { ...failedBy(unit, `${unit} has not started yet, because ${detail}`), outcome, advice };
 }
@@ -263,7 +268,7 @@ const settles: Milliseconds = 30_000;
  * muster is killed meanwhile. A second request for corosync would start it alone where systemd refuses pacemaker, and
  * `Wants=pacemaker` on corosync would start a pacemaker that somebody has stopped.
  */
-export class Together {
+export class JointStart {
   /** The two were on their way already, so their start is somebody else's or that of an earlier run. */
   joined = false;
   readonly #context: RunContext;
@@ -280,10 +285,10 @@ export class Together {
    * False if a service of the site stands between the two, if their unit files do not tie them together, or if systemd
    * may skip corosync and still start pacemaker.
    */
-  static isPossible({ config, done, board }: RunContext): boolean {
-    const [own, other] = [done.facts.get(corosync), done.facts.get(pacemaker)];
+  static isPossible({ config, progress, unitStates }: RunContext): boolean {
+    const [own, other] = [progress.facts.get(corosync), progress.facts.get(pacemaker)];
     const [first, last] = [unitsOf(config).indexOf(corosync), unitsOf(config).indexOf(pacemaker)];
-    if (!own || !other || last < first || isUp(board.get(pacemaker))) return false;
+    if (!own || !other || last < first || isUp(unitStates.get(pacemaker))) return false;
     const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
     const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
     // With `nocluster` on the kernel command line, the run does not get this far.
@@ -304,14 +309,14 @@ export class Together {
 
   /** Requests both, and resolves with the job of corosync. */
   async request(): Promise<JobRequest> {
-    const { done, board, ports } = this.#context;
-    this.#bringsDevice = !isUp(board.get(qdevice));
+    const { progress, unitStates, ports } = this.#context;
+    this.#bringsDevice = !isUp(unitStates.get(qdevice));
     this.joined = stackOf(this.#context) === 'starting';
     const asked = requestStart(this.#context, pacemaker);
-    done.requested.add(corosync).add(pacemaker);
+    progress.requested.add(corosync).add(pacemaker);
     const request = await asked;
     if ('refused' in request) {
-      done.requested.delete(pacemaker);
+      progress.requested.delete(pacemaker);
       return request;
     }
     this.#job = request.job;
@@ -339,26 +344,26 @@ export class Together {
    * corosync was only skipped. Resolves with a note for the report in that case.
    */
   async withoutCorosync(below: Job, { result }: JobEnd): Promise<string | undefined> {
-    const { done, ports, over } = this.#context;
+    const { progress, ports, finished } = this.#context;
     const job = this.take();
-    done.requested.delete(pacemaker);
+    progress.requested.delete(pacemaker);
     if (job === undefined) return undefined;
     // muster has given up, but systemd still waits for corosync.
     if (result === 'start-timeout') await ports.systemd.cancel(below.id);
-    const ended = await within(job.ended, settles, ports.clock, over);
+    const ended = await within(job.ended, settles, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
     const request = await ports.systemd.stop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
-    await within(request.job.ended, settles, ports.clock, over);
+    await within(request.job.ended, settles, ports.clock, finished);
     return `${pacemaker}, which systemd had started without it, was stopped`;
   }
 
   /** If the run ends before pacemaker's turn, pacemaker still follows corosync, and the report has to say so. */
   leave(): void {
-    const { done, emit } = this.#context;
-    if (!this.take() || !done.requested.has(pacemaker)) return;
-    done.handled.add(pacemaker);
-    emit({ type: 'service-requested', unit: pacemaker, attempt: (done.attempts.get(pacemaker) ?? 0) + 1 });
+    const { progress, emit } = this.#context;
+    if (!this.take() || !progress.requested.has(pacemaker)) return;
+    progress.handled.add(pacemaker);
+    emit({ type: 'service-requested', unit: pacemaker, attempt: (progress.attempts.get(pacemaker) ?? 0) + 1 });
   }
 }

@@ -6,7 +6,7 @@ import type { Diagnosis } from '../cluster/evidence.ts';
 import { corosync } from '../cluster/units.ts';
 import { withHint, type Observation, type ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { ClusterView, EventOf, Finding, PlannedPrerequisite, RunEvent } from './event.ts';
+import type { ClusterView, EventOf, Finding, AnnouncedPrerequisite, RunEvent } from './event.ts';
 
 /** Immutable rows with fixed names, in a fixed order. Changing one of n rows copies about 2 * sqrt(n) references. */
 interface Table<Row> {
@@ -210,7 +210,7 @@ export type PrerequisiteEvent = EventOf<`prerequisite-${string}`>;
 export type PrerequisiteStatus = 'pending' | 'watched' | 'met' | 'lost' | 'broken' | 'late' | 'skipped';
 
 export interface PrerequisiteState {
-  readonly planned: PlannedPrerequisite;
+  readonly planned: AnnouncedPrerequisite;
   readonly status: PrerequisiteStatus;
   /** When it took this status. */
   readonly since: Milliseconds;
@@ -240,7 +240,7 @@ export const toldAtOnce = 5;
 const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
 
-function plannedPrerequisite(planned: PlannedPrerequisite, at: Milliseconds): PrerequisiteState {
+function plannedPrerequisite(planned: AnnouncedPrerequisite, at: Milliseconds): PrerequisiteState {
   const told = { count: 0, lastAt: at, untold: 0 };
   return { planned, status: 'pending', since: at, lost: 0, losses: { ...told, firstAt: at }, skipReason: '', told };
 }
@@ -295,7 +295,7 @@ export interface ServiceState {
   /** When it took this status. */
   readonly since: Milliseconds;
   readonly foundActive: boolean;
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly ServiceAttempt[];
   /** When the first attempt was requested. */
   readonly requestedAt?: Milliseconds | undefined;
   /** When this run saw it become active. Unset if it was found active. */
@@ -314,7 +314,7 @@ export interface ServiceState {
   readonly observed?: ObservationStatus;
 }
 
-export interface Attempt {
+export interface ServiceAttempt {
   readonly number: number;
   readonly requestedAt: Milliseconds;
   /** When its job left the queue. */
@@ -332,8 +332,14 @@ function plannedService(unit: string, at: Milliseconds): ServiceState {
 
 function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<ServiceState> {
   const { at } = event;
-  const newAttempt = (number: number): Attempt => ({ number, requestedAt: at, active: false, detail: '', log: [] });
-  const withAttempt = (number: number, changes: Partial<Attempt>) => {
+  const newAttempt = (number: number): ServiceAttempt => ({
+    number,
+    requestedAt: at,
+    active: false,
+    detail: '',
+    log: [],
+  });
+  const withAttempt = (number: number, changes: Partial<ServiceAttempt>) => {
     // An attempt may end without a job, if systemd refused the request.
     if (!row.attempts.some(one => one.number === number))
       return [...row.attempts, { ...newAttempt(number), ...changes }];

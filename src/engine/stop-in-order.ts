@@ -125,8 +125,8 @@ async function tellResources(unit: string, ports: Ports, tell: Tell, signal: Abo
 }
 
 /** Stops the stack that this run has started. `stuck` says why some of it still runs. */
-export async function takeBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
-  const { config, ports, probes, stop, emit, done } = context;
+export async function rollBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
+  const { config, ports, probes, stop, emit, progress } = context;
   if ((await ports.systemd.list(stack)).every(isDown)) return {};
   // Without pacemaker, corosync votes alone, and that has to end in any case.
   const isAlone = (await ports.systemd.list([managerOf(config)])).every(isDown);
@@ -139,7 +139,7 @@ export async function takeBack(context: RunContext, stack: string[]): Promise<{ 
     else if (step.is === 'waiting')
       emit({ type: 'service-observed', unit, status: 'unmet', reason: `still stops ${step.reason}` });
     else if (step.result === 'stopped') {
-      done.stopped.add(unit);
+      progress.stopped.add(unit);
       emit({ type: 'service-stopped', unit });
     } else if (step.result === 'failed')
       emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });
@@ -156,9 +156,9 @@ export async function takeBack(context: RunContext, stack: string[]): Promise<{ 
  * was found running is left alone, and so is everything during a shutdown.
  */
 export async function stopLoneCorosync(context: RunContext): Promise<void> {
-  const { config, done, ports, emit, stop } = context;
+  const { config, progress, ports, emit, stop } = context;
   const inOrder = unitsOf(config).includes(pacemaker);
-  if (!inOrder || !done.requested.has(corosync) || done.ready.has(pacemaker) || stop.shuttingDown) return;
+  if (!inOrder || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown) return;
   // Ask systemd, because the signal about a pacemaker that was just requested may still be on its way.
   const [own, other] = await askWhenSettled(context);
   if (!own || !mayVote(own) || (other && mayRun(other))) return;
@@ -166,13 +166,13 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
     ? other && (await leftOf(other, ports))
     : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
   const why = leftAlone ?? (await stopCorosync(context, own));
-  if (why === undefined) done.stopped.add(corosync);
+  if (why === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: why === undefined ? 'stopped' : 'left', detail: why ?? 'stopped' });
 }
 
 /** Resolves with the reason if it did not stop. */
 async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
-  const { ports, emit, over } = context;
+  const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   await noteOwnStop(context);
   // An unfinished start of ours would conflict with the stop.
@@ -180,7 +180,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
   const request = await ports.systemd.stop(corosync);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
-  const ended = await within(request.job.ended, limit, ports.clock, over);
+  const ended = await within(request.job.ended, limit, ports.clock, finished);
   return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
 }
 
@@ -193,13 +193,18 @@ async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> 
 const restartSettles: Milliseconds = 5000;
 
 /** The states of corosync and pacemaker. Does not wait after an order to stop, or for a start that is only queued. */
-async function askWhenSettled({ ports, wakeup, stop, over }: RunContext): Promise<readonly (UnitState | undefined)[]> {
+async function askWhenSettled({
+  ports,
+  wakeup,
+  stop,
+  finished,
+}: RunContext): Promise<readonly (UnitState | undefined)[]> {
   const giveUpAt = ports.clock.now() + restartSettles;
   for (;;) {
     const [own, other] = await ports.systemd.list([corosync, pacemaker]);
     const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
     if (!onItsWay || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [own, other];
-    await wakeup.next(ports.clock, giveUpAt, over);
+    await wakeup.next(ports.clock, giveUpAt, finished);
   }
 }
 

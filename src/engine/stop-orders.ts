@@ -24,9 +24,9 @@ const longestUpgrade: Milliseconds = 30 * 60_000;
 
 /** Listens for stops until the next request for corosync. Resolves when it knows of those that came before this run. */
 export async function heedStops(context: RunContext): Promise<HeldByStop> {
-  const { config, ports, board, wakeup, done } = context;
+  const { config, ports, unitStates, wakeup, progress } = context;
   if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
-  const requestsBefore = done.attempts.get(corosync);
+  const requestsBefore = progress.attempts.get(corosync);
   const atFirst = unitFileChangedAt(context);
   let isHeld = false;
 
@@ -45,17 +45,17 @@ export async function heedStops(context: RunContext): Promise<HeldByStop> {
     if (states.every(isDown)) await judge();
   };
 
-  await board.follow([waitingTarget]);
-  if (board.get(waitingTarget)?.loadState !== 'loaded') return () => undefined;
-  const wasUpAtFirst = isUp(board.get(waitingTarget));
+  await unitStates.follow([waitingTarget]);
+  if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return () => undefined;
+  const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
   let wasUp = wasUpAtFirst;
-  board.onChange(waitingTarget, state => {
+  unitStates.onChange(waitingTarget, state => {
     wasUp ||= isUp(state);
-    const stillWaits = done.attempts.get(corosync) === requestsBefore;
+    const stillWaits = progress.attempts.get(corosync) === requestsBefore;
     if (wasUp && isDown(state) && stillWaits) judgeIfStillDown().catch(() => undefined);
   });
 
-  if (done.isUntouched && (await hasMissedStop(context, wasUpAtFirst))) await judge();
+  if (progress.isUntouched && (await hasMissedStop(context, wasUpAtFirst))) await judge();
   // muster itself has stopped the target if it has stopped corosync, in an earlier attempt or in a run by hand.
   else if (!wasUp) await ports.systemd.start(waitingTarget);
   return () => (isHeld ? held : undefined);

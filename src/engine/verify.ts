@@ -5,20 +5,20 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
 import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { stateOf, whyServiceDown } from '../systemd/why.ts';
+import { stateOf, whyServiceDown } from '../systemd/failures.ts';
 import { warn, type RunContext } from './context.ts';
 import { failedBy, type Ending, type FailedService } from './ending.ts';
 import type { ClusterView } from './event.ts';
 import { readinessFor } from './probes.ts';
 
 /** What is wrong with a service that does not work. */
-type Failure = { readonly detail: string } & Pick<Ending, 'why' | 'hopeless'>;
+type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
 
-interface Check extends Service {
+interface ServiceCheck extends Service {
   /** A service that is proved again has only the rest of its `readyTimeout`. */
   readonly giveUpAt: Milliseconds;
   /** Unset until the first proof ends. `abandoned`: a service that it depends on has failed. */
@@ -27,8 +27,8 @@ interface Check extends Service {
   wentDown?: boolean;
 }
 
-const isReady = ({ result }: Check): boolean => result === 'ready';
-const failsTheRun = (check: Check): boolean => check.required && check.result !== undefined && !isReady(check);
+const isReady = ({ result }: ServiceCheck): boolean => result === 'ready';
+const failsTheRun = (check: ServiceCheck): boolean => check.required && check.result !== undefined && !isReady(check);
 
 /** A single check may fall into the election of another DC, which takes some seconds. */
 const electionTime: Milliseconds = 10_000;
@@ -44,7 +44,7 @@ const unknown = {
 export class Verification {
   readonly #context: RunContext;
   readonly #abandoned: AbortSignal;
-  readonly #checks: Check[] = [];
+  readonly #checks: ServiceCheck[] = [];
   readonly #proofs: Promise<void>[] = [];
   /** Aborts with the reason why pacemaker cannot join above this corosync, however long it waits. */
   readonly #corosyncLost = new AbortController();
@@ -76,7 +76,7 @@ export class Verification {
 
   /** Waits for all results. Ready services must stay ready for `settle`. */
   async finish(settle: Milliseconds): Promise<{ failed: FailedService[]; obstacles: readonly Obstacle[] }> {
-    const { board, examiner, ports, stop, over } = this.#context;
+    const { unitStates, examiner, ports, stop, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#proofs);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
@@ -86,12 +86,13 @@ export class Verification {
       units: checks.filter(isReady).map(({ unit }) => unit),
       view: settle === 0 ? this.#view : undefined,
     };
-    const signal = AbortSignal.any([stop.signal, over]);
+    const signal = AbortSignal.any([stop.signal, finished]);
     const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
     await this.#tellQuorum();
 
     // A service that systemd restarts (Restart=) must not end the run as ready without a new proof.
-    const restarts = (check: Check) => isReady(check) && check.wentDown && !hasFallen(board.get(check.unit));
+    const restarts = (check: ServiceCheck) =>
+      isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit));
     while (checks.some(restarts)) await Promise.all(checks.filter(restarts).map(check => this.#prove(check)));
 
     // systemd's state at the end has the last word. Go in order, so that the first to go down is reported first.
@@ -100,18 +101,18 @@ export class Verification {
       const fall = isReady(check) && (await this.#fallOf(check));
       const { signal: lost } = this.#corosyncLost;
       const why = check.unit === pacemaker && lost.aborted && messageOf(lost.reason);
-      if (fall) await this.#fail(check, fall, over);
-      else if (why && isReady(check)) await this.#fail(check, { detail: `it was ready, but ${why}` }, over);
+      if (fall) await this.#fail(check, fall, finished);
+      else if (why && isReady(check)) await this.#fail(check, { detail: `it was ready, but ${why}` }, finished);
       // The start of pacemaker may have brought corosync back, and then no other failure is reported.
       else if (why && check.result === 'abandoned' && failed.length === 0)
-        await this.#fail(check, { detail: why }, over);
+        await this.#fail(check, { detail: why }, finished);
       if (typeof check.result === 'object') failed.push(check.result);
     }
     return { failed, obstacles };
   }
 
-  async #prove(check: Check): Promise<void> {
-    const { board, emit, stop, wakeup } = this.#context;
+  async #prove(check: ServiceCheck): Promise<void> {
+    const { unitStates, emit, stop, wakeup } = this.#context;
     const { unit } = check;
     const lost = this.#corosyncLost;
     const signal = AbortSignal.any([stop.signal, this.#abandoned, ...(unit === pacemaker ? [lost.signal] : [])]);
@@ -119,12 +120,12 @@ export class Verification {
     try {
       const failure = await this.#untilReady(check, signal);
       if (failure) {
-        if (unit === corosync && hasFallen(board.get(unit))) fell();
+        if (unit === corosync && hasFallen(unitStates.get(unit))) fell();
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await this.#fail(check, failure, signal);
       } else {
         this.#watchForFall(check);
-        if (unit === corosync) board.when(unit, hasFallen, fell, this.#abandoned);
+        if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
         if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#tellCluster({ standby: false });
         check.result = 'ready';
       }
@@ -139,8 +140,8 @@ export class Verification {
   }
 
   /** Checks the service until it works, goes down or has had its time. Undefined if it works. Rejects on abort. */
-  async #untilReady(check: Check, signal: AbortSignal): Promise<Failure | undefined> {
-    const { ports, emit, board, done } = this.#context;
+  async #untilReady(check: ServiceCheck, signal: AbortSignal): Promise<Failure | undefined> {
+    const { ports, emit, unitStates, progress } = this.#context;
     const { unit, giveUpAt } = check;
     const { clock } = ports;
     const readiness = readinessFor(this.#context, check);
@@ -148,20 +149,21 @@ export class Verification {
     for (;;) {
       const look = await this.#untilFall(unit, signal, looking => readiness.look(looking));
       if (look) {
-        const { status, reason, why } = look;
+        const { status, reason, reasonCode } = look;
         if (unit === corosync) this.#corosyncSeenAt = clock.now();
         if (unit === pacemaker) this.#view = look.view;
         // A node usually gets its quorum before it sees a DC. The two must not be told with the quorum out of date.
         if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#tellQuorum();
         this.#tellCluster(look.cluster);
-        if (status === 'met' && isUp(board.get(unit))) {
-          done.ready.add(unit);
+        if (status === 'met' && isUp(unitStates.get(unit))) {
+          progress.ready.add(unit);
           emit({ type: 'service-ready', unit, detail: reason });
           return undefined;
         }
         if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
         // Another start cannot help if muster's own check failed. It may help with a `ready:` of the file.
-        if (status === 'broken') return { detail: `it cannot become ready: ${reason}`, why, hopeless: !check.ready };
+        if (status === 'broken')
+          return { detail: `it cannot become ready: ${reason}`, reasonCode, hopeless: !check.ready };
         last = look;
       } else {
         const details = await ports.systemd.details(unit);
@@ -173,10 +175,10 @@ export class Verification {
       if (look) await this.#untilFall(unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
-    const state = board.get(unit);
+    const state = unitStates.get(unit);
     const now = isUp(state) || !state ? '' : ` and is ${stateOf(state)} now`;
     const detail = `it was not ready within ${formatDuration(check.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
-    return { detail, why: last?.why };
+    return { detail, reasonCode: last?.reasonCode };
   }
 
   /** Resolves like `work`, or with false as soon as the unit is seen down. */
@@ -184,7 +186,7 @@ export class Verification {
     signal.throwIfAborted();
     using listening = scope();
     const fallen = new AbortController();
-    this.#context.board.when(unit, hasFallen, () => fallen.abort(new Error('fallen')), listening.signal);
+    this.#context.unitStates.when(unit, hasFallen, () => fallen.abort(new Error('fallen')), listening.signal);
     try {
       return !fallen.signal.aborted && (await work(AbortSignal.any([signal, fallen.signal])));
     } catch (error) {
@@ -195,37 +197,37 @@ export class Verification {
   }
 
   /** Reports at once when a ready service goes down, because its proof no longer holds. */
-  #watchForFall(check: Check): void {
+  #watchForFall(check: ServiceCheck): void {
     const tell = (state: UnitState) => {
       check.wentDown = true;
       const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
       this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });
     };
     check.wentDown = false;
-    this.#context.board.when(check.unit, state => !isUp(state) && !check.wentDown, tell, this.#abandoned);
+    this.#context.unitStates.when(check.unit, state => !isUp(state) && !check.wentDown, tell, this.#abandoned);
   }
 
-  async #fallOf({ unit }: Check): Promise<Failure | false> {
-    const details = hasFallen(this.#context.board.get(unit)) && (await this.#context.ports.systemd.details(unit));
+  async #fallOf({ unit }: ServiceCheck): Promise<Failure | false> {
+    const details = hasFallen(this.#context.unitStates.get(unit)) && (await this.#context.ports.systemd.details(unit));
     return details && hasFallen(details) && describeFall(details);
   }
 
   /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */
   async #settle(duration: Milliseconds): Promise<void> {
-    const { board, emit, stop, ports } = this.#context;
+    const { unitStates, emit, stop, ports } = this.#context;
     const ready = this.#checks.filter(isReady);
     emit({ type: 'stack-settling', duration });
     const fall = Promise.withResolvers<UnitState>();
-    for (const { unit } of ready) board.when(unit, hasFallen, fall.resolve, this.#abandoned);
+    for (const { unit } of ready) unitStates.when(unit, hasFallen, fall.resolve, this.#abandoned);
     if ((await within(fall.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
-    const checkAgain = async (check: Check): Promise<void> => {
+    const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = readinessFor(this.#context, check);
       const giveUpAt = ports.clock.now() + electionTime;
       for (;;) {
-        const { status, reason, why } = await readiness.look(stop.signal);
-        if (status === 'met' || hasFallen(board.get(check.unit))) return;
+        const { status, reason, reasonCode } = await readiness.look(stop.signal);
+        if (status === 'met' || hasFallen(unitStates.get(check.unit))) return;
         const detail = `it was ready, but no longer ${formatDuration(duration)} later (settle): ${reason}`;
-        if (ports.clock.now() >= giveUpAt) return this.#fail(check, { detail, why }, stop.signal);
+        if (ports.clock.now() >= giveUpAt) return this.#fail(check, { detail, reasonCode }, stop.signal);
         await ports.clock.sleep(readiness.every, stop.signal);
       }
     };
@@ -234,9 +236,9 @@ export class Verification {
 
   /** The quorum at the end counts: a node is a member before it is quorate, and may lose its peers while it settles. */
   async #tellQuorum(): Promise<void> {
-    const { board, emit, stop, ports } = this.#context;
+    const { unitStates, emit, stop, ports } = this.#context;
     const own = this.#checks.find(({ unit }) => unit === corosync);
-    if (!own || !isReady(own) || hasFallen(board.get(corosync))) return;
+    if (!own || !isReady(own) || hasFallen(unitStates.get(corosync))) return;
     const readiness = readinessFor(this.#context, own);
     // If everything was up already, corosync was checked a moment ago.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
@@ -254,14 +256,18 @@ export class Verification {
     return true;
   }
 
-  async #fail(check: Check, { detail: plain, why, hopeless = false }: Failure, signal: AbortSignal): Promise<void> {
+  async #fail(
+    check: ServiceCheck,
+    { detail: plain, reasonCode, hopeless = false }: Failure,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { ports, identity, beganAt, emit } = this.#context;
     const { unit } = check;
     const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
     const log = await lastLog(ports, { ...invocation, since: beganAt }, signal);
     const detail = withOwnWords(plain, unit, log);
     emit({ type: 'service-failed', unit, detail, log });
-    const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), why, hopeless };
+    const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), reasonCode, hopeless };
     check.result = { unit, detail, ending };
   }
 }
@@ -290,7 +296,7 @@ export function describeFall(unit: UnitDetails): Failure {
   const end = code === 'unit-down' ? 'went down without an error' : fact;
   const lived = unit.activeExitAt - unit.activeEnterAt;
   const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
-  if (code === 'ended-for-good') return { detail, why: code, hopeless: true };
+  if (code === 'ended-for-good') return { detail, reasonCode: code, hopeless: true };
   return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
 }
 
@@ -300,8 +306,9 @@ export function describeFall(unit: UnitDetails): Failure {
  * only a finding, because the node works and standby harms nobody. Takes a limited time, and rejects only on abort.
  */
 async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
-  const { config, ports, probes, emit, done } = context;
-  const left = config.stack.standby !== 'keep' && done.started.has(pacemaker) && (await probes.leaveStandby(signal));
+  const { config, ports, probes, emit, progress } = context;
+  const left =
+    config.stack.standby !== 'keep' && progress.started.has(pacemaker) && (await probes.leaveStandby(signal));
   if (!left) return false;
   if (left.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;

@@ -9,22 +9,22 @@ import type { Config, Prerequisite, Service } from '../config/config.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
 import { describeSpec } from '../kinds/spec.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { mostNamed } from '../lib/words.ts';
+import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { whyNotLoaded } from '../systemd/why.ts';
+import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isRestarted, stackOf, type RunContext, type RunSettings, type Stack } from './context.ts';
+import { isRestarted, stackOf, type RunContext, type RunSettings, type StackState } from './context.ts';
 import { failedBy, type Ending } from './ending.ts';
-import type { Plan } from './event.ts';
+import type { RunPlan } from './event.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
-import { isOpen, isUnmet, type Standpoints, type Unmet } from './judge.ts';
+import { isOpen, isUnmet, type WaitStatuses, type Unmet } from './decide-wait.ts';
 import type { HeldByStop } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { sameContent, Watchlist } from './watchlist.ts';
 
 /** `go`: all are met and nothing is queued ahead. A state of the stack means that somebody else has started it. */
-type Waited = 'go' | Exclude<Stack, 'down'> | Ending;
+type Waited = 'go' | Exclude<StackState, 'down'> | Ending;
 
 /** The waits of one attempt of the stack. They decide nothing about a prerequisite: judge.ts does. */
 export class Waits {
@@ -50,8 +50,8 @@ export class Waits {
 
   /** Waits until every required prerequisite is met at the same moment, and the gate is open. */
   async atTheGate(gate: Gate, heldByStop?: HeldByStop): Promise<Waited> {
-    const { ports, orders, done } = this.#context;
-    const began = Math.max(ports.clock.now(), done.pausedUntil);
+    const { ports, orders, progress } = this.#context;
+    const began = Math.max(ports.clock.now(), progress.pausedUntil);
     orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
     try {
       for (;;) {
@@ -78,7 +78,7 @@ export class Waits {
 
   async #untilOpen(gate: Gate, deadlineAt: Milliseconds, heldByStop?: HeldByStop): Promise<Waited | 'reloaded'> {
     const context = this.#context;
-    const { config, ports, board, done, emit } = context;
+    const { config, ports, unitStates, progress, emit } = context;
     const isFirst = !this.#passed;
     const behind = behindTheGate(config);
     const ofTheGate = config.prerequisites.filter(({ name }) => !behind.has(name));
@@ -98,21 +98,21 @@ export class Waits {
       if (obeyed) return obeyed;
       const stack = stackOf(context);
       if (stack !== 'down') return stack;
-      const hopeless = unusableService(config, board) ?? heldByStop?.();
+      const hopeless = unusableService(config, unitStates) ?? heldByStop?.();
       if (hopeless) return hopeless;
 
-      const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited, this.#peers);
-      this.#peers.watchIf(optional.some(({ name }) => isOpen(standpoints.get(name)?.is)));
-      this.queue.cannotStartAnyway = this.#cannotStartAnyway(lastFirst, standpoints);
+      const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
+      this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
+      this.queue.cannotStartAnyway = this.#cannotStartAnyway(lastFirst, statuses);
       if (isUnmet(verdict))
         return {
-          ...this.#unmetEnding(verdict, standpoints),
-          mayGoOn: done.isUntouched,
+          ...this.#unmetEnding(verdict, statuses),
+          retriesAtBoot: progress.isUntouched,
           skippable: this.#ownOf(verdict.names),
         };
-      if (verdict.is === 'waiting' && !isFirst) this.#tellWait(corosync, awaited, standpoints);
-      if (verdict.is === 'waiting' || ports.clock.now() < done.pausedUntil) {
-        wokenAt = await this.#sleep(verdict.is === 'waiting' ? verdict.wakeAt : done.pausedUntil);
+      if (verdict.is === 'waiting' && !isFirst) this.#tellWait(corosync, awaited, statuses);
+      if (verdict.is === 'waiting' || ports.clock.now() < progress.pausedUntil) {
+        wokenAt = await this.#sleep(verdict.is === 'waiting' ? verdict.wakeAt : progress.pausedUntil);
         continue;
       }
 
@@ -134,7 +134,7 @@ export class Waits {
         // After a retry, this reports what became of the optional ones.
         const missing = notHolding(
           all,
-          isFirst ? standpoints : this.watchlist.judge(deadlineAt, all, this.#peers).standpoints,
+          isFirst ? statuses : this.watchlist.decide(deadlineAt, all, this.#peers).statuses,
         );
         this.missing = new Set(missing);
         this.#passed ??= { gate, missing };
@@ -148,32 +148,32 @@ export class Waits {
    * True if only muster's own test of corosync.conf is missing, which nobody has asked for. A ring address is often just
    * late, so it gets one deadline.
    */
-  #cannotStartAnyway(awaited: readonly Prerequisite[], standpoints: Standpoints): boolean {
+  #cannotStartAnyway(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
     // An optional prerequisite that the run has given up, or one that is skipped, keeps nothing waiting.
     const isMissing = ({ name, required }: Prerequisite) => {
-      const is = standpoints.get(name)?.is;
+      const is = statuses.get(name)?.is;
       return required ? is !== 'holds' && is !== 'skipped' : isOpen(is);
     };
     if (awaited.some(one => !one.implicit && isMissing(one))) return false;
     const missing = awaited.find(isMissing);
     if (!missing) return false;
-    const { status, why } = this.watchlist.observationOf(missing.name);
+    const { status, reasonCode } = this.watchlist.observationOf(missing.name);
     if (status !== 'unmet' && status !== 'broken') return false;
-    return why !== 'no-ring-address' || isRestarted(this.#context);
+    return reasonCode !== 'no-ring-address' || isRestarted(this.#context);
   }
 
   /** True if the service waits for prerequisites of its own when its turn comes. */
   waitsFor(service: Service): boolean {
-    const { config, board } = this.#context;
+    const { config, unitStates } = this.#context;
     const isBehind = servicesBehindTheCluster(config).includes(service);
-    return isBehind && service.requires.length > 0 && !isUp(board.get(service.unit));
+    return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 
   /** Waits, with a new deadline, until all that the service requires is met. Returns an ending if it must not start. */
   async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
     if (!this.waitsFor(service)) return undefined;
     const { unit, requires } = service;
-    const { config, ports, board, orders, done, emit } = this.#context;
+    const { config, ports, unitStates, orders, progress, emit } = this.#context;
     const awaited = new Set(requires);
     let wokenAt = ports.clock.now();
     const deadlineAt = wokenAt + config.deadline;
@@ -183,23 +183,23 @@ export class Waits {
       for (;;) {
         this.#obeyOrders();
         // Somebody else has started it.
-        if (isUp(board.get(unit))) return undefined;
-        const { verdict, standpoints } = this.watchlist.judge(deadlineAt, awaited);
+        if (isUp(unitStates.get(unit))) return undefined;
+        const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
         if (isUnmet(verdict)) {
-          const ending = this.#unmetEnding(verdict, standpoints);
+          const ending = this.#unmetEnding(verdict, statuses);
           const reason = `${unit} was not started: ${ending.reason}`;
-          done.handled.add(unit);
+          progress.handled.add(unit);
           emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
           return { ...ending, reason, culprit: unit };
         }
         if (verdict.is === 'holds') {
           if ((await this.watchlist.refresh(wokenAt, awaited)) || orders.queue.length > 0) continue;
-          for (const name of notHolding(awaited, standpoints)) this.missing.add(name);
+          for (const name of notHolding(awaited, statuses)) this.missing.add(name);
           return undefined;
         }
         if (await earlier.hasFailed())
           return failedBy(unit, `${unit} was not started: a service before it does not work`);
-        this.#tellWait(unit, awaited, standpoints);
+        this.#tellWait(unit, awaited, statuses);
         wokenAt = await this.#sleep(verdict.wakeAt);
       }
     } finally {
@@ -236,11 +236,11 @@ export class Waits {
       if (order.is === 'skip') this.watchlist.skip(order.name, order.by);
       if (order.is !== 'reload') continue;
       const fixed = changedFixedKeys(this.#context.config, order.config);
-      if (fixed.length > 0 && order.mayRestart && this.#context.done.isUntouched) {
+      if (fixed.length > 0 && order.mayRestart && this.#context.progress.isUntouched) {
         const reason = `${fixed.join(' and ')} changed in the file, so muster begins again with the new one`;
         return { outcome: 'late', reason, advice: '' };
       }
-      reload(this.#context, this.watchlist, withoutHaste(order.config, this.#context));
+      reload(this.#context, this.watchlist, withRelaxedTimeouts(order.config, this.#context));
       return 'reloaded';
     }
     return undefined;
@@ -253,16 +253,16 @@ export class Waits {
       .map(({ name }) => name);
   }
 
-  #tellWait(unit: string, awaited: ReadonlySet<string>, standpoints: Standpoints): void {
-    const prerequisites = notHolding(awaited, standpoints).filter(name => standpoints.get(name)?.is !== 'skipped');
+  #tellWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatuses): void {
+    const prerequisites = notHolding(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
     if (prerequisites.join() !== this.#told) this.#context.emit({ type: 'service-waiting', unit, prerequisites });
     this.#told = prerequisites.join();
   }
 
   /** The ending for prerequisites that are broken (exit status 4) or late (124). For a boot, see `mayGoOn`. */
-  #unmetEnding({ is, names }: Unmet, standpoints: Standpoints): Ending {
+  #unmetEnding({ is, names }: Unmet, statuses: WaitStatuses): Ending {
     const [first = ''] = names;
-    const { reason, hint, why } = this.watchlist.observationOf(first);
+    const { reason, hint, reasonCode } = this.watchlist.observationOf(first);
     const alone = names.length === 1;
     const shown = names.slice(0, mostNamed);
     const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
@@ -270,11 +270,11 @@ export class Waits {
     const say = (ofOne: string, ofMany: string) =>
       alone ? `prerequisite ${first} ${ofOne}: ${reason}` : `${names.length} prerequisites ${ofMany}: ${each}`;
     const look = `to check it now: muster check ${shown.join(' ')}`;
-    const ending = { outcome: is, culprit: first, why, again: 'muster up' };
+    const ending = { outcome: is, culprit: first, reasonCode, rerunCommand: 'muster up' };
     const others = alone ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
     if (is === 'broken') return { ...ending, reason: say('is broken', 'are broken'), advice: (hint ?? look) + others };
 
-    const point = standpoints.get(first);
+    const point = statuses.get(first);
     const own = alone ? 'within its timeout' : 'in time';
     const limit =
       point?.is === 'late' && point.limit === 'timeout' ? own : withinDeadline(this.#context.config.deadline);
@@ -289,7 +289,10 @@ export const withinDeadline = (deadline: Milliseconds): string => `within the de
  * The ending (exit status 4) for a required service that systemd would refuse to start, now or later. A service after
  * pacemaker does not count, because the cluster can do without it.
  */
-export function unusableService({ services }: Config, states: Pick<RunContext['board'], 'get'>): Ending | undefined {
+export function unusableService(
+  { services }: Config,
+  states: Pick<RunContext['unitStates'], 'get'>,
+): Ending | undefined {
   const later = behindTheCluster(services);
   for (const { unit, required } of services.filter(service => !later.includes(service))) {
     const ending = required && unusableEnding(unit, states.get(unit));
@@ -313,8 +316,8 @@ function stagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
   return delay;
 }
 
-function notHolding(names: ReadonlySet<string>, standpoints: Standpoints): string[] {
-  return [...names].filter(name => standpoints.get(name)?.is !== 'holds');
+function notHolding(names: ReadonlySet<string>, statuses: WaitStatuses): string[] {
+  return [...names].filter(name => statuses.get(name)?.is !== 'holds');
 }
 
 /** When the run began, it asked systemd about the services and what they are ordered after. */
@@ -324,7 +327,7 @@ function changedFixedKeys(before: Config, now: Config): string[] {
 
 /** Applies a file that was read again, as a whole or not at all, because nobody intends half of a file. */
 function reload(context: RunContext, watchlist: Watchlist, config: Config): void {
-  const { config: before, emit, done } = context;
+  const { config: before, emit, progress } = context;
   const keys = changedFixedKeys(before, config);
   if (keys.length > 0) {
     const reason = `${keys.join(' and ')} changed, which a run in progress cannot apply, so nothing of the file was applied; to apply it: systemctl restart muster`;
@@ -339,12 +342,12 @@ function reload(context: RunContext, watchlist: Watchlist, config: Config): void
   const removed = [...old.keys()].filter(name => !now.has(name));
   emit({ type: 'config-reloaded', ...describePlan(config), added, changed, removed });
   for (const name of removed) {
-    if (!done.leftOut.has(name)) emit({ type: 'prerequisite-skipped', name, reason: 'no longer in the file' });
+    if (!progress.leftOut.has(name)) emit({ type: 'prerequisite-skipped', name, reason: 'no longer in the file' });
   }
   watchlist.replace(config.prerequisites);
 }
 
-export function describePlan(config: Config): Plan {
+export function describePlan(config: Config): RunPlan {
   const behind = behindTheGate(config);
   const prerequisites = config.prerequisites.map(({ name, description, implicit, spec, required, timeout, after }) => {
     const requiredBy = behind.get(name) ?? [];
@@ -369,7 +372,7 @@ const leastDeadline: Milliseconds = 600_000;
  * A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline.
  * Only the deadline ends such an attempt.
  */
-export function withoutHaste(config: Config, run: RunSettings): Config {
+export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
   if (!isRestarted(run)) return config;
   const behind = behindTheGate(config);
   const prerequisites = config.prerequisites.map(each =>

@@ -4,7 +4,7 @@ import { withHint, type Condition, type Observation } from '../kinds/condition.t
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBoot, isRestarted, type RunContext } from './context.ts';
-import type { Standing, Standpoint } from './judge.ts';
+import type { PrerequisiteSnapshot, WaitStatus } from './decide-wait.ts';
 import { repeatAction, startPrerequisite } from './prompting.ts';
 
 export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
@@ -19,7 +19,7 @@ export class Watch {
   observation = notYet;
   watchedAt: Milliseconds | undefined;
   /** The standpoint that was reported last. */
-  told: Standpoint['is'] = 'pending';
+  told: WaitStatus['is'] = 'pending';
   /** A hushed prerequisite is still watched, but not reported. */
   hushed = false;
   /** A dry run has skipped it, because only a start would meet it. */
@@ -53,14 +53,14 @@ export class Watch {
   }
 
   get isLeftOut(): boolean {
-    return this.#context.done.leftOut.has(this.name);
+    return this.#context.progress.leftOut.has(this.name);
   }
 
   get isOver(): boolean {
     return this.#end.signal.aborted || this.isLeftOut;
   }
 
-  standing(awaited: boolean, mustStart: boolean): Standing {
+  snapshot(awaited: boolean, mustStart: boolean): PrerequisiteSnapshot {
     const { name, required, after, timeout, stable } = this.prerequisite;
     const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
     const { status } = this.observation;
@@ -110,15 +110,16 @@ export class Watch {
   #unlessGivenUp(seen: Observation): Observation {
     if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
     if (seen.status === 'met') this.#failure = undefined;
-    else if (seen.status === 'broken' || seen.why === 'started-again') this.#failure = { ...seen, status: 'broken' };
+    else if (seen.status === 'broken' || seen.reasonCode === 'started-again')
+      this.#failure = { ...seen, status: 'broken' };
     return this.#failure ?? seen;
   }
 
   #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
-    const { ports, done, wakeup } = this.#context;
+    const { ports, progress, wakeup } = this.#context;
     const seen = this.#unlessGivenUp(observed);
     // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
-    const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && done.isUntouched;
+    const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
     const status = seen.status === 'broken' && mayBeMended ? 'unmet' : seen.status;
     const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
     this.#seen = { observation: { ...seen, status }, at };
@@ -131,14 +132,14 @@ export class Watch {
       this.#lostBy = [seen.reason, ...this.#notes].join('; ');
       this.observation = { ...seen, status, reason: this.#lostBy };
     }
-    this.tellObservation();
+    this.reportObservation();
     // A new reason alone does not matter to the judge, and many polled prerequisites bring one all the time.
     if (!isNews) return;
     this.#onNews(this);
     wakeup.poke();
   }
 
-  tellObservation(): void {
+  reportObservation(): void {
     const { status, reason, hint } = this.observation;
     const { observation: last, at } = this.#reported;
     const now = this.#context.ports.clock.now();
@@ -148,7 +149,7 @@ export class Watch {
     this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
   }
 
-  tellStandpoint(point: Standpoint | undefined): void {
+  reportStatus(point: WaitStatus | undefined): void {
     const { name, told: before } = this;
     if (!point || point.is === before) return;
     const { emit } = this.#context;
@@ -193,12 +194,12 @@ export class Watch {
       this.#observe(await this.#condition.look(stop.signal));
     }
     const reason = 'not waited for, because the cluster is already running';
-    if (this.observation.status === 'met') this.tellStandpoint({ is: 'holds' });
+    if (this.observation.status === 'met') this.reportStatus({ is: 'holds' });
     else emit({ type: 'prerequisite-skipped', name: this.name, reason });
   }
 
   leaveOut(left: { readonly reason: string; readonly by?: string }): void {
-    this.#context.done.leftOut.set(this.name, left);
+    this.#context.progress.leftOut.set(this.name, left);
     Watch.end([this]);
     this.#onNews(this);
     this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });

@@ -7,19 +7,19 @@ import {
   isGivenUp,
   isOpen,
   isSettled,
-  judge,
-  standpointOf,
-  type Judgement,
-  type Standpoint,
-  type Standpoints,
-} from './judge.ts';
+  decideWait,
+  waitStatusOf,
+  type WaitDecision,
+  type WaitStatus,
+  type WaitStatuses,
+} from './decide-wait.ts';
 import { notYet, Watch } from './watch.ts';
 
 /** A wait in which nothing required is lost. It goes on for as long as an awaited prerequisite is open. */
 interface OpenWait {
   readonly awaited: ReadonlySet<string>;
   readonly deadlineAt: Milliseconds;
-  readonly standpoints: Map<string, Standpoint>;
+  readonly statuses: Map<string, WaitStatus>;
   readonly open: Set<string>;
   /** By the name that they come after. */
   readonly followers: ReadonlyMap<string, readonly { readonly watch: Watch }[]>;
@@ -41,38 +41,38 @@ export class Watchlist {
   }
 
   /** Begins the watches whose turn has come, judges the `awaited` prerequisites, and reports what has changed. */
-  judge(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): Judgement {
+  decide(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): WaitDecision {
     const wait = this.#wait;
     const isSameWait = wait?.awaited === awaited && wait.deadlineAt === deadlineAt;
     const goesOn = isSameWait && !mustStart && this.#context.ports.clock.now() < deadlineAt;
-    const followed = goesOn ? this.#judgeMoving(wait) : undefined;
-    return followed ?? this.#judgeAll(deadlineAt, awaited, mustStart);
+    const followed = goesOn ? this.#decideMoving(wait) : undefined;
+    return followed ?? this.#decideAll(deadlineAt, awaited, mustStart);
   }
 
-  #judgeAll(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, mustStart: boolean): Judgement {
+  #decideAll(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, mustStart: boolean): WaitDecision {
     const { ports, config } = this.#context;
-    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.standing(awaited.has(name), mustStart));
-    const judgeNow = () => judge(standings(), ports.clock.now(), deadlineAt, config.onUnmet);
+    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.snapshot(awaited.has(name), mustStart));
+    const judgeNow = () => decideWait(standings(), ports.clock.now(), deadlineAt, config.onUnmet);
     for (const watch of this.#where(({ name, hushed }) => hushed && awaited.has(name))) {
       watch.hushed = false;
-      watch.tellObservation();
+      watch.reportObservation();
     }
     this.#moving.clear();
     let judgement = judgeNow();
     const all = [...this.#watches.values()];
-    if (this.#beginDue(all, judgement.standpoints).length > 0) {
-      const before = judgement.standpoints;
+    if (this.#beginDue(all, judgement.statuses).length > 0) {
+      const before = judgement.statuses;
       judgement = judgeNow();
       // A time may have run out in between, and those that come after it have not had their turn.
       for (const watch of all)
-        if (before.get(watch.name)?.is !== judgement.standpoints.get(watch.name)?.is) this.#moving.add(watch);
+        if (before.get(watch.name)?.is !== judgement.statuses.get(watch.name)?.is) this.#moving.add(watch);
     }
 
-    const { verdict, standpoints } = judgement;
+    const { verdict, statuses } = judgement;
     this.#isWaiting = verdict.is === 'waiting';
     this.#wait =
-      this.#isWaiting && !isAnyLost(all, standpoints) ? openWait(all, awaited, deadlineAt, standpoints) : undefined;
-    this.#tell(all, standpoints);
+      this.#isWaiting && !isAnyLost(all, statuses) ? openWait(all, awaited, deadlineAt, statuses) : undefined;
+    this.#tell(all, statuses);
     return judgement;
   }
 
@@ -80,13 +80,13 @@ export class Watchlist {
    * Judges only what may have changed, because a chain of `after` wakes the run once for each of its links. Undefined
    * if the wait may be over.
    */
-  #judgeMoving({ awaited, deadlineAt, standpoints, open, followers, places }: OpenWait): Judgement | undefined {
+  #decideMoving({ awaited, deadlineAt, statuses, open, followers, places }: OpenWait): WaitDecision | undefined {
     const inOrder = (watches: readonly Watch[]) =>
       [...new Set(watches)].sort((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0));
     const update = (watch: Watch) => {
       const isAwaited = awaited.has(watch.name);
-      const point = standpointOf(watch.standing(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
-      standpoints.set(watch.name, point);
+      const point = waitStatusOf(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
+      statuses.set(watch.name, point);
       if (isAwaited && isOpen(point.is)) open.add(watch.name);
       else open.delete(watch.name);
     };
@@ -94,21 +94,21 @@ export class Watchlist {
     this.#moving.clear();
     moving.forEach(update);
     const next = moving.flatMap(({ name }) => followers.get(name) ?? []).map(({ watch }) => watch);
-    const begun = this.#beginDue(inOrder(next), standpoints);
+    const begun = this.#beginDue(inOrder(next), statuses);
     begun.forEach(update);
 
     const changed = inOrder([...moving, ...begun]);
-    if (open.size === 0 || isAnyLost(changed, standpoints)) return undefined;
-    this.#tell(changed, standpoints);
+    if (open.size === 0 || isAnyLost(changed, statuses)) return undefined;
+    this.#tell(changed, statuses);
     const limits = changed
-      .map(({ name }) => standpoints.get(name))
+      .map(({ name }) => statuses.get(name))
       .map(point => (point && 'until' in point ? point.until : Infinity));
-    return { verdict: { is: 'waiting', wakeAt: Math.min(deadlineAt, ...limits) }, standpoints };
+    return { verdict: { is: 'waiting', wakeAt: Math.min(deadlineAt, ...limits) }, statuses };
   }
 
   /** Returns those that it has begun. */
-  #beginDue(candidates: readonly Watch[], standpoints: Standpoints): Watch[] {
-    const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, standpoints.get(name));
+  #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
+    const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
     const due = candidates.filter(
       one => one.watchedAt === undefined && !one.isOver && one.prerequisite.after.every(isPast),
     );
@@ -120,10 +120,10 @@ export class Watchlist {
     return due;
   }
 
-  #tell(watches: readonly Watch[], standpoints: Standpoints): void {
+  #tell(watches: readonly Watch[], statuses: WaitStatuses): void {
     for (const watch of watches) {
-      const point = standpoints.get(watch.name);
-      if (!watch.hushed && !watch.isOver) watch.tellStandpoint(point);
+      const point = statuses.get(watch.name);
+      if (!watch.hushed && !watch.isOver) watch.reportStatus(point);
       // Time alone may change this one.
       if (point && 'until' in point) this.#moving.add(watch);
     }
@@ -182,7 +182,7 @@ export class Watchlist {
     for (const each of prerequisites) {
       const old = this.#watches.get(each.name);
       const watch = old && sameContent(old.prerequisite, each) ? old : this.#watchOf(each);
-      const left = this.#context.done.leftOut.get(each.name);
+      const left = this.#context.progress.leftOut.get(each.name);
       if (left && watch !== old) watch.leaveOut(left);
       watches.set(each.name, watch);
     }
@@ -205,22 +205,22 @@ export class Watchlist {
   }
 }
 
-function isAnyLost(watches: readonly Watch[], standpoints: Standpoints): boolean {
-  return watches.some(({ name, prerequisite }) => prerequisite.required && isGivenUp(standpoints.get(name)?.is));
+function isAnyLost(watches: readonly Watch[], statuses: WaitStatuses): boolean {
+  return watches.some(({ name, prerequisite }) => prerequisite.required && isGivenUp(statuses.get(name)?.is));
 }
 
 function openWait(
   all: readonly Watch[],
   awaited: ReadonlySet<string>,
   deadlineAt: Milliseconds,
-  standpoints: Standpoints,
+  statuses: WaitStatuses,
 ): OpenWait {
   const links = all.flatMap(watch => watch.prerequisite.after.map(earlier => ({ earlier, watch })));
   return {
     awaited,
     deadlineAt,
-    standpoints: new Map(standpoints),
-    open: new Set([...awaited].filter(name => isOpen(standpoints.get(name)?.is))),
+    statuses: new Map(statuses),
+    open: new Set([...awaited].filter(name => isOpen(statuses.get(name)?.is))),
     followers: Map.groupBy(links, ({ earlier }) => earlier),
     places: new Map(all.map((watch, place) => [watch, place])),
   };

@@ -5,7 +5,7 @@ import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units
 import { walk, type Ways } from '../lib/graph.ts';
 import type { Finding } from '../messages/findings.ts';
 import { startersOf } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { collect, waysFrom, type NodeFacts } from './node-facts.ts';
 
 /** Targets of systemd itself (systemd.special(7)). They want a unit because it is enabled. */
@@ -107,7 +107,7 @@ async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
 }
 
 function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {
-  return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${typed(unit)}`;
+  return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${shellQuote(unit)}`;
 }
 
 async function checkMuster(node: NodeFacts): Promise<Finding[]> {

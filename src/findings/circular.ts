@@ -7,7 +7,7 @@ import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Finding } from '../messages/findings.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import { isUnitName, mountUnitName, typed } from '../systemd/unit-name.ts';
+import { isUnitName, mountUnitName, shellQuote } from '../systemd/unit-name.ts';
 import { startersOf } from '../systemd/systemd.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from './cluster-provides.ts';
 import { collect, factsOfThoseDown, type NodeFacts } from './node-facts.ts';
@@ -151,7 +151,7 @@ export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
     if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];
     const effect = by.isCloned ? 'before the resources that it needs' : 'on two nodes at once';
     const message = `${unit} is enabled, but the cluster resource ${by.id} (${by.agent}) starts it too. After a boot it may run ${effect}`;
-    const remedy = `leave its start to the cluster: systemctl disable ${typed(unit)}`;
+    const remedy = `leave its start to the cluster: systemctl disable ${shellQuote(unit)}`;
     return [{ code: 'resource-enabled', severity: by.isCloned ? 'note' : 'warning', message, remedy }];
   });
 }

@@ -18,12 +18,12 @@ import type { Config } from '../config/config.ts';
 import { behindTheGate, planRun } from '../config/plan.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import type { NodeFacts } from './node-facts.ts';
 
 /** corosync accepts a file without a quorum provider, but pacemaker's controller exits again and again. */
@@ -126,14 +126,14 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   const found = [...differing].map(([keys, alike]): Finding => {
     const names = alike.map(({ peer }) => peer);
     const message = `corosync.conf on ${shortList(names)} differs from the one here (${shortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
-    const remedy = `compare: pcs cluster corosync ${typed(names[0] ?? '')} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
+    const remedy = `compare: pcs cluster corosync ${shellQuote(names[0] ?? '')} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
     return { code: 'corosync-conf-differs', severity: 'warning', message, remedy };
   });
   const problems = answers.flatMap(answer => ('problem' in answer ? answer.problem : []));
   if (problems.length === 0) return found;
   const message = `not checked: whether the peers have the same corosync.conf (${shortList(problems, 5, '; ')})`;
   const silent = peers.filter(peer => !told.some(answer => answer.peer === peer));
-  const remedy = `start pcsd on these nodes, or log in to them: pcs host auth ${silent.map(typed).join(' ')}; then: muster plan`;
+  const remedy = `start pcsd on these nodes, or log in to them: pcs host auth ${silent.map(shellQuote).join(' ')}; then: muster plan`;
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
 }
 

@@ -11,9 +11,9 @@ import {
   type UnitTimeouts,
 } from '../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { joinNames, mostNamed, shortList } from '../lib/words.ts';
+import { joinNames, mostNamed, shortList } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { collect, type NodeFacts } from './node-facts.ts';
 
 /** Between corosync and pacemaker a node votes but cannot act, so nothing may delay pacemaker there. */
@@ -111,7 +111,7 @@ export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
     if (!service || service.type === 'simple') return [];
     if (service.timeoutStartMs === 0 || service.timeoutStartMs >= startTimeout) return [];
     const message = `the file gives ${unit} ${formatDuration(startTimeout)} to start (startTimeout), but systemd stops it after ${formatDuration(service.timeoutStartMs)} (TimeoutStartSec)`;
-    const remedy = `set TimeoutStartSec=${inMinutes(startTimeout)} under [Service]: systemctl edit ${typed(unit)}; or remove startTimeout: from the file to use the limit of the unit`;
+    const remedy = `set TimeoutStartSec=${inMinutes(startTimeout)} under [Service]: systemctl edit ${shellQuote(unit)}; or remove startTimeout: from the file to use the limit of the unit`;
     return [{ code: 'timeouts', severity: 'warning', message, remedy }];
   });
   return [...own, ...ofDaemons];

@@ -3,7 +3,7 @@ import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { askMsgwait } from '../cluster/sbd.ts';
 import type { Config } from '../config/config.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { checkAutostart } from './autostart.ts';
@@ -13,19 +13,19 @@ import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, c
 import { checkGuesses } from './guesses.ts';
 import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { checkMisplacedFiles } from './misplaced-files.ts';
-import { collect, look, type Check, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
+import { collect, look, type FindingCheck, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { checkResourcesMayStart } from './resources.ts';
 import { fullDisk } from './space.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './stop-order.ts';
 import * as units from './units.ts';
 
 /** `corosync -t` names a syntax error. Findings from the rest of such a file would send an administrator to the good ones. */
-function ifConfParses(check: Check): Check {
+function ifConfParses(check: FindingCheck): FindingCheck {
   return async node => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node) : []);
 }
 
 /** Each check with its subject, for the message `not checked: SUBJECT`. */
-const checks: readonly (readonly [Check, string])[] = [
+const checks: readonly (readonly [FindingCheck, string])[] = [
   [units.checkKernelCommandLine, 'the kernel command line'],
   [units.checkUnits, 'whether all units exist'],
   [units.checkDeadlock, 'deadlocks in the start order'],

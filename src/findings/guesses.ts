@@ -1,6 +1,6 @@
 /** Entries that the `muster init` of 0.1.0 or 0.2.0 wrote, and that can do harm which nobody has asked for. */
 import { decodeText, largestFile } from '../config/source-text.ts';
-import { joinNames, mostNamed } from '../lib/words.ts';
+import { joinNames, mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import { collect, type NodeFacts } from './node-facts.ts';
 

@@ -2,10 +2,10 @@
 import { dirname } from 'node:path';
 import { defaultFile, dropInFolder, isDropIn } from '../config/load-config.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { mostNamed } from '../lib/words.ts';
+import { mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import type { NodeFacts } from './node-facts.ts';
 
 /** Editors, package managers and people who switch a file off leave these. */
@@ -27,7 +27,7 @@ export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise
     code: 'file-ignored',
     severity: 'warning',
     message: `muster does not read ${printable(path)}, so it waits for nothing that is in there`,
-    remedy: `make it a drop-in: mkdir -p ${dropInFolder} && mv -n ${typed(path)} ${typed(shouldBe)}`,
+    remedy: `make it a drop-in: mkdir -p ${dropInFolder} && mv -n ${shellQuote(path)} ${shellQuote(shouldBe)}`,
   }));
 }
 

@@ -7,7 +7,7 @@ import { behindTheGate } from '../config/plan.ts';
 import { guardUnit, type RejoinGuard } from '../engine/guard.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { joinNames, messageOf, mostNamed } from '../lib/words.ts';
+import { joinNames, messageOf, mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { whyEmergency } from '../reboot/emergency.ts';
@@ -21,7 +21,7 @@ import { look, type NodeFacts } from './node-facts.ts';
 import { outlookOf, runningNodeFor } from './outlooks.ts';
 import { checkDeadlock } from './units.ts';
 
-export interface Question {
+export interface NextBootQuestion {
   readonly config: Config;
   readonly ports: Ports;
   readonly signal: AbortSignal;
@@ -33,7 +33,7 @@ export interface Question {
 }
 
 /** For one prerequisite. A server that is gone takes five seconds to show that. */
-function patienceOf({ isThorough }: Pick<Question, 'isThorough'>): Milliseconds {
+function patienceOf({ isThorough }: Pick<NextBootQuestion, 'isThorough'>): Milliseconds {
   return isThorough ? 30_000 : 7000;
 }
 
@@ -41,7 +41,7 @@ function patienceOf({ isThorough }: Pick<Question, 'isThorough'>): Milliseconds 
 const forTheRest: Milliseconds = 3000;
 
 /** Rejects only on abort. What cannot be read counts as unknown. */
-export async function forecastNextBoot(question: Question): Promise<NextBoot> {
+export async function forecastNextBoot(question: NextBootQuestion): Promise<NextBoot> {
   using asking = scope(question.signal);
   try {
     const limit = patienceOf(question) + forTheRest;
@@ -62,7 +62,7 @@ export function cannotTell(reason: string): NextBoot {
   return { outcome: 'unknown', summary: 'this node may start, but muster cannot tell', reasons: [], unknown: [reason] };
 }
 
-async function forecast(question: Question): Promise<NextBoot> {
+async function forecast(question: NextBootQuestion): Promise<NextBoot> {
   const { config, ports, signal } = question;
   const facts = look(config, ports, { signal, network: ports.network });
   const last = lastOfTheCluster(facts.services) ?? facts.services[0] ?? bootUnit;
@@ -136,7 +136,7 @@ async function whoStarts(last: string, facts: NodeFacts, node: RunningNode): Pro
 }
 
 /** A service that systemd would refuse, a boot that would not get that far, and a hold. */
-async function whyStaysDown({ config, guard }: Question, node: RunningNode): Promise<Finding[]> {
+async function whyStaysDown({ config, guard }: NextBootQuestion, node: RunningNode): Promise<Finding[]> {
   const later = behindTheCluster(config.services);
   const needed = config.services.filter(service => service.required && !later.includes(service));
   const unusable = needed.map(async ({ unit }) => whyUnusable(await node.unit(unit), node));

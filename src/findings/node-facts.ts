@@ -34,7 +34,7 @@ export type NodeFactsPorts = Pick<Ports, 'files'> & {
 };
 
 /** One check. It may throw if it cannot read something; the caller reports that. */
-export type Check = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
+export type FindingCheck = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
 
 interface LookOptions {
   /** After it, no new question is asked, and a running check ends with the reason of the signal. */

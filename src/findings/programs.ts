@@ -7,7 +7,7 @@ import { misreading } from '../lib/saved-text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Commands } from '../ports.ts';
 import { drbdFiles } from './cluster-provides.ts';
-import { collect, type Check, type NodeFacts } from './node-facts.ts';
+import { collect, type FindingCheck, type NodeFacts } from './node-facts.ts';
 
 const folders = ['/usr/sbin', '/usr/bin', '/usr/local/sbin', '/usr/local/bin', '/sbin', '/bin'];
 
@@ -111,7 +111,7 @@ export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
  * A `*` that muster takes literally. It is no error of the file, because such a file has always been valid, and a boot
  * must not refuse it.
  */
-export function checkStars(severity: Finding['severity']): Check {
+export function checkStars(severity: Finding['severity']): FindingCheck {
   return async ({ config, files }) => {
     const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
       collect(leavesOf(spec), async leaf => {

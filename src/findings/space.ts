@@ -1,7 +1,7 @@
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 
 /** A full file system often keeps a few blocks. */
 const least = 256 * 1024;
@@ -30,7 +30,7 @@ export async function fullDisk(units: readonly string[], files: Pick<Files, 'spa
   for (const { unit, folder, loss, then } of folders) {
     if (!units.includes(unit) || (await isFull(folder, files)) !== true) continue;
     const message = `the file system of ${folder} is full, so ${loss}`;
-    const remedy = `free some space or inodes: df --output=target,avail,iavail ${typed(folder)}${then}`;
+    const remedy = `free some space or inodes: df --output=target,avail,iavail ${shellQuote(folder)}${then}`;
     return [{ code: 'disk-full', severity: 'warning', effect: `${folder} is full`, blocks: false, message, remedy }];
   }
   return [];

@@ -6,8 +6,8 @@ import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
 import { walk } from '../lib/graph.ts';
 import type { Finding } from '../messages/findings.ts';
 import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
-import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../systemd/why.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
+import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../systemd/failures.ts';
 import { clusterProvides } from './cluster-provides.ts';
 import { collect, factsOfThoseDown, waysFrom, type NodeFacts } from './node-facts.ts';
 
@@ -59,7 +59,7 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
   const byMuster = 'let muster start it: add `start: true` to its prerequisite';
   // A unit without an [Install] section cannot be enabled.
   const remedy =
-    unitFileState === 'disabled' ? `start it at boot: systemctl enable ${typed(name)}; or ${byMuster}` : byMuster;
+    unitFileState === 'disabled' ? `start it at boot: systemctl enable ${shellQuote(name)}; or ${byMuster}` : byMuster;
   return [{ code: 'nothing-starts', severity: needed ? 'warning' : 'note', message, remedy }];
 }
 
@@ -132,7 +132,7 @@ export function removeOrder(way: readonly string[]): string {
   const [first, last] = [way[0] ?? '', way.at(-1) ?? ''];
   return way.length > 2
     ? `change the start order so that ${last} does not come after ${first}`
-    : `remove After=${first} from ${last}: systemctl edit --full ${typed(last)}`;
+    : `remove After=${first} from ${last}: systemctl edit --full ${shellQuote(last)}`;
 }
 
 /** Finds units that systemd starts at boot and that stop a service by `Conflicts=`. */
@@ -143,7 +143,7 @@ export function checkConflicts(node: NodeFacts): Promise<Finding[]> {
       // A unit whose condition was not met at this boot has nothing to do on this node.
       if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return [];
       const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
-      const remedy = `disable it: systemctl disable --now ${typed(unit)}`;
+      const remedy = `disable it: systemctl disable --now ${shellQuote(unit)}`;
       return [{ code: 'conflict', severity: 'warning', message, remedy }];
     }),
   );

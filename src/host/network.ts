@@ -6,8 +6,8 @@ import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
 import type * as Tls from 'node:tls';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isBlind } from '../lib/why.ts';
-import { messageOf } from '../lib/words.ts';
+import { isBlind } from '../lib/reason-code.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
 import { codeOf } from './error-code.ts';
 
@@ -100,9 +100,9 @@ function combine(failures: readonly NetworkFailure[], addresses: readonly string
   const [first = { reason: '' }] = failures;
   const each = failures.map(({ reason }, i) => `${addresses[i] ?? ''} ${reason}`);
   const reason = failures.every(({ reason }) => reason === first.reason) ? first.reason : each.join(', ');
-  const whys = failures.map(({ why }) => why);
-  const isShared = whys.every(why => why === first.why) || whys.every(isBlind);
-  return { reason, why: isShared ? first.why : whys.find(why => why === 'refused') };
+  const whys = failures.map(({ reasonCode }) => reasonCode);
+  const isShared = whys.every(why => why === first.reasonCode) || whys.every(isBlind);
+  return { reason, reasonCode: isShared ? first.reasonCode : whys.find(why => why === 'refused') };
 }
 
 /** When the signal ends it, there was no answer. */
@@ -120,11 +120,11 @@ function isOwnEcho({ localAddress, localPort, remoteAddress, remotePort }: Socke
   return localPort !== undefined && localPort === remotePort && localAddress === remoteAddress;
 }
 
-const silentServer: NetworkFailure = { reason: 'the name server does not answer', why: 'name-server-silent' };
+const silentServer: NetworkFailure = { reason: 'the name server does not answer', reasonCode: 'name-server-silent' };
 
 const serverFailures: Readonly<Record<string, NetworkFailure>> = {
   ENODATA: { reason: 'name has no such record' },
-  ESERVFAIL: { reason: 'the name server failed', why: 'name-server-failed' },
+  ESERVFAIL: { reason: 'the name server failed', reasonCode: 'name-server-failed' },
   EREFUSED: { reason: 'the name server refuses to answer' },
   ETIMEOUT: silentServer,
   ECONNREFUSED: silentServer,
@@ -270,8 +270,8 @@ export function systemAuthorities(tls: typeof Tls): string[] {
   return [];
 }
 
-const noAnswer: NetworkFailure = { reason: 'no answer', why: 'silent' };
-const refused: NetworkFailure = { reason: 'connection refused', why: 'refused' };
+const noAnswer: NetworkFailure = { reason: 'no answer', reasonCode: 'silent' };
+const refused: NetworkFailure = { reason: 'connection refused', reasonCode: 'refused' };
 const untrusted = { reason: 'its certificate is not signed by a trusted authority', certificate: 'untrusted' } as const;
 
 /** The error codes of the system, of Node and of OpenSSL in words. */
@@ -279,21 +279,21 @@ const known: Readonly<Record<string, HttpFailure>> = {
   ECONNREFUSED: refused,
   ECONNRESET: { reason: 'connection reset' },
   ETIMEDOUT: noAnswer,
-  EHOSTUNREACH: { reason: 'no route to host', why: 'no-route' },
-  ENETUNREACH: { reason: 'network unreachable', why: 'unreachable' },
+  EHOSTUNREACH: { reason: 'no route to host', reasonCode: 'no-route' },
+  ENETUNREACH: { reason: 'network unreachable', reasonCode: 'unreachable' },
   EHOSTDOWN: { reason: 'host is down' },
-  ENETDOWN: { reason: 'network is down', why: 'network-down' },
-  EADDRNOTAVAIL: { reason: 'no local address to connect from', why: 'no-local-address' },
+  ENETDOWN: { reason: 'network is down', reasonCode: 'network-down' },
+  EADDRNOTAVAIL: { reason: 'no local address to connect from', reasonCode: 'no-local-address' },
   EACCES: { reason: 'not permitted' },
   EPERM: { reason: 'not permitted (a local packet filter?)' },
   ENOENT: { reason: 'no such socket' },
   ENOTSOCK: { reason: 'is not a socket' },
   EPROTOTYPE: { reason: 'is a socket of another type' },
-  ENOTFOUND: { reason: 'name does not resolve', why: 'unknown-name' },
-  EAI_NONAME: { reason: 'name does not resolve', why: 'unknown-name' },
-  EAI_NODATA: { reason: 'name has no address', why: 'unknown-name' },
-  EAI_AGAIN: { reason: 'name does not resolve: the name server does not answer', why: 'name-server-silent' },
-  EAI_FAIL: { reason: 'name does not resolve: the name server failed', why: 'name-server-failed' },
+  ENOTFOUND: { reason: 'name does not resolve', reasonCode: 'unknown-name' },
+  EAI_NONAME: { reason: 'name does not resolve', reasonCode: 'unknown-name' },
+  EAI_NODATA: { reason: 'name has no address', reasonCode: 'unknown-name' },
+  EAI_AGAIN: { reason: 'name does not resolve: the name server does not answer', reasonCode: 'name-server-silent' },
+  EAI_FAIL: { reason: 'name does not resolve: the name server failed', reasonCode: 'name-server-failed' },
   DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
   SELF_SIGNED_CERT_IN_CHAIN: untrusted,
   UNABLE_TO_GET_ISSUER_CERT: untrusted,

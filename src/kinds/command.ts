@@ -5,7 +5,7 @@ import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../l
 import { duration, noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
 import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { concealed, placeholder, realOf } from './concealed.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
@@ -91,7 +91,7 @@ async function look(settings: z.infer<typeof schema>, { commands }: Ports, signa
 /** A program with a path may still be mounted. One that is not in PATH will not appear. */
 function notStarted(program: string, error: string): Observation {
   if (error === 'EACCES')
-    return unmet(`${program} is not executable`, `make it executable: chmod +x ${typed(program)}`);
+    return unmet(`${program} is not executable`, `make it executable: chmod +x ${shellQuote(program)}`);
   if (error !== 'ENOENT') return unknown(`${program} could not be started (${error})`);
   if (!program.includes('/')) return broken(`${program} does not exist`, 'install it, or give its full path');
   return unmet(`${program} does not exist`, 'mount or install what contains it, or correct the path');

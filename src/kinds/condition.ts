@@ -3,8 +3,8 @@ import type * as z from 'zod/mini';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { ignoreAbort, oneAtATime, untilAborted, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import type { Why } from '../lib/why.ts';
-import { messageOf } from '../lib/words.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
+import { messageOf } from '../lib/text.ts';
 import type { Clock, Ports } from '../ports.ts';
 import type { Outlook, RunningNode } from '../reboot/outlook.ts';
 
@@ -21,16 +21,16 @@ export interface Observation {
   /** What to do, if that is known. A met observation has a hint only if it counts as met without proof. */
   readonly hint?: string;
   /** The reason as a code, if anything depends on it. */
-  readonly why?: Why | undefined;
+  readonly reasonCode?: ReasonCode | undefined;
 }
 
 const observing =
   (status: ObservationStatus) =>
-  (reason: string, hint?: string, why?: Why): Observation => ({
+  (reason: string, hint?: string, reasonCode?: ReasonCode): Observation => ({
     status,
     reason,
     ...withHint(hint),
-    ...(why && { why }),
+    ...(reasonCode && { reasonCode }),
   });
 
 export const met = observing('met');

@@ -11,12 +11,12 @@ import { chooseIpVersion, correctHosts, getCorosyncConf, installHints } from '..
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
-import { shortList } from '../lib/words.ts';
+import { shortList } from '../lib/text.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { lastChangeOf } from '../reboot/changes.ts';
 import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation, type PartSpec } from './condition.ts';
 import { familyOf, isInNetwork, isUsable, linksNow, localLinks, readLinks, type Link } from './ip.ts';
 import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
@@ -181,7 +181,7 @@ function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, said: stri
     return unmet(`${reason}, because it has no nodelist`, hint);
   }
   const lacks = missingFolders.map(pattern => pattern.exec(said)?.[1]).find(Boolean);
-  if (lacks !== undefined) return { ...unmet(reason, `create the directory: mkdir ${typed(lacks)}`), lacks };
+  if (lacks !== undefined) return { ...unmet(reason, `create the directory: mkdir ${shellQuote(lacks)}`), lacks };
   const hint = hints.find(([pattern]) => pattern.test(said))?.[1] ?? 'correct the file, and check it: corosync -t';
   return { ...unmet(reason, hint), ...((said === '' || noOwnNode.test(said)) && { mayLackRing: true }) };
 }

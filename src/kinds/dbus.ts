@@ -4,8 +4,8 @@ import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
 import { startsAtBoot, unitOutlook } from '../reboot/units.ts';
-import { isUnitName, typed } from '../systemd/unit-name.ts';
-import { lookAt, whyNotLoaded } from '../systemd/why.ts';
+import { isUnitName, shellQuote } from '../systemd/unit-name.ts';
+import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
 import { askWhy, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
@@ -74,9 +74,9 @@ async function howItComes(name: string, ports: Ports): Promise<string> {
   const why = whyNotLoaded(id, state);
   if (why) return `it comes with ${id}, which ${why.fact}; ${why.remedy}`;
   if (activeState === 'failed')
-    return `it comes with ${id}, which failed; ${lookAt(id)}; then: systemctl restart ${typed(id)}`;
+    return `it comes with ${id}, which failed; ${inspectUnitRemedy(id)}; then: systemctl restart ${shellQuote(id)}`;
   if (activeState === 'activating') return `it comes with ${id}, which is starting`;
-  return `it comes with ${id}; start it: systemctl start ${typed(id)}`;
+  return `it comes with ${id}; start it: systemctl start ${shellQuote(id)}`;
 }
 
 /** Their files say which unit an activation starts: first for the system's bus, then for a user's. */

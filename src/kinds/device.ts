@@ -6,7 +6,7 @@ import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
 import { deviceOutlook } from '../reboot/devices.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { deviceUnitName, simplifyPath, typed } from '../systemd/unit-name.ts';
+import { deviceUnitName, simplifyPath, shellQuote } from '../systemd/unit-name.ts';
 import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField, withRules } from './fields.ts';
 import { multipathMapOf } from './multipath.ts';
@@ -88,6 +88,6 @@ async function observe(path: string, { files, systemd }: Ports): Promise<Observa
   if (unit === undefined || isUp((await systemd.list([unit]))[0])) return met(`${path} exists`);
   return unmet(
     `${path} exists, but udev has not finished with it`,
-    `see: udevadm info ${typed(path)}; SYSTEMD_READY=0 means that it must not be used yet`,
+    `see: udevadm info ${shellQuote(path)}; SYSTEMD_READY=0 means that it must not be used yet`,
   );
 }

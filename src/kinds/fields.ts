@@ -3,7 +3,7 @@ import * as z from 'zod/mini';
 import { writeDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { duration, noted, type SchemaNote } from '../lib/schema.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import { simplifyPath, unitTypes } from '../systemd/unit-name.ts';
 
 interface TextField<Value> extends SchemaNote {

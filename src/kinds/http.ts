@@ -80,7 +80,7 @@ export const http = polledKind({
   }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
   conceal: settings => concealed(settings, { http: serverOnly(settings.http), headers: undefined }),
-  rehearsed: given => [`${shown(given.http)} answered`, judge(given, noAnswer), given.tryTimeout ?? normally],
+  rehearsed: given => [`${shown(given.http)} answered`, judgeAnswer(given, noAnswer), given.tryTimeout ?? normally],
   afterReboot(settings, node) {
     const { hostname, port, protocol } = new URL(realOf(settings).http);
     const usualPort = protocol === 'https:' ? 443 : 80;
@@ -93,7 +93,7 @@ export const http = polledKind({
       const ca = settings.ca && (await readAuthorities(settings.ca, ports));
       if (typeof ca === 'object') return ca;
       const request = { url, method, headers, ca, wantsBody: contains !== undefined };
-      return judge(settings, await ports.network.get(request, tryTimeout, signal));
+      return judgeAnswer(settings, await ports.network.get(request, tryTimeout, signal));
     },
   }),
 });
@@ -142,7 +142,7 @@ const certificateHints: Readonly<Record<CertificateProblem, string>> = {
   'other-name': 'use a name in the URL that the certificate covers',
 };
 
-function judge(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
+function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
   const { http, status: wanted, contains, ca } = settings;
   const name = shown(http);
   if ('reason' in answer) {

@@ -47,7 +47,7 @@ export interface IpProblem {
   readonly hint?: string;
 }
 
-export function unseen({ problem, hint }: IpProblem, about: About): Observation {
+export function cannotSee({ problem, hint }: IpProblem, about: About): Observation {
   return unknown(`muster cannot read the ${about}: ${problem}`, hint);
 }
 
@@ -72,7 +72,7 @@ export function subject<Known extends object>(about: About, read: Ask<Ports, Kno
   return {
     watch,
     condition(ports, judge) {
-      const observe = (reading: Known | IpProblem) => (hasFailed(reading) ? unseen(reading, about) : judge(reading));
+      const observe = (reading: Known | IpProblem) => (hasFailed(reading) ? cannotSee(reading, about) : judge(reading));
       return {
         look: async signal => observe(await untilAborted(read(ports, signal), signal)),
         watch: (tell, signal) => watch(ports, reading => tell(observe(reading)), signal),

@@ -54,7 +54,7 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
     const initiator = new Initiator(iscsi, ports);
     const look = (): Promise<Observation> =>
       sessionsTo(iscsi, ports).then(
-        sessions => judge(iscsi, sessions, initiator.refusal),
+        sessions => judgeSessions(iscsi, sessions, initiator.refusal),
         asUnknown('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
@@ -75,7 +75,7 @@ function isSame(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
-function judge(wanted: string, sessions: readonly IscsiSession[], refusal: string): Observation {
+function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusal: string): Observation {
   const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
   const withDisk = working.find(({ hasDisk }) => hasDisk);
   if (withDisk) return met(`logged in to ${withDisk.target}`);

@@ -6,7 +6,7 @@ import type { Ports } from '../ports.ts';
 import { networkOutlook } from '../reboot/network.ts';
 import { byLastBoot, notKnown, returns, unitFolder, type Outlook, type RunningNode } from '../reboot/outlook.ts';
 import type { SavedSettings } from '../reboot/saved-settings.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { addressOutlook } from './address-outlook.ts';
 import { eventKind, met, unmet, type Observation } from './condition.ts';
 import {
@@ -72,7 +72,7 @@ function judgeLink(name: string, links: readonly Link[]): Observation {
     const existing = links.map(link => link.name);
     return unmet(`${name} does not exist`, `existing interfaces: ${firstOf(existing, 12) || 'none'}`);
   }
-  if (!found.up) return unmet(`${name} is down`, `configure it, or switch it on: ip link set ${typed(name)} up`);
+  if (!found.up) return unmet(`${name} is down`, `configure it, or switch it on: ip link set ${shellQuote(name)} up`);
   if (!found.carrier) return unmet(`${name} has no carrier`, checkCarrier);
   if (found.operstate === 'DORMANT')
     return unmet(`${name} is dormant`, 'it waits for 802.1X authentication or another protocol');
@@ -141,10 +141,10 @@ function judgeAddress(written: string, links: readonly Link[]): Observation {
   const { name, up, address } = place;
   const on = `${wanted} is on ${name}`;
   if (address.dadfailed) {
-    const hint = `remove it from the other machine, then: ip link set ${typed(name)} down && ip link set ${typed(name)} up`;
+    const hint = `remove it from the other machine, then: ip link set ${shellQuote(name)} down && ip link set ${shellQuote(name)} up`;
     return unmet(`${on}, but another machine uses it too`, hint);
   }
-  if (!up) return unmet(`${on}, which is down`, `switch the interface on: ip link set ${typed(name)} up`);
+  if (!up) return unmet(`${on}, which is down`, `switch the interface on: ip link set ${shellQuote(name)} up`);
   if (!address.tentative) return met(on);
   const hint = 'this takes a second or two, but never ends without a carrier';
   return unmet(`${on}, but the kernel still checks it for duplicates`, hint);

@@ -11,8 +11,8 @@ import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
 import { mountOutlook } from '../reboot/mounts.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { mountUnitName, pathOfUnit, simplifyPath, typed } from '../systemd/unit-name.ts';
-import { lookAt, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/why.ts';
+import { mountUnitName, pathOfUnit, simplifyPath, shellQuote } from '../systemd/unit-name.ts';
+import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
 import { asUnknown, broken, checker, eventKind, met, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, optional } from './fields.ts';
 import { seeJobsBefore, unitCondition, type UnitContext, type UnitJudge } from './unit.ts';
@@ -86,20 +86,20 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
       () => undefined,
     ));
   const corrected = (seen: Observation): Observation => {
-    if (seen.why !== 'no-mount-unit' || resource === undefined) return seen;
+    if (seen.reasonCode !== 'no-mount-unit' || resource === undefined) return seen;
     return unmet(seen.reason, `the cluster resource ${resource.id} mounts it; see: crm_mon -1 --inactive`);
   };
   return {
     async look(signal) {
       const seen = await mounted.look(signal);
-      if (seen.why === 'no-mount-unit') await untilAborted(readOnce(), signal);
+      if (seen.reasonCode === 'no-mount-unit') await untilAborted(readOnce(), signal);
       return corrected(seen);
     },
     watch(tell, signal) {
       let latest: Observation | undefined;
       mounted.watch(seen => {
         // A mount that is lost has to count at once, so only the very first observation waits for the CIB.
-        const mayWait = latest === undefined && seen.why === 'no-mount-unit';
+        const mayWait = latest === undefined && seen.reasonCode === 'no-mount-unit';
         latest = seen;
         if (!mayWait) tell(corrected(seen));
         else void readOnce().then(() => latest === seen && !signal.aborted && tell(corrected(seen)));
@@ -133,7 +133,7 @@ export function judgeMount(path: string): UnitJudge {
 function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
   const { name } = details;
   const absent = `${path} is not mounted`;
-  const start = `systemctl start ${typed(name)}`;
+  const start = `systemctl start ${shellQuote(name)}`;
   const device = lacking.find(isDevice);
   if (startIsQueued(details) && device) {
     const hint = 'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk';
@@ -141,7 +141,7 @@ function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }
   }
   if (startIsQueued(details)) return unmet(`${absent} yet, because its mount is queued`, seeJobsBefore(name));
   if (details.activeState === 'failed') {
-    const hint = `systemd does not try again; ${lookAt(name)}; then: systemctl restart ${typed(name)}`;
+    const hint = `systemd does not try again; ${inspectUnitRemedy(name)}; then: systemctl restart ${shellQuote(name)}`;
     return unmet(`${path} could not be mounted`, hint);
   }
   const automount = starters.find(starter => starter.endsWith('.automount'));
@@ -150,7 +150,7 @@ function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }
   if (skipped) return unmet(`${absent}, because ${name} ${skipped.fact}`, skipped.remedy);
   const check = lacking.find(state => !isDevice(state));
   if (check) {
-    const hint = `see why: journalctl -b -u ${typed(check.name)}; after the repair: ${start}`;
+    const hint = `see why: journalctl -b -u ${shellQuote(check.name)}; after the repair: ${start}`;
     return unmet(`${absent}, because the check of its file system failed`, hint);
   }
   if (!device) return unmet(absent, `${whyNone(details)}; to mount it: ${start}`);
@@ -206,12 +206,12 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
     return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
   }
   if ((wanted.writable || options.includes('rw')) && (present.includes('ro') || present.includes('emergency_ro'))) {
-    const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${typed(path)}`;
+    const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${shellQuote(path)}`;
     return unmet(`${path} is mounted read-only`, hint);
   }
   const missing = options.filter(option => !present.includes(option));
   if (missing.length === 0) return met(`${path} is mounted (${fstype})`);
-  const hint = `correct its options in /etc/fstab, then: mount -o remount ${typed(path)}; to see the present ones: findmnt ${typed(path)}`;
+  const hint = `correct its options in /etc/fstab, then: mount -o remount ${shellQuote(path)}; to see the present ones: findmnt ${shellQuote(path)}`;
   return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
 }
 

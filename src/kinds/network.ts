@@ -4,8 +4,8 @@ import { knownAddresses } from '../cluster/host-names.ts';
 import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
-import type { NetworkWhy } from '../lib/why.ts';
-import { count } from '../lib/words.ts';
+import type { NetworkReasonCode } from '../lib/reason-code.ts';
+import { count } from '../lib/text.ts';
 import type { NameAnswer, NetworkFailure, Ports } from '../ports.ts';
 import { listenerOutlook } from '../reboot/listeners.ts';
 import { returns, type Outlook, type RunningNode } from '../reboot/outlook.ts';
@@ -29,7 +29,7 @@ const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
 const nameServers = 'check the name servers in /etc/resolv.conf and the route to them: ip route';
 
 /** What to do about a host that does not answer, by the reason. */
-const hints: Readonly<Partial<Record<NetworkWhy, (host: string) => string>>> = {
+const hints: Readonly<Partial<Record<NetworkReasonCode, (host: string) => string>>> = {
   refused: () => 'the host answers, but nothing listens on that port yet',
   silent: host => `${host} is down or unreachable, or a firewall drops the packets`,
   'no-route': host => `${host} does not answer on its network, or a firewall rejects it; see: ip neigh`,
@@ -39,11 +39,11 @@ const hints: Readonly<Partial<Record<NetworkWhy, (host: string) => string>>> = {
   'name-server-failed': () => nameServers,
 };
 
-export const noAnswer: NetworkFailure = { reason: 'no answer', why: 'silent' };
+export const noAnswer: NetworkFailure = { reason: 'no answer', reasonCode: 'silent' };
 
 /** Adds a hint, unless the reason says enough. `host` is as in the file. */
-export function unanswered(name: string, { reason, why }: NetworkFailure, host = name): Observation {
-  return unmet(`${name}: ${reason}`, why && hints[why]?.(host), why);
+export function unanswered(name: string, { reason, reasonCode }: NetworkFailure, host = name): Observation {
+  return unmet(`${name}: ${reason}`, reasonCode && hints[reasonCode]?.(host), reasonCode);
 }
 
 /** A name or a whole IPv4 address; undefined for anything else. */
@@ -149,7 +149,7 @@ export const unix = polledKind({
       const connection = await network.connect({ path }, tryTimeout, signal);
       if (connection.open) return met(`${path} is open`);
       const hint = 'the socket exists, but its daemon is down or not ready yet';
-      return unmet(`${path}: ${connection.reason}`, connection.why === 'refused' ? hint : undefined);
+      return unmet(`${path}: ${connection.reason}`, connection.reasonCode === 'refused' ? hint : undefined);
     },
   }),
 });
@@ -190,7 +190,7 @@ export const ping = polledKind({
 });
 
 /** Messages of iputils, the same in 20221126 and 20240905, and of the C library with LANG=C. */
-const pingErrors: readonly (readonly [RegExp, string, NetworkWhy])[] = [
+const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
   [/Name or service not known|No address associated|Name does not resolve/, 'name does not resolve', 'unknown-name'],
   [
     /Temporary failure in name resolution/,
@@ -226,8 +226,8 @@ export async function echo(
   const line = stderr.trim().split('\n').at(-1) ?? '';
   if (/not permitted|Permission denied|cap_net_raw/.test(line)) return unknown(`${host}: ping is not permitted here`);
   const own = line.replace(/^ping6?: /, '').slice(0, 120) || `ping ended with ${exitCode}`;
-  const [, reason = own, why] = pingErrors.find(([pattern]) => pattern.test(line)) ?? [];
-  return unanswered(host, { reason, why });
+  const [, reason = own, reasonCode] = pingErrors.find(([pattern]) => pattern.test(line)) ?? [];
+  return unanswered(host, { reason, reasonCode });
 }
 
 // `resolve: NAME`: a name resolves, with `to:` to that address, at the name server `server:`.
@@ -309,7 +309,9 @@ function judgeName(
 ): Observation {
   const name = `${resolve}${asked(server)}`;
   if ('reason' in answer)
-    return server === undefined ? unanswered(name, answer) : unmet(`${name}: ${answer.reason}`, undefined, answer.why);
+    return server === undefined
+      ? unanswered(name, answer)
+      : unmet(`${name}: ${answer.reason}`, undefined, answer.reasonCode);
   if (type !== 'A' && type !== 'AAAA') return met(`${name} has ${count(answer.answers.length, `${type} record`)}`);
   // Name servers change the order of their answers.
   const addresses = answer.answers.map(canonical).toSorted();

@@ -10,11 +10,11 @@ import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
-import { count, shortList } from '../lib/words.ts';
+import { count, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { returns } from '../reboot/outlook.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
-import { canonical, readLinks, unseen } from './ip.ts';
+import { canonical, readLinks, cannotSee } from './ip.ts';
 import { echo } from './network.ts';
 
 const nameTimeout = 5000;
@@ -49,11 +49,11 @@ export const peers = polledKind({
       const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
       // Read after the probes, because an address of this node that appeared meanwhile has answered too.
       const reading = await readLinks(ports, signal);
-      if ('problem' in reading) return unseen(reading, 'network interfaces');
+      if ('problem' in reading) return cannotSee(reading, 'network interfaces');
       const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
       const isOwn = (address: string) => local.includes(address) || isLoopback(address);
       const others = probes.filter(({ addresses }) => !addresses.some(isOwn));
-      return judge(peers === 'all' ? others.length : peers, others);
+      return judgePeers(peers === 'all' ? others.length : peers, others);
     },
   }),
 });
@@ -88,7 +88,7 @@ export async function probe(
   const addresses = [...new Set((await Promise.all(node.addresses.map(resolve))).flat())];
   const connect = (host: string) => ports.network.connect({ host, port }, limit ?? connectTimeout, signal);
   const connections = await Promise.all(addresses.map(connect));
-  if (connections.some(connection => connection.open || connection.why === 'refused'))
+  if (connections.some(connection => connection.open || connection.reasonCode === 'refused'))
     return { node, addresses, answers: true, withoutPing: false };
   // Each ping is a process, so only hosts that do not answer TCP get one.
   const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal, limit)));
@@ -96,7 +96,7 @@ export async function probe(
   return { node, addresses, answers: statuses.includes('met'), withoutPing: statuses.includes('broken') };
 }
 
-function judge(wanted: number, others: readonly Probe[]): Observation {
+function judgePeers(wanted: number, others: readonly Probe[]): Observation {
   if (wanted === 0) return met(`${usualConf} has no other node`);
   const all = count(others.length, 'other node');
   if (wanted > others.length) {

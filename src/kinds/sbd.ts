@@ -6,7 +6,7 @@
 import * as z from 'zod/mini';
 import { sbdDisksOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
-import { count } from '../lib/words.ts';
+import { count } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { atLeastOf } from '../reboot/outlook.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
@@ -36,7 +36,7 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
   condition(_settings, ports, polling, conditionOf) {
     async function observe(signal: AbortSignal): Promise<Observation> {
       const disks = await disksOf(ports);
-      return judge(await Promise.all(disks.map(disk => conditionOf(disk).look(signal))));
+      return judgeDisks(await Promise.all(disks.map(disk => conditionOf(disk).look(signal))));
     }
     const look = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
     return pollingCondition({ look, tryTimeout: 15_000 }, polling, ports);
@@ -63,7 +63,7 @@ function neededOf(disks: number): number {
   return Math.ceil(disks / 2);
 }
 
-function judge(disks: readonly Observation[]): Observation {
+function judgeDisks(disks: readonly Observation[]): Observation {
   if (disks.length === 0) return met('sbd uses no disk on this node');
   const missing = disks.filter(({ status }) => status !== 'met');
   const share = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;

@@ -1,7 +1,7 @@
 /** A spec names one of the kinds and holds its settings. This describes it, takes it apart and makes its condition. */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
-import { isBlind } from '../lib/why.ts';
+import { isBlind } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
 import { withHint, type Condition, type Kind, type Observation, type PartSpec, type Polling } from './condition.ts';
 import * as list from './list.ts';
@@ -75,7 +75,7 @@ function filtered(condition: Condition, filter: (seen: Observation) => Observati
  * network is unmet like a refused connection.
  */
 export function unlessBlind(seen: Observation): Observation {
-  return seen.status === 'unmet' && isBlind(seen.why) ? { ...seen, status: 'unknown' } : seen;
+  return seen.status === 'unmet' && isBlind(seen.reasonCode) ? { ...seen, status: 'unknown' } : seen;
 }
 
 function withoutSecrets(seen: Observation): Observation {

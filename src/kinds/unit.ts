@@ -8,8 +8,8 @@ import { deviceOutlook } from '../reboot/devices.ts';
 import { mountOutlook } from '../reboot/mounts.ts';
 import { idleUnitOutlook, unitOutlook } from '../reboot/units.ts';
 import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, pathOfUnit, typed, unitType } from '../systemd/unit-name.ts';
-import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/why.ts';
+import { completeUnitName, isUnitName, pathOfUnit, shellQuote, unitType } from '../systemd/unit-name.ts';
+import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   askWhy,
   asUnknown,
@@ -212,7 +212,7 @@ function notUpByState(state: UnitState): Observation | undefined {
 }
 
 export function seeJobsBefore(unit: string): string {
-  return `see what it waits for: systemctl list-jobs --before ${typed(unit)}`;
+  return `see what it waits for: systemctl list-jobs --before ${shellQuote(unit)}`;
 }
 
 /** Daemons that clusters wait for, and that Debian and Red Hat name differently. */
@@ -252,7 +252,10 @@ function whyDown(details: UnitDetails, starters: string): Observation {
   if (restartIsDue(details)) return unmet(`${name} ${fact}, and systemd starts it again`, remedy);
   if (details.activeState === 'failed') {
     if (starters !== '') return unmet(`${name} ${fact}, and ${starters} starts it again`, remedy);
-    return broken(`${name} ${fact}, and nothing starts it again`, `${remedy}; then: systemctl restart ${typed(name)}`);
+    return broken(
+      `${name} ${fact}, and nothing starts it again`,
+      `${remedy}; then: systemctl restart ${shellQuote(name)}`,
+    );
   }
   const skipped = unmetConditions(details) !== '' && whySkipped(details);
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
@@ -262,11 +265,11 @@ function whyDown(details: UnitDetails, starters: string): Observation {
 }
 
 function howToStart({ name, unitFileState }: UnitDetails): string {
-  const start = `systemctl start ${typed(name)}`;
+  const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
   // A unit without an [Install] section cannot be enabled.
-  const enable = unitFileState === 'static' ? '' : `systemctl enable ${typed(name)}; or `;
+  const enable = unitFileState === 'static' ? '' : `systemctl enable ${shellQuote(name)}; or `;
   return `no other unit starts it, so start it now: ${start}; at each boot${enable ? `: ${enable}` : ', '}add \`start: true\` to its prerequisite`;
 }
 
@@ -274,7 +277,10 @@ function idleByState(state: UnitState): Observation | undefined {
   const { name, activeState } = state;
   if (isUp(state)) {
     if (state.job?.type === 'stop') return unmet(`${name} is active, and its stop is queued`);
-    return unmet(`${name} is ${stateOf(state)}`, `no other unit stops it, so stop it: systemctl stop ${typed(name)}`);
+    return unmet(
+      `${name} is ${stateOf(state)}`,
+      `no other unit stops it, so stop it: systemctl stop ${shellQuote(name)}`,
+    );
   }
   if (!isDown(state)) return unmet(`${name} is ${stateOf(state)}`);
   if (startIsQueued(state)) return unmet(`${name} is ${activeState}, and its start is queued`);

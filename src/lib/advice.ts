@@ -3,7 +3,7 @@
  * `what to do: command; another command; what to do next`. A command ends its clause.
  */
 
-export interface Step {
+export interface AdviceStep {
   /** Empty if the commands need no words. */
   readonly text: string;
   /** Each one can be pasted into a shell. A word in capitals stands for something that muster cannot know. */
@@ -26,8 +26,8 @@ const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`,
 /** A sentence may begin with a program too, as in `crm_mon did not answer`. */
 const ofSentence = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
 
-export function stepsOf(advice: string): Step[] {
-  const steps: Step[] = [];
+export function stepsOf(advice: string): AdviceStep[] {
+  const steps: AdviceStep[] = [];
   let rest = advice;
   while (rest !== '') {
     const found = leadingCommand(rest);
@@ -62,7 +62,7 @@ export function hasCommand(advice: string): boolean {
 }
 
 /** The words of a step, with the colon that leads to its commands. */
-export function leadOf({ text, commands }: Step): string {
+export function leadOf({ text, commands }: AdviceStep): string {
   return commands.length === 0 ? text : `${text || 'run'}:`;
 }
 

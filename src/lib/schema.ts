@@ -23,7 +23,7 @@ export function noted<Schema extends z.core.$ZodType>(schema: Schema, note: Sche
   return schema;
 }
 
-export function noteOf(schema: z.core.$ZodType): SchemaNote | undefined {
+export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
   return notes.get(schema);
 }
 

@@ -10,31 +10,31 @@ type NamesIn<Words extends string> = Words extends `${string}{${infer Name}}${in
 type FactsOf<Code extends MessageCode> = NamesIn<(typeof messages)[Code]['words']>;
 
 /** A code with all facts that its words name. */
-export type Said = {
+export type Message = {
   [Code in MessageCode]: [FactsOf<Code>] extends [never]
     ? readonly [code: Code]
     : readonly [code: Code, facts: Readonly<Record<FactsOf<Code>, string>>];
 }[MessageCode];
 
 /** The words of a message, with the facts filled in. */
-export function wordsOf(...[code, facts]: Said): string {
+export function wordsOf(...[code, facts]: Message): string {
   const known: Readonly<Partial<Record<string, string>>> = facts ?? {};
   return messages[code].words.replace(/\{(\w+)\}/g, (place, name: string) => known[name] ?? place);
 }
 
 /** The same with its code in front, as it is printed. */
-export function labelled(...said: Said): string {
+export function labelled(...said: Message): string {
   // The code comes first, because many messages end with a command: in `muster up [needs-root]` it would read as
   // an argument.
   return `${said[0]}: ${wordsOf(...said)}`;
 }
 
 /** An error that is printed as a message, without a stack trace. */
-export class ToldError extends Error {
+export class UserError extends Error {
   readonly code: MessageCode;
   readonly exitCode: number;
 
-  constructor(...said: Said) {
+  constructor(...said: Message) {
     super(wordsOf(...said));
     this.code = said[0];
     this.exitCode = messages[this.code].exit ?? 1;

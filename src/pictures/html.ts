@@ -1,12 +1,12 @@
 /** The report as one HTML file that needs nothing else, no network and no script. */
 import { leadOf, stepsOf } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { joinNames } from '../lib/words.ts';
+import { joinNames } from '../lib/text.ts';
 import type { Report } from '../report/report.ts';
-import { present, timeCell, type Verdict } from '../report/text/layout.ts';
-import { isAdvice, severityVerdicts } from '../report/words/outcome.ts';
-import { marksOf, stateWord } from '../report/words/stage.ts';
-import { factOf } from '../systemd/why.ts';
+import { present, timeCell, type Tone } from '../report/text/layout.ts';
+import { isAdvice, severityTones } from '../report/phrases/outcome.ts';
+import { marksOf, stateWord } from '../report/phrases/phase.ts';
+import { factOf } from '../systemd/failures.ts';
 import { total } from './axis.ts';
 import { htmlStyle, markup, nothing, svgStyle, type Markup } from './markup.ts';
 import { inlineSvg, patterns } from './svg.ts';
@@ -14,7 +14,7 @@ import { timelineOf, type Lane, type Timeline } from './timeline.ts';
 
 export function renderHtml(report: Report): string {
   const timeline = timelineOf(report);
-  const { word, verdict, sentence, begun, lines } = timeline.heading;
+  const { word, tone, sentence, begun, lines } = timeline.heading;
   return String(markup`<!doctype html>
 <html lang="en">
 <head>
@@ -26,7 +26,7 @@ export function renderHtml(report: Report): string {
 <style>${svgStyle}${htmlStyle}</style>
 </head>
 <body>
-<header><h1><b class="${verdict}"><span aria-hidden="true">${signs[verdict]}</span> ${word}</b> <span>${sentence}</span></h1>
+<header><h1><b class="${tone}"><span aria-hidden="true">${signs[tone]}</span> ${word}</b> <span>${sentence}</span></h1>
 <p class="begun">${begun}</p>
 <dl class="head">${lines.map(([what, words]) => markup`<dt>${what}</dt><dd>${isAdvice(what) ? stepList(words) : words}</dd>`)}</dl></header>
 <main>
@@ -80,7 +80,7 @@ function chainTable({ chain, axis }: Timeline): Markup {
 
 function findings(report: Report): Markup {
   const entries = report.findings.map(({ severity, code, message, remedy }) => {
-    const term = markup`<b class="${severityVerdicts[severity]}">${severity}</b> <code>${code}</code>`;
+    const term = markup`<b class="${severityTones[severity]}">${severity}</b> <code>${code}</code>`;
     return markup`<dt>${term}</dt><dd>${message}${remedy && stepList(remedy)}</dd>`;
   });
   return entries.length === 0 ? nothing : section('findings', 'Findings', markup`<dl>${entries}</dl>`);
@@ -122,7 +122,7 @@ function tables(report: Report): Markup {
 <details><summary>Services: ${services.length}</summary><div class="wide"><table>${table(['Unit', 'State'], ['Requested', 'Active', 'Ready', 'Attempts'], 'Detail', services)}</table></div></details></section>\n`;
 }
 
-const signs: Readonly<Record<Verdict, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
+const signs: Readonly<Record<Tone, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
 
 /**
  * The picture in two widths, of which the window shows one, and its rows as a list for the keyboard and for screen readers: each opens
@@ -139,8 +139,8 @@ ${inlineSvg(timeline, 'beside')}${inlineSvg(timeline, 'above')}
   return section('timeline', 'Timeline', content);
 }
 
-function row({ name, note, verdict, facts, log, critical }: Lane, index: number): Markup {
+function row({ name, note, tone, facts, log, critical }: Lane, index: number): Markup {
   const all = present(...facts, critical.length > 0 && `the run waited ${formatDuration(total(critical))} for it`);
-  return markup`<details><summary class="row"><span class="sign ${verdict}" aria-hidden="true">${signs[verdict]}</span><span><b>${name}</b> <small>${note}</small></span> <span class="short">${all.slice(0, 2).join('; ')}</span></summary>
+  return markup`<details><summary class="row"><span class="sign ${tone}" aria-hidden="true">${signs[tone]}</span><span><b>${name}</b> <small>${note}</small></span> <span class="short">${all.slice(0, 2).join('; ')}</span></summary>
 <div class="facts" id="row${index}">${all.map(fact => markup`<p>${fact}</p>`)}${quoted(log)}</div></details>\n`;
 }

@@ -2,11 +2,11 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 import type { Report } from '../report/report.ts';
-import { present, type Verdict } from '../report/text/layout.ts';
+import { present, type Tone } from '../report/text/layout.ts';
 import { wrapSteps } from '../report/text/steps.ts';
 import { cut, widthOf, wrap } from '../report/text/wrap.ts';
-import { isAdvice } from '../report/words/outcome.ts';
-import { daemonName, stageName } from '../report/words/stage.ts';
+import { isAdvice } from '../report/phrases/outcome.ts';
+import { daemonName, phaseName } from '../report/phrases/phase.ts';
 import { total } from './axis.ts';
 import { markup, nothing, svgStyle, type Markup } from './markup.ts';
 import { lookOf, lookWords, timelineOf, type Bar, type Lane, type Mark, type Timeline } from './timeline.ts';
@@ -21,7 +21,7 @@ export function renderSvg(report: Report): string {
   const description = [
     heading.begun,
     ...heading.lines.map(([what, words]) => `${what}: ${words}`),
-    ...timeline.chain.slice(-mostListed).map(each => `${stageName(each)}, ${formatDuration(each.to - each.from)}`),
+    ...timeline.chain.slice(-mostListed).map(each => `${phaseName(each)}, ${formatDuration(each.to - each.from)}`),
   ].join('. ');
   return String(markup`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-labelledby="title description">
 <title id="title">${heading.word} ${heading.sentence}</title>
@@ -73,7 +73,7 @@ function extentOf({ scale, right }: Plot, { from, to }: Stretch): [x: number, wi
 }
 
 function drawHead(plot: Plot): Markup {
-  const { word, verdict, sentence, begun, lines } = plot.heading;
+  const { word, tone, sentence, begun, lines } = plot.heading;
   const beside = left + 40 + word.length * 20;
   const boldCharacter = 13 * 0.75;
   const sentences = fewLines(sentence, Math.floor((plot.right - beside) / boldCharacter));
@@ -86,7 +86,7 @@ function drawHead(plot: Plot): Markup {
       below.push(text(left + 74 + 6 * line.search(/\S|$/), (y += 18) - 4, '', line.trimStart()));
   }
   plot.y = y + 20;
-  return markup`<g>${sign(verdict, left + 9, 32, 1.6)}${text(left + 26, 40, `word ${verdict}`, word)}
+  return markup`<g>${sign(tone, left + 9, 32, 1.6)}${text(left + 26, 40, `word ${tone}`, word)}
 ${sentences.map((line, index) => text(beside, 31 + 17 * index, 'strong', line))}
 ${below}</g>\n`;
 }
@@ -192,24 +192,24 @@ function drawMomentLabels(plot: Plot): Markup[] {
 }
 
 /** One row with a name, a result and bars. What the run waited for is underlined. */
-function drawLane(plot: Plot, { name, note, verdict, facts, bars, marks, critical }: Lane): Markup {
+function drawLane(plot: Plot, { name, note, tone, facts, bars, marks, critical }: Lane): Markup {
   const top = plot.y + plot.barsDown;
   const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
   const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
   const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
   // A service that muster has stopped again has not failed itself.
-  const isFailure = verdict === 'bad' && marks.some(({ look }) => look === 'failed');
+  const isFailure = tone === 'bad' && marks.some(({ look }) => look === 'failed');
   const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
   const drawn = markup`${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}`;
   return markup`<g><title>${[name, note, ...facts].join('; ')}</title>
-${highlight}<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(verdict, left + 6, plot.y + 12)}
+${highlight}<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(tone, left + 6, plot.y + 12)}
 ${drawName(plot, name, note)}
 ${isFailure ? drawn : aside(plot, drawn)}</g>\n`;
 }
 
 /** In a failed run, what went well is pale, so that the eye goes to the failure. */
 function aside({ heading }: Plot, parts: Markup): Markup {
-  return heading.verdict === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
+  return heading.tone === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
 }
 
 /** With as many parts of the note as there is room for: the title of the row has them all. */
@@ -225,15 +225,15 @@ function drawChainRow(plot: Plot): Markup {
   const top = plot.y + plot.barsDown;
   const segments = plot.drawnChain.map(segment => {
     const [x, width] = extentOf(plot, segment);
-    const label = daemonName(stageName(segment));
+    const label = daemonName(phaseName(segment));
     const look = lookOf(segment.kind, segment.failed);
-    const isPale = plot.heading.verdict === 'bad' && !segment.failed;
+    const isPale = plot.heading.tone === 'bad' && !segment.failed;
     const isSolid = !isPale && ['start', 'stop', 'failed'].includes(look);
     const plate = isSolid ? nothing : rect('paper', [x + 5, labelWidth(label)], [top + 9, 14]);
     const bar = rect(look, [x, width], [top + 6, 20]);
     const parts = [segment.failed ? bar : aside(plot, bar)];
     if (width > labelWidth(label) + 10) parts.push(plate, text(x + 6, top + 20, isSolid ? 'small on' : 'small', label));
-    const title = `${stageName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
+    const title = `${phaseName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
     return markup`<g><title>${title}</title>${parts}</g>`;
   });
   return markup`<g>${drawName(plot, 'Critical chain', 'what the run waited for')}
@@ -242,8 +242,8 @@ ${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [to
 
 /** In its true place at the edges too: one that was moved would stand before what allowed it. */
 function drawMark({ look, words }: Pick<Mark, 'look' | 'words'>, x: number, y: number): Markup {
-  const [verdict, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
-  return markup`<path class="mark ${verdict}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;
+  const [tone, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
+  return markup`<path class="mark ${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;
 }
 
 /** What the colours and signs of the rows above it mean. */
@@ -293,7 +293,7 @@ function group(parts: readonly Markup[]): Markup {
   return markup`<g>${parts}</g>\n`;
 }
 
-const shapes: Readonly<Record<Verdict, string>> = {
+const shapes: Readonly<Record<Tone, string>> = {
   good: 'M-5 0L-3 -2L-1.5 -0.5L3.5 -5L5 -3.5L-1.5 3Z',
   bad: 'M-5 -3.5L-3.5 -5L0 -1.5L3.5 -5L5 -3.5L1.5 0L5 3.5L3.5 5L0 1.5L-3.5 5L-5 3.5L-1.5 0Z',
   doubtful: 'M-1 -5.5H1L0.8 1.5H-0.8ZM-1 3H1V5H-1Z',
@@ -301,8 +301,8 @@ const shapes: Readonly<Record<Verdict, string>> = {
 };
 
 /** A tick, a cross, an exclamation mark, a dash. */
-function sign(verdict: Verdict, x: number, y: number, size = 1): Markup {
-  return markup`<path class="${verdict}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[verdict]}"/>`;
+function sign(tone: Tone, x: number, y: number, size = 1): Markup {
+  return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
 }
 
 /** What fills the bars of some looks: once in a document. */

@@ -3,16 +3,9 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
 import { gateWaitOf } from '../report/key-times.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { hasFailed, spansOf, spanWords, type Span, type Spans, type ToldCluster } from '../report/spans.ts';
-import { present, timed, type Verdict } from '../report/text/layout.ts';
-import {
-  describeCluster,
-  endedWell,
-  headingOf,
-  stopMeaning,
-  verdictOf,
-  type Heading,
-} from '../report/words/outcome.ts';
+import { hasFailed, spansOf, spanWords, type Span, type Spans, type RecordedCluster } from '../report/spans.ts';
+import { present, timed, type Tone } from '../report/text/layout.ts';
+import { describeCluster, endedWell, headingOf, stopMeaning, toneOf, type Heading } from '../report/phrases/outcome.ts';
 import {
   attemptWords,
   described,
@@ -20,12 +13,12 @@ import {
   marksOf,
   noteOf,
   serviceNote,
-  serviceVerdicts,
+  serviceTones,
   settledAt,
-  stages,
-  verdictOfPrerequisite,
-  type Stage,
-} from '../report/words/stage.ts';
+  phases,
+  toneOfPrerequisite,
+  type Phase,
+} from '../report/phrases/phase.ts';
 import { axisOf, total, type Axis } from './axis.ts';
 
 export interface Timeline {
@@ -51,7 +44,7 @@ export interface Lane {
   readonly name: string;
   /** One or two words, with times: `met after 3.1s`. */
   readonly note: string;
-  readonly verdict: Verdict;
+  readonly tone: Tone;
   /** Sentences that tell all that the row shows, and more. */
   readonly facts: readonly string[];
   /** Journal lines. */
@@ -76,28 +69,28 @@ export interface Mark<Look = 'ready' | 'failed'> {
 
 /** The looks of bars, in the order of the legend. Each has its own colour and pattern. */
 export const lookWords = {
-  wait: stages.prerequisite,
+  wait: phases.prerequisite,
   late: 'late, broken or lost',
-  stable: stages.stable,
+  stable: phases.stable,
   held: 'met, works',
-  queued: stages.queued,
-  start: stages.start,
+  queued: phases.queued,
+  start: phases.start,
   failed: 'start failed',
   pause: 'pause',
-  readiness: stages.readiness,
-  stop: stages.stop,
+  readiness: phases.readiness,
+  stop: phases.stop,
   state: 'as the cluster reports it',
   doubt: 'not quorate, standby, maintenance',
 };
 
-export function lookOf(kind: Stage, failed: boolean): Bar['look'] {
+export function lookOf(kind: Phase, failed: boolean): Bar['look'] {
   if (kind === 'prerequisite') return failed ? 'late' : 'wait';
   if (kind === 'start') return failed ? 'failed' : 'start';
   if (kind === 'stable' || kind === 'queued' || kind === 'readiness' || kind === 'stop') return kind;
   return alike[kind] ?? 'pause';
 }
 
-const alike: { [Kind in Stage]?: Bar['look'] } = { queue: 'queued', requires: 'wait', lost: 'late', settle: 'stable' };
+const alike: { [Kind in Phase]?: Bar['look'] } = { queue: 'queued', requires: 'wait', lost: 'late', settle: 'stable' };
 
 const mostMoments = 12;
 const mostLogLines = 20;
@@ -124,7 +117,7 @@ export function timelineOf(report: Report): Timeline {
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
   // After a failure, the longest step is beside the point.
-  const longest = verdictOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
+  const longest = toneOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
   const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
   return {
     axis,
@@ -181,7 +174,7 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
     return {
       name,
       note: noteOf(row),
-      verdict: verdictOfPrerequisite(row),
+      tone: toneOfPrerequisite(row),
       facts: present(
         described(row.description, text),
         detail,
@@ -211,7 +204,7 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
     return {
       name: unit,
       note: serviceNote(service, wasTakenBack),
-      verdict: serviceVerdicts[state],
+      tone: serviceTones[state],
       facts: present(detail, present(...times).join(', '), ...failures),
       log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-mostLogLines),
       bars: coarsen([...own.map(barOf), ...works.map((gap): Bar => ({ ...gap, look: 'held', words: 'works' }))]),
@@ -242,7 +235,7 @@ function criticalOf(name: string, chain: readonly ChainSegment[]): readonly Stre
 }
 
 /** The rows about the cluster by their names. Empty words: there is nothing to show. */
-const clusterRows: Readonly<Record<string, (cluster: ToldCluster) => [words: string, verdict: Verdict]>> = {
+const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words: string, tone: Tone]>> = {
   quorum: ({ quorate, waitForAll }) => {
     if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
     return [quorate ? 'quorate' : '', 'good'];
@@ -256,18 +249,18 @@ function clusterLanes({ events, end }: Spans): Lane[] {
   const views = events.filter(event => event.type === 'cluster-observed');
   return Object.entries(clusterRows).flatMap(([name, read]) => {
     const bars: Bar[] = [];
-    let verdict: Verdict = 'none';
+    let tone: Tone = 'none';
     for (const [index, { at, cluster }] of views.entries()) {
       const [words, now] = read(cluster);
       if (words === '') continue;
-      verdict = now;
+      tone = now;
       const same = bars.at(-1)?.words === words && bars.at(-1)?.to === at ? bars.pop() : undefined;
-      const look = verdict === 'doubtful' ? 'doubt' : 'state';
+      const look = tone === 'doubtful' ? 'doubt' : 'state';
       bars.push({ from: same?.from ?? at, to: (views[index + 1] ?? end).at, look, words });
     }
     const facts = bars.slice(-10).map(({ words, from }) => `${words}, known after ${formatDuration(from)}`);
     const note = facts.at(-1);
-    return note ? { name, note, verdict, facts, log: [], bars: coarsen(bars), marks: [], critical: [] } : [];
+    return note ? { name, note, tone, facts, log: [], bars: coarsen(bars), marks: [], critical: [] } : [];
   });
 }
 
@@ -297,15 +290,14 @@ function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prere
   if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
   // Two rows look the same if they agree to a hundredth of the picture.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
-  const shapeOf = (lane: Lane) =>
-    lane.verdict + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
+  const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
   const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));
   const wasLost = ({ bars }: Lane) => bars.filter(({ look }) => look === 'wait' || look === 'late').length > 1;
   const waitOf = ({ bars }: Lane) => total(bars.filter(({ look }) => look !== 'held'));
   const matters = (lane: Lane) =>
-    lane.critical.some(part => lengthOf(part) >= until / 200) || lane.verdict === 'bad' || wasLost(lane);
+    lane.critical.some(part => lengthOf(part) >= until / 200) || lane.tone === 'bad' || wasLost(lane);
   const longest = lanes
-    .filter(lane => lane.verdict === 'good' || !repeats.has(lane))
+    .filter(lane => lane.tone === 'good' || !repeats.has(lane))
     .sort((one, other) => Number(matters(other)) - Number(matters(one)) || waitOf(other) - waitOf(one));
   const kept = new Set(longest.slice(0, mostLanes).filter(lane => matters(lane) || waitOf(lane) >= until / 100));
   const hidden = lanes.filter(lane => !kept.has(lane));
@@ -313,8 +305,8 @@ function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prere
 }
 
 function hiddenWords(hidden: readonly Lane[]): string {
-  const met = hidden.filter(({ verdict }) => verdict === 'good');
-  const unseen = hidden.filter(({ verdict, bars }) => verdict === 'none' && bars.length === 0).length;
+  const met = hidden.filter(({ tone }) => tone === 'good');
+  const unseen = hidden.filter(({ tone, bars }) => tone === 'none' && bars.length === 0).length;
   const unmet = hidden.length - met.length - unseen;
   if (unmet === hidden.length) return `${unmet} more, none of them met`;
   if (unseen === hidden.length) return `${unseen} more, none of them looked at`;

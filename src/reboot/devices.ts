@@ -1,7 +1,7 @@
 /** Whether a block device is there again after a boot. */
 import { basename } from 'node:path';
 import { iscsiRecords, iscsiSessions, loginStarters, recordFolders, type IscsiTarget } from '../cluster/iscsi.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import {
   atLeastOf,
   byLastBoot,
@@ -100,7 +100,7 @@ async function loginOutlook(target: string, node: RunningNode): Promise<Outlook>
 }
 
 export function toLogInAtBoot(target: string, hasRecord: boolean): string {
-  const automatic = `make the login automatic: iscsiadm -m node -T ${typed(target)} -o update -n node.startup -v automatic`;
+  const automatic = `make the login automatic: iscsiadm -m node -T ${shellQuote(target)} -o update -n node.startup -v automatic`;
   // Without `-o new`, a discovery would rewrite the records that exist.
   return hasRecord ? automatic : `discover it: iscsiadm -m discovery -t sendtargets -p PORTAL -o new; ${automatic}`;
 }

@@ -3,8 +3,8 @@ import { sbds } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import { typed, unitType } from '../systemd/unit-name.ts';
-import { unmetConditions, whyNotLoaded } from '../systemd/why.ts';
+import { shellQuote, unitType } from '../systemd/unit-name.ts';
+import { unmetConditions, whyNotLoaded } from '../systemd/failures.ts';
 import {
   byLastBoot,
   lost,
@@ -52,7 +52,7 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
     return byLastBoot(node, `no unit of the boot starts ${name}, but D-Bus or udev may`, [unitFolder]);
 
   const state = unit.unitFileState === 'enabled-runtime' ? 'is enabled only until the next boot' : 'is not enabled';
-  const remedy = `start it at boot: systemctl enable ${typed(name)}`;
+  const remedy = `start it at boot: systemctl enable ${shellQuote(name)}`;
   return lostUnlessUnchanged(
     node,
     lost('unit-not-at-boot', `${name} ${state}, and no unit of the boot starts it`, remedy),
@@ -70,7 +70,7 @@ export async function idleUnitOutlook(name: string, node: RunningNode): Promise<
   const reason = `${name} must not run, but systemd starts it at boot`;
   // It may be a program that ends by itself.
   if (!isUp(unit)) return unlessLost(await byLastBoot(node, reason, [unitFolder]), 'harmless');
-  const loss = lost('unit-at-boot', reason, `leave its start to the cluster: systemctl disable ${typed(name)}`);
+  const loss = lost('unit-at-boot', reason, `leave its start to the cluster: systemctl disable ${shellQuote(name)}`);
   return unlessLost(await lostUnlessUnchanged(node, loss, [unitFolder]), 'harmless');
 }
 

@@ -15,7 +15,7 @@ import {
   type Scenario,
   type ServiceCourse,
 } from './scenario.ts';
-import { canFail, seededRandom } from './stage.ts';
+import { canFail, seededRandom } from './virtual-node.ts';
 
 /** Of the search for a smaller scenario, for each way to end. */
 const mostTries = 100;
@@ -23,12 +23,12 @@ const mostTries = 100;
 export interface Exploration {
   readonly runs: number;
   /** Every distinct way to end, the most frequent first. */
-  readonly endings: readonly Ending[];
+  readonly endings: readonly ExploredOutcome[];
   /** The longest time to ready or degraded; undefined when no run got there. */
   readonly longest: { readonly scenario: Scenario; readonly durationMs: Milliseconds } | undefined;
 }
 
-export interface Ending {
+export interface ExploredOutcome {
   readonly outcome: string;
   readonly exitCode: number;
   /** Of the smallest scenario. */
@@ -58,7 +58,7 @@ export async function explore(
     if ((outcome === 'ready' || outcome === 'degraded') && durationMs > (longest?.durationMs ?? -1))
       longest = { scenario, durationMs };
   }
-  const endings: Ending[] = [];
+  const endings: ExploredOutcome[] = [];
   for (const [key, { count, scenario }] of found) {
     const smallest = await shrink(scenario, async candidate => signatureOf(await play(candidate)) === key);
     const { outcome, exitCode, reason } = await play(smallest);

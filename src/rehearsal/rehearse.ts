@@ -8,7 +8,7 @@ import type { Report } from '../report/report.ts';
 import { toReport } from '../report/to-report.ts';
 import type { Scenario } from './scenario.ts';
 import { scripted } from './script.ts';
-import { createStage, type Cast, type Stage } from './stage.ts';
+import { createStage, type FakePorts, type VirtualNode } from './virtual-node.ts';
 import type { VirtualRequest } from './virtual/systemd.ts';
 
 export interface Rehearsal {
@@ -28,7 +28,7 @@ export interface RehearsalOptions {
   readonly startedAt: Date;
   readonly sinks?: readonly EventSink[];
   /** Default: scripted conditions. */
-  readonly cast?: (stage: Stage) => Cast;
+  readonly cast?: (stage: VirtualNode) => FakePorts;
 }
 
 /** Touches nothing real. Comes out the same for the same file, scenario and options. */

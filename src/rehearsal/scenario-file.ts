@@ -12,7 +12,7 @@ import { nearest } from '../lib/nearest.ts';
 import { duration, noted } from '../lib/schema.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import { canFail } from './stage.ts';
+import { canFail } from './virtual-node.ts';
 import { fairWeather, usualCluster, usualService, type Course, type Scenario, type ServiceCourse } from './scenario.ts';
 
 // The fields of a scenario file.

@@ -12,7 +12,7 @@ import { judgeNode } from '../services/pacemaker.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
 import { fencing, noNodes, unseen } from '../services/stop-objections.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
-import { playCourses, unitSwitch, whileActive, type Cast, type Stage, type Switch } from './stage.ts';
+import { playCourses, unitSwitch, whileActive, type FakePorts, type VirtualNode, type Switch } from './virtual-node.ts';
 
 /** From pacemaker active to its node online, unless the scenario says otherwise. */
 const joins = 2000;
@@ -22,7 +22,7 @@ class Thing extends EventTarget {
   isThere = false;
 }
 
-interface Scene extends Stage {
+interface Scene extends VirtualNode {
   readonly ports: Ports;
   /** By kind and settings. */
   readonly things: Map<string, Thing>;
@@ -30,11 +30,11 @@ interface Scene extends Stage {
   readonly works: Map<string, boolean>;
 }
 
-export function scripted(stage: Stage): Cast {
+export function scripted(stage: VirtualNode): FakePorts {
   const { clock, systemd, random, config, scenario } = stage;
   const ports = { ...emptyHost, clock, systemd, random };
   const scene: Scene = { ...stage, ports, things: new Map(), works: new Map() };
-  const findObstacles: Cast['examiner']['findObstacles'] = async ({ units }, _, signal) => {
+  const findObstacles: FakePorts['examiner']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
     const answers = [...scene.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
     // A real run waits this long for its peer to answer.

@@ -8,10 +8,10 @@ import {
   type Moment,
   type Span,
   type Spans,
-  type ToldEvent,
-  type ToldPrerequisite,
+  type RecordedEvent,
+  type RecordedPrerequisite,
 } from './spans.ts';
-import { isForCorosync, queueWords, stages, type Stage } from './words/stage.ts';
+import { isForCorosync, queueWords, phases, type Phase } from './phrases/phase.ts';
 
 /** Times since the start of the run. */
 export interface Stretch {
@@ -20,7 +20,7 @@ export interface Stretch {
 }
 
 export interface ChainSegment extends Stretch {
-  readonly kind: Stage;
+  readonly kind: Phase;
   /** The prerequisite or the unit; empty when it is neither. */
   readonly name: string;
   /** What was waited for, in words that stand after the name: `not met: connection refused`. */
@@ -63,7 +63,7 @@ interface Walk extends Spans {
 type Cause = Pick<ChainSegment, 'kind'> & Partial<Pick<ChainSegment, 'name' | 'words' | 'failed'>>;
 
 /** Moves the cursor back and records the cause of that time. Neighbours with the same cause become one segment. */
-function backTo(walk: Walk, from: Moment, { kind, name = '', words = stages[kind], failed = false }: Cause): void {
+function backTo(walk: Walk, from: Moment, { kind, name = '', words = phases[kind], failed = false }: Cause): void {
   const { segments, cursor } = walk;
   walk.cursor = from;
   if (cursor.at <= from.at) return;
@@ -135,7 +135,7 @@ function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank
   return best?.span;
 }
 
-type Awaits = (prerequisite: ToldPrerequisite) => boolean;
+type Awaits = (prerequisite: RecordedPrerequisite) => boolean;
 
 /**
  * Goes back to `floor` through a wait for prerequisites: the one that came last, then what the run waited for before
@@ -179,7 +179,7 @@ function backThroughGate(walk: Walk, allMet: Moment): void {
   backTo(walk, allMet, { kind: allMet === begin ? 'prepare' : 'gate' });
 }
 
-function delayAfter(event: ToldEvent, allMet: Moment): Cause | undefined {
+function delayAfter(event: RecordedEvent, allMet: Moment): Cause | undefined {
   const { type } = event;
   if (type === 'gate-blocked' && event.jobs.length > 0) return { kind: 'queue', words: queueWords(event.jobs) };
   if (type === 'stack-paused' && event.at + event.delay > allMet.at) return { kind: 'pause' };
@@ -187,7 +187,7 @@ function delayAfter(event: ToldEvent, allMet: Moment): Cause | undefined {
   return type === 'gate-blocked' || type === 'gate-passed' || type === 'stack-retry' ? { kind: 'gate' } : undefined;
 }
 
-function lastBefore({ events }: Walk, type: ToldEvent['type'], { index }: Moment): Moment | undefined {
+function lastBefore({ events }: Walk, type: RecordedEvent['type'], { index }: Moment): Moment | undefined {
   return events.findLast(event => event.index < index && event.type === type);
 }
 

@@ -1,7 +1,7 @@
 /** The runs of this boot and of earlier ones: one file a boot, `<boot id>.json`, in a folder of muster's own. */
 import * as z from 'zod/mini';
-import { messageOf } from '../lib/words.ts';
-import type { Said } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import type { Message } from '../messages/catalogue.ts';
 import type { Files } from '../ports.ts';
 import { parseJson, reportSchema, type Report } from './report.ts';
 
@@ -32,7 +32,7 @@ export interface History {
   readonly files: Pick<Files, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
   readonly folder: string;
   /** Takes a line on whatever is skipped because it cannot be read or written. */
-  readonly notice: (...said: Said) => void;
+  readonly notice: (...said: Message) => void;
 }
 
 /** Adds a finished run to its boot and forgets the oldest. False when it could not be kept; the notice says why. */

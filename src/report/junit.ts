@@ -7,8 +7,8 @@ import { between } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
 import { escapeXml, prefixed, present, safeLine } from './text/layout.ts';
 import { logSteps } from './text/steps.ts';
-import { endedWell, meaningOf } from './words/outcome.ts';
-import { isUnseen, verdictOfPrerequisite } from './words/stage.ts';
+import { endedWell, meaningOf } from './phrases/outcome.ts';
+import { isUnseen, toneOfPrerequisite } from './phrases/phase.ts';
 
 interface Case {
   readonly name: string;
@@ -49,7 +49,7 @@ function runCase(report: Report): Case {
 function prerequisiteCase(one: ReportedPrerequisite): Case {
   const { name, description, text, state, waitedMs, detail, hint } = one;
   const as = ({ good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const)[
-    verdictOfPrerequisite(one)
+    toneOfPrerequisite(one)
   ];
   const message = isUnseen(one) ? `not checked: ${text}` : detail || text;
   const body = [description, text, detail, ...logSteps(hint)];

@@ -3,8 +3,8 @@ import type { RunEvent } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { criticalChain, longestOf } from './critical-chain.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
-import { endedWell } from './words/outcome.ts';
-import { isForCorosync } from './words/stage.ts';
+import { endedWell } from './phrases/outcome.ts';
+import { isForCorosync } from './phrases/phase.ts';
 
 /** When the last working service was proved to work; null when the run did not end well. */
 export function readyAfter(report: Report): Milliseconds | null {

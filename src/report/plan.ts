@@ -1,15 +1,15 @@
 /** What `muster plan` prints: text, JSON and a graph. */
 import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { count } from '../lib/words.ts';
+import { count } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { clean, Page, prefixed, present, safeLine, timed, type Style } from './text/layout.ts';
 import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';
 import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
-import { bySeverity } from './words/outcome.ts';
-import { described, inBrackets, isForCorosync } from './words/stage.ts';
+import { bySeverity } from './phrases/outcome.ts';
+import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
 
 /** `findings` are those besides the reasons of `nextBoot`. */
 export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
@@ -23,7 +23,7 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   page.section('Start', ' these in order, once all prerequisites are met');
   const units = Math.min(30, Math.max(18, ...services.map(({ unit }) => widthOf(unit))));
   for (const [index, service] of services.entries()) {
-    const [start, ...rest] = stepsOf(service);
+    const [start, ...rest] = startPhrases(service);
     const steps = `${start}${service.ownStartTimeout ? ' (TimeoutStartSec)' : ''}, then ${rest.join('; ')}`;
     page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, requiredText(service, plan) + steps);
   }
@@ -37,7 +37,13 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   return String(page);
 }
 
-function stepsOf({ attempts, startTimeout, ready, readyTimeout, evenIfHeld }: PlannedService): [string, ...string[]] {
+function startPhrases({
+  attempts,
+  startTimeout,
+  ready,
+  readyTimeout,
+  evenIfHeld,
+}: PlannedService): [string, ...string[]] {
   const start = `${attempts === 1 ? 'one attempt' : `${attempts} attempts`} of ${formatDuration(startTimeout)}`;
   const verify = `${ready === undefined ? 'ready' : `${ready} met`} within ${formatDuration(readyTimeout)}`;
   return [start, verify, ...present(evenIfHeld && 'starts even if the cluster does not')];
@@ -220,7 +226,7 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
     '}',
     'gate [shape=diamond, label="all are met together"];',
     ...prerequisites.filter(one => !isForCorosync(one)).map(node),
-    ...services.map(one => `${service(one.unit)} [shape=component, label=${label(one.unit, ...stepsOf(one))}];`),
+    ...services.map(one => `${service(one.unit)} [shape=component, label=${label(one.unit, ...startPhrases(one))}];`),
     ...prerequisites.flatMap(one => one.after.map(before => `${prerequisite(before)} -> ${prerequisite(one.name)};`)),
     ...atTheGate.flatMap(({ name }) => (waitedFor.has(name) ? [] : `${prerequisite(name)} -> gate;`)),
     ...order.map((to, i) => `${order[i - 1] ?? 'gate'} -> ${to}${i === 0 ? '' : ' [penwidth=2]'};`),

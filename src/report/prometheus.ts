@@ -7,8 +7,8 @@ import { millisecondsOf } from '../lib/iso-time.ts';
 import { between, gateWaitOf, readyAfter } from './key-times.ts';
 import type { Report } from './report.ts';
 import { prefixed, safeLine } from './text/layout.ts';
-import { bySeverity, outcomeMeaning } from './words/outcome.ts';
-import { isUnseen } from './words/stage.ts';
+import { bySeverity, outcomeMeaning } from './phrases/outcome.ts';
+import { isUnseen } from './phrases/phase.ts';
 
 /** The help text of each metric, in the order of the output. */
 const helps = {

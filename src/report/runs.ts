@@ -1,14 +1,14 @@
 /** Several runs: their list for `muster report --list`, and their comparison. */
 import type { Outcome, Trigger } from '../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { count, times } from '../lib/words.ts';
+import { count, times } from '../lib/text.ts';
 import { describeBoot, runsOf, shortId, type KeptBoot, type KeptRun } from './history.ts';
 import { between, longestWait, queueWait, readyAfter, startedSomething } from './key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
 import { Page, prefixed, present, timeCell, timed, type Style } from './text/layout.ts';
 import type { TextOptions } from './text/report.ts';
 import { cut, padEnd, padStart, widthOf } from './text/wrap.ts';
-import { describeStart, describeTrigger, paintOutcome } from './words/outcome.ts';
+import { describeStart, describeTrigger, paintOutcome } from './phrases/outcome.ts';
 
 /** `muster report --list --format json`. Keys may be added, never renamed or removed; times are milliseconds since the run began. */
 export function runsDocument(kept: readonly KeptRun[]) {
@@ -227,7 +227,7 @@ export function compare(
     const [values, spread] = [valuesOf(measure), spreadOf(measure)];
     const usual = quartilesOf(values)?.median ?? null;
     const quartiles = spread.length >= fewest ? (quartilesOf(spread) ?? null) : null;
-    const change = measure.took === null || usual === null ? null : judge(measure.took, usual, quartiles);
+    const change = measure.took === null || usual === null ? null : trendOf(measure.took, usual, quartiles);
     return { ...measure, usual, quartiles, samples: values.length, change };
   });
   const [ready] = measures;
@@ -253,7 +253,7 @@ export function isLike(one: KeptRun, other: KeptRun): boolean {
 }
 
 /** Both may be within what is usual, however far apart they are: a device that is there at once or with the next poll. */
-function judge(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
+function trendOf(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
   const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
   if (isSmall || (quartiles && isUsual(now, quartiles) && isUsual(before, quartiles))) return 'same';
   return now > before ? 'slower' : 'faster';

@@ -4,7 +4,7 @@ import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
 import { prefixed } from './text/layout.ts';
-import { isForCorosync, stages, type Stage } from './words/stage.ts';
+import { isForCorosync, phases, type Phase } from './phrases/phase.ts';
 
 /** A moment of the run. Of two at the same time the order of the events decides. */
 export interface Moment {
@@ -15,7 +15,7 @@ export interface Moment {
 
 /** The time that a prerequisite or a service spent in one stage. */
 export interface Span {
-  readonly kind: Stage;
+  readonly kind: Phase;
   /** A prerequisite or a unit. */
   readonly name: string;
   readonly from: Moment;
@@ -32,16 +32,16 @@ export interface Span {
 
 export interface Spans {
   /** By name, as they were last; those that are no longer in the file included. */
-  readonly planned: ReadonlyMap<string, ToldPrerequisite>;
+  readonly planned: ReadonlyMap<string, RecordedPrerequisite>;
   readonly prerequisites: readonly Span[];
   readonly services: readonly Span[];
-  readonly events: readonly ToldEvent[];
+  readonly events: readonly RecordedEvent[];
   /** The end of the run, or now. */
   readonly end: Moment;
 }
 
 export function spansOf(report: Report): Spans {
-  const events = toldEvents(report);
+  const events = recordedEvents(report);
   const end: Moment = { at: report.durationMs, index: events.length };
   const plans = events.filter(event => event.type === 'run-started' || event.type === 'config-reloaded');
   const planned = new Map(plans.flatMap(plan => plan.prerequisites).map(each => [each.name, each]));
@@ -56,15 +56,15 @@ export function hasFailed({ end }: Span): boolean {
 export function spanWords({ kind, end, again, attempt, words }: Span, required = true): string {
   const seen = prefixed(': ', words);
   if (kind === 'prerequisite') {
-    if (end === 'done') return again ? `lost${seen}` : words || stages.prerequisite;
+    if (end === 'done') return again ? `lost${seen}` : words || phases.prerequisite;
     const rest = `${required ? '' : ' (optional)'}${seen}`;
-    if (end === 'open') return `${again ? 'lost' : stages.prerequisite}${rest}`;
+    if (end === 'open') return `${again ? 'lost' : phases.prerequisite}${rest}`;
     return `${end === 'late' ? 'not met in time' : end}${rest}`;
   }
   if (kind === 'start' && end === 'failed') return `start failed, attempt ${attempt}${seen}`;
-  if (kind === 'start') return `${stages.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
+  if (kind === 'start') return `${phases.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
   if ((kind === 'readiness' || kind === 'lost') && end === 'failed') return `does not work${seen}`;
-  return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : stages[kind]}${seen}`;
+  return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : phases[kind]}${seen}`;
 }
 
 /** A prerequisite counts as met this soon after a check finds it met, unless it has to be stable. */
@@ -80,7 +80,7 @@ class Recorder {
   readonly open = new Map<string, OpenSpan>();
   readonly #spans: Span[] = [];
 
-  begin(name: string, kind: Stage, from: Moment, more?: Partial<OpenSpan>): void {
+  begin(name: string, kind: Phase, from: Moment, more?: Partial<OpenSpan>): void {
     this.close(name, from, 'done');
     this.open.set(name, { kind, name, from, words: '', again: false, attempt: 0, ...more });
   }
@@ -129,7 +129,7 @@ function keyOf({ from, name }: OpenSpan): string {
 }
 
 /** When each prerequisite was not met while the run waited. */
-function prerequisiteSpans(events: readonly ToldEvent[], end: Moment): Span[] {
+function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
   const spans = new Recorder();
   const met = new Set<string>();
   const reasons = new ReasonTimes();
@@ -161,7 +161,7 @@ function prerequisiteSpans(events: readonly ToldEvent[], end: Moment): Span[] {
   return spans.finish(end);
 }
 
-function serviceSpans(events: readonly ToldEvent[], end: Moment): Span[] {
+function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
   const spans = new Recorder();
   const attempts = new Map<string, number>();
   for (const event of events) {
@@ -172,9 +172,9 @@ function serviceSpans(events: readonly ToldEvent[], end: Moment): Span[] {
   return spans.finish(end);
 }
 
-function recordService(spans: Recorder, event: ToldEvent, unit: string, attempt: number): void {
+function recordService(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
   const open = spans.open.get(unit);
-  const begin = (kind: Stage, more?: Partial<OpenSpan>) => spans.begin(unit, kind, event, more);
+  const begin = (kind: Phase, more?: Partial<OpenSpan>) => spans.begin(unit, kind, event, more);
   const close = (end: Span['end'], words?: string) => spans.close(unit, event, end, words);
   const { type } = event;
   if (type === 'service-waiting') {
@@ -275,12 +275,12 @@ const told = z.discriminatedUnion('type', [
   event('stop-requested', { cause: text }),
 ]);
 
-export type ToldPrerequisite = z.infer<typeof planned>;
-export type ToldCluster = z.infer<typeof cluster>;
-export type ToldEvent = z.infer<typeof told> & Moment;
+export type RecordedPrerequisite = z.infer<typeof planned>;
+export type RecordedCluster = z.infer<typeof cluster>;
+export type RecordedEvent = z.infer<typeof told> & Moment;
 
 /** Leaves out unknown and damaged events. Their order stays, and their times never go back or beyond the end. */
-function toldEvents({ events, durationMs }: Report): ToldEvent[] {
+function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
   let at: Milliseconds = 0;
   const known = events.flatMap(each => told.safeParse(each).data ?? []);
   return known.map((each, index) => {

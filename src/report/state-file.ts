@@ -3,8 +3,8 @@ import * as z from 'zod/mini';
 import type { EventSink } from '../engine/event.ts';
 import { apply, initialState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
-import type { Said } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import type { Message } from '../messages/catalogue.ts';
 import type { Clock, Files } from '../ports.ts';
 import { parseJson, reportSchema, type Known } from './report.ts';
 import { toReport } from './to-report.ts';
@@ -35,7 +35,7 @@ export interface StateFileOptions {
   readonly clock: Clock;
   readonly pid: number;
   /** Called once when the file cannot be written. The run continues without it. */
-  readonly notice: (...said: Said) => void;
+  readonly notice: (...said: Message) => void;
 }
 
 export interface StateFile {

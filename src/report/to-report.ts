@@ -3,8 +3,8 @@ import { eventsOf, type PrerequisiteState, type RunState, type ServiceState } fr
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
 import { prefixed } from './text/layout.ts';
-import { describeNow } from './words/run.ts';
-import { detailOf } from './words/stage.ts';
+import { describeNow } from './phrases/run.ts';
+import { detailOf } from './phrases/phase.ts';
 
 /** The report of a run that has ended, or of one in progress at `now` (on the events' clock). Undefined before it began. */
 export function toReport(state: RunState, now: Milliseconds = state.at): Report | undefined {

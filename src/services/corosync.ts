@@ -2,9 +2,9 @@
 import type { Tools } from '../cluster/crm-mon.ts';
 import { addQuorumProvider, installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count } from '../lib/words.ts';
+import { count } from '../lib/text.ts';
 import type { CommandResult } from '../ports.ts';
-import { unmet, type ClusterFacts, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
+import { notReady, type ClusterFacts, type Readiness, type ReadinessLook, type ReadinessOptions } from './readiness.ts';
 
 const timeout: Milliseconds = 5000;
 
@@ -14,8 +14,8 @@ export function corosyncReadiness(ports: Tools, { requireQuorum }: ReadinessOpti
     const answer = await quorumLook(ports, signal);
     const waits = answer.exitCode === notQuorate && (await waitsForAll(ports, signal));
     const judged = judgeQuorum(answer, requireQuorum, waits);
-    const { cluster, why } = judged;
-    const isAlone = cluster !== undefined && why !== 'not-member' && numberIn(answer.stdout, 'Nodes') === 1;
+    const { cluster, reasonCode } = judged;
+    const isAlone = cluster !== undefined && reasonCode !== 'not-member' && numberIn(answer.stdout, 'Nodes') === 1;
     if (!isAlone || !(await hasNoLink(ports, signal))) return judged;
     const reason = 'corosync could not open its ring address at its start, so it has no link to its peers';
     return { status: 'broken', reason, cluster };
@@ -73,7 +73,7 @@ export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit
 export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits: boolean): ReadinessLook {
   const { spawnError, timedOut, exitCode, stdout, stderr } = result;
   if (spawnError !== undefined) return cannotRun('corosync-quorumtool', spawnError, installHints.corosync);
-  if (timedOut) return unmet('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
+  if (timedOut) return notReady('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
   // corosync reads its quorum provider only when it starts.
   if (stderr.includes('votequorum') && stderr.includes('CS_ERR_BAD_HANDLE')) {
     const reason = 'corosync runs without votequorum, which pacemaker needs';
@@ -82,7 +82,7 @@ export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits
   if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer('corosync', firstLine(stderr) || firstLine(stdout));
   const cluster = { quorate: exitCode === 0, waitForAll: waits };
   if (!/\(local\)\s*$/m.test(stdout))
-    return unmet('this node is not in the membership', { why: 'not-member', cluster });
+    return notReady('this node is not in the membership', { reasonCode: 'not-member', cluster });
   return asMember(numberIn(stdout, 'Nodes'), cluster, requireQuorum);
 }
 
@@ -90,9 +90,9 @@ export function asMember(nodes: number | undefined, cluster: ClusterFacts, requi
   const membership = `in the membership (${nodes === undefined ? '? nodes' : count(nodes, 'node')})`;
   if (cluster.quorate) return { status: 'met', reason: `${membership}, quorate`, cluster };
   const status = requireQuorum ? 'unmet' : 'met';
-  if (!cluster.waitForAll) return { status, reason: `${membership}, not quorate`, why: 'not-quorate', cluster };
+  if (!cluster.waitForAll) return { status, reason: `${membership}, not quorate`, reasonCode: 'not-quorate', cluster };
   const reason = `${membership}, not quorate until it has seen all nodes once (wait_for_all)`;
-  return { status, reason, why: 'waits-for-all', cluster };
+  return { status, reason, reasonCode: 'waits-for-all', cluster };
 }
 
 function cannotRun(tool: string, error: string, hint: string): ReadinessLook {
@@ -100,7 +100,7 @@ function cannotRun(tool: string, error: string, hint: string): ReadinessLook {
 }
 
 function noAnswer(daemon: string, said: string): ReadinessLook {
-  return unmet(`${daemon} does not answer${said === '' ? '' : `: ${said}`}`);
+  return notReady(`${daemon} does not answer${said === '' ? '' : `: ${said}`}`);
 }
 
 export function firstLine(text: string): string {
@@ -120,13 +120,13 @@ export function qdeviceReadiness(ports: Tools): Readiness {
 export function judgeDevice(result: CommandResult): ReadinessLook {
   const { spawnError, timedOut, exitCode, stdout, stderr } = result;
   if (spawnError !== undefined) return cannotRun('corosync-qdevice-tool', spawnError, installHints.qdevice);
-  if (timedOut) return unmet('corosync-qdevice did not answer within 5s, so it hangs');
+  if (timedOut) return notReady('corosync-qdevice did not answer within 5s, so it hangs');
   if (exitCode !== 0) return noAnswer('corosync-qdevice', firstLine(stderr));
 
   const connection = deviceConnection(result);
   if (!connection) return { status: 'met', reason: `runs (model ${deviceValue('Model', stdout) ?? 'unknown'})` };
   const { server, state } = connection;
-  if (!/^Connected\b/.test(state)) return unmet(`not connected to qnetd at ${server}: ${state}`);
+  if (!/^Connected\b/.test(state)) return notReady(`not connected to qnetd at ${server}: ${state}`);
   return { status: 'met', reason: `connected to qnetd at ${server}` };
 }
 
@@ -147,7 +147,7 @@ function deviceValue(key: string, output: string): string | undefined {
 export function judgeVote({ reason }: ReadinessLook, { stdout }: CommandResult): ReadinessLook {
   const votes = /^\s*0\s+(\d+)\s.*\bQdevice\b/m.exec(stdout)?.[1];
   const flags = /^\s*\d+\s+\d+\s+(\S+)\s.*\(local\)\s*$/m.exec(stdout)?.[1]?.split(',');
-  if (!votes || !flags?.includes('A')) return unmet(`${reason}, but corosync does not count it as alive yet`);
+  if (!votes || !flags?.includes('A')) return notReady(`${reason}, but corosync does not count it as alive yet`);
   if (flags.includes('V') && votes !== '0')
     return { status: 'met', reason: `${reason}, ${count(Number(votes), 'vote')}` };
   // A quorum device may give its vote to another part of the cluster. That is normal, so this counts as met.

@@ -4,7 +4,7 @@ import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { corosyncReadiness, qdeviceReadiness } from './corosync.ts';
 import { pacemakerRemoteReadiness } from './pacemaker-remote.ts';
 import { pacemakerReadiness } from './pacemaker.ts';
-import { unmet, type Readiness, type ReadinessOptions } from './readiness.ts';
+import { notReady, type Readiness, type ReadinessOptions } from './readiness.ts';
 
 const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) => Readiness>> = {
   'corosync.service': corosyncReadiness,
@@ -33,8 +33,8 @@ export function pcsdReadiness({ files, network }: Ports): Readiness {
     const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
     const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
     const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
-    if (typeof answer === 'string') return unmet(`pcsd does not answer on ${where}: ${answer}`);
-    if (answer.status >= 500) return unmet(`pcsd answers on ${where} with HTTP status ${answer.status}`);
+    if (typeof answer === 'string') return notReady(`pcsd does not answer on ${where}: ${answer}`);
+    if (answer.status >= 500) return notReady(`pcsd answers on ${where} with HTTP status ${answer.status}`);
     return { status: 'met', reason: `answers on ${where}` };
   };
   return { every: 250, look };

@@ -1,7 +1,7 @@
 import { pacemakerRemote } from '../cluster/units.ts';
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import { unmet, type Readiness } from './readiness.ts';
+import { notReady, type Readiness } from './readiness.ts';
 
 /** All three replace the key, since Pacemaker 3. */
 const certificates = ['PCMK_ca_file', 'PCMK_cert_file', 'PCMK_key_file'];
@@ -22,16 +22,16 @@ export function pacemakerRemoteReadiness({ files, systemd }: Ports): Readiness {
     if (seen === undefined)
       return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
     const listeners = seen.filter(({ state }) => state === states.listening);
-    if (listeners.length === 0) return unmet(`pacemaker_remote does not listen on port ${port} yet`);
+    if (listeners.length === 0) return notReady(`pacemaker_remote does not listen on port ${port} yet`);
     const [own, key] = await Promise.all([
       ownSockets({ files, systemd }).catch(() => undefined),
       missingKey(set, files),
     ]);
     if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
-      return unmet(`another program listens on port ${port}, so pacemaker_remote cannot`);
+      return notReady(`another program listens on port ${port}, so pacemaker_remote cannot`);
     if (key !== undefined) {
       const reason = `it listens on port ${port}, but ${key} is missing, so the cluster cannot connect`;
-      return unmet(reason, { why: 'no-remote-key', hint: `copy ${key} from a cluster node` });
+      return notReady(reason, { reasonCode: 'no-remote-key', hint: `copy ${key} from a cluster node` });
     }
     const connected = seen.some(isEstablished) ? 'is connected' : 'has not connected yet';
     return { status: 'met', reason: `listens on port ${port}; the cluster ${connected}` };

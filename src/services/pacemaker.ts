@@ -1,7 +1,7 @@
 import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { unmet, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
+import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
 
 /** For a controller that answers. */
 const quickAnswer: Milliseconds = 500;
@@ -76,12 +76,15 @@ interface NodesView extends Pick<CrmView, 'dc' | 'maintenanceMode'> {
 export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   const { dc, maintenanceMode, nodes } = view;
   if (nodes.length === 0)
-    return unmet('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', { why: 'no-nodes' });
-  if (name === undefined) return unmet('pacemaker-controld does not answer, so this node has not joined');
+    return notReady('the controller of pacemaker has not joined yet, so pacemaker knows no nodes', {
+      reasonCode: 'no-nodes',
+    });
+  if (name === undefined) return notReady('pacemaker-controld does not answer, so this node has not joined');
   const node = nodes.find(each => each.name === name);
-  if (node === undefined) return unmet(`pacemaker does not list this node (${name})`, { why: 'not-listed' });
+  if (node === undefined) return notReady(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
   // pacemaker reports a joining node as standby.
-  if (node.pending && !node.unclean) return unmet(`node ${name} is still joining (pending)`, { why: 'pending' });
+  if (node.pending && !node.unclean)
+    return notReady(`node ${name} is still joining (pending)`, { reasonCode: 'pending' });
   const { standby } = node;
   const maintenance = maintenanceMode || node.maintenance;
   const cluster: ClusterFacts = { standby, maintenance, ...(dc === undefined ? {} : { dc }) };
@@ -90,11 +93,11 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   if (dc === undefined) {
     const state = node.online ? 'online' : 'not online';
     const reason = `node ${name} is ${state}, and no DC has been elected yet (dc-deadtime, 20s by default)`;
-    return unmet(reason, { why: 'no-dc', cluster });
+    return notReady(reason, { reasonCode: 'no-dc', cluster });
   }
   if (node.unclean)
-    return unmet(`node ${name} is UNCLEAN, and its peers want to fence it`, { why: 'unclean', cluster });
-  if (!node.online) return unmet(`node ${name} is OFFLINE`, { why: 'offline', cluster });
+    return notReady(`node ${name} is UNCLEAN, and its peers want to fence it`, { reasonCode: 'unclean', cluster });
+  if (!node.online) return notReady(`node ${name} is OFFLINE`, { reasonCode: 'offline', cluster });
   const health = node.health !== undefined && node.health !== 'green' && `health ${node.health}`;
   const state = ['online', standby && 'standby', maintenance && 'maintenance', health].filter(Boolean).join(', ');
   return { status: 'met', reason: `node ${name} is ${state}; DC is ${dc}`, cluster };

@@ -30,11 +30,11 @@ export async function askPeerCorosync(
 async function askRing({ host, port }: RingEnd, ports: Ports, signal: AbortSignal): Promise<PeerCorosync> {
   const addresses = await addressesOf(host, timeout, ports, signal);
   const answers = await Promise.all(addresses.map(address => ports.network.knock({ address, port }, timeout, signal)));
-  const silent = addresses.filter((_, index) => answers[index]?.why === 'silent');
+  const silent = addresses.filter((_, index) => answers[index]?.reasonCode === 'silent');
 
   const nobodyThere = silent.length > 0 ? await unansweredNeighbours(ports, signal) : [];
   if (silent.some(address => !nobodyThere.includes(address))) return 'may-run';
-  return silent.length > 0 || answers.some(({ why }) => why === 'refused') ? 'not-running' : 'unknown';
+  return silent.length > 0 || answers.some(({ reasonCode }) => reasonCode === 'refused') ? 'not-running' : 'unknown';
 }
 
 /** The addresses on this node's own networks for which no host answers ARP or neighbour discovery. */
@@ -58,5 +58,5 @@ export async function isRingPortClosed(
   const addresses = await addressesOf(host, timeout, ports, signal);
   const knock = (address: string) => ports.network.knock({ address, port, every: 40 }, 2.2 * timeout, signal);
   const answers = await Promise.all(addresses.map(knock));
-  return answers.some(({ why }) => why === 'refused');
+  return answers.some(({ reasonCode }) => reasonCode === 'refused');
 }

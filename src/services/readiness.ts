@@ -18,7 +18,7 @@ export interface ReadinessLook extends Observation {
   readonly view?: CrmView;
 }
 
-export function unmet(reason: string, more?: Pick<ReadinessLook, 'why' | 'hint' | 'cluster'>): ReadinessLook {
+export function notReady(reason: string, more?: Pick<ReadinessLook, 'reasonCode' | 'hint' | 'cluster'>): ReadinessLook {
   return { status: 'unmet', reason, ...more };
 }
 

@@ -11,11 +11,11 @@ import {
 import { lockUsersBeside } from '../cluster/dlm.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { clauses, count, messageOf, shortList } from '../lib/words.ts';
+import { clauses, count, messageOf, shortList } from '../lib/text.ts';
 import type { Coded } from '../messages/entry.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { firstLine, losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
 
 export interface Objection {
@@ -123,7 +123,7 @@ function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
   const unseenLater = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
   if (unseenLater.length === 0) return undefined;
   const message = `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
-  const id = typed(unseenLater[0]?.id.replace(/:\d+$/, '') ?? '');
+  const id = shellQuote(unseenLater[0]?.id.replace(/:\d+$/, '') ?? '');
   const remedy = clauses(
     'stop them by hand, or let the cluster manage each of them again',
     `if it is unmanaged: pcs resource manage ${id}`,
@@ -137,7 +137,7 @@ function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
 export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection | undefined {
   if (toBeFenced.length === 0) return undefined;
   const message = `fencing of ${names(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
-  const remedy = `wait until it is done: crm_mon; stonith_admin --history "*"; if it cannot succeed, first make sure that the peer is powered off, and only then confirm that: stonith_admin --confirm ${typed(toBeFenced[0] ?? 'NODE')}`;
+  const remedy = `wait until it is done: crm_mon; stonith_admin --history "*"; if it cannot succeed, first make sure that the peer is powered off, and only then confirm that: stonith_admin --confirm ${shellQuote(toBeFenced[0] ?? 'NODE')}`;
   return { code: 'fencing', message, remedy };
 }
 

@@ -1,5 +1,5 @@
 /** What a step of the installation changes, as a plan before it and as a report after it. */
-import { count, joinNames } from '../lib/words.ts';
+import { count, joinNames } from '../lib/text.ts';
 
 const pastTense = {
   write: 'wrote',
@@ -32,7 +32,7 @@ export function asDone({ verb, object, rest = '' }: Change): string {
 }
 
 /** One line for each kind of change that lasts, and one for each notable change. */
-export function summarise(changes: readonly Change[]): string[] {
+export function summariseChanges(changes: readonly Change[]): string[] {
   const usual = changes.filter(({ isNotable }) => !isNotable);
   const line = (verb: Change['verb'], describe: (objects: string[]) => string): string[] => {
     const objects = usual.filter(change => change.verb === verb).map(({ object }) => object);

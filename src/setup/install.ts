@@ -20,7 +20,7 @@ import { collect, loadEnabled, look } from '../findings/node-facts.ts';
 import { checkVersions } from '../findings/programs.ts';
 import { unitsToStopLater } from '../findings/stop-order.ts';
 import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
-import { joinNames } from '../lib/words.ts';
+import { joinNames } from '../lib/text.ts';
 import type { Files } from '../ports.ts';
 import type { Change } from './changes.ts';
 import { dropInsOf, enforceStopOrder, refreshDropIns } from './drop-ins.ts';
@@ -37,7 +37,7 @@ import {
   recordSteps,
   reloadStep,
   runSteps,
-  stepsOf,
+  fileSteps,
   type InstallContext,
   type InstallRecord,
   type Step,
@@ -78,8 +78,8 @@ export async function install(config: Config, context: InstallContext): Promise<
   ]);
   const changes = [...program, ...takeover.changes];
   const disabling = triggers.map(unit => unitStep('disable', unit, unitFiles, 'it starts the cluster without muster'));
-  const trial = stepsOf(program).length + takeover.steps.length > 0 ? [tryProgram(layout, context)] : [];
-  const preparation = [...(await starterSteps(layout, files)), ...stepsOf(program), ...trial];
+  const trial = fileSteps(program).length + takeover.steps.length > 0 ? [tryProgram(layout, context)] : [];
+  const preparation = [...(await starterSteps(layout, files)), ...fileSteps(program), ...trial];
 
   for (const { path } of changes.filter(({ kept }) => kept))
     say(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
@@ -119,7 +119,7 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
     const changes = await Promise.all(missing.map(file => planFile(files, file, record)));
     const [begin, end] = recordSteps(files, record, changes);
     const enabling = unitStep('enable', stopOrderUnit, unitFilesOnline(context));
-    await runSteps([begin, ...stepsOf(changes), enabling, { run: () => systemd.reload() }, end], context);
+    await runSteps([begin, ...fileSteps(changes), enabling, { run: () => systemd.reload() }, end], context);
   }
   await refreshDropIns(config, context);
   await removeEarlierStopOrder(context);
@@ -129,7 +129,7 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
 async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
   const record = await readRecord(context.files);
   const changes = await planStopOrderRemoval(record ?? emptyRecord, context.files);
-  const removing = stepsOf(changes);
+  const removing = fileSteps(changes);
   if (removing.length === 0) return;
   const [, end] = recordSteps(context.files, record ?? emptyRecord, changes);
   await runSteps([...removing, reloadStep(context), ...(record ? [end] : [])], context);

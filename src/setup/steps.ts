@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
 import type { NodeFactsPorts } from '../findings/node-facts.ts';
-import { messageOf } from '../lib/words.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 import { asPlanned, type Change } from './changes.ts';
@@ -31,7 +31,7 @@ export interface Step {
 }
 
 /** The installation failed. Nothing was started or stopped. */
-export class InstallError extends ToldError {
+export class InstallError extends UserError {
   override readonly name = 'InstallError';
 }
 
@@ -80,7 +80,7 @@ export interface FileChange {
   readonly kept?: boolean;
 }
 
-export function stepsOf(changes: readonly FileChange[]): Step[] {
+export function fileSteps(changes: readonly FileChange[]): Step[] {
   return changes.flatMap(({ step }) => step ?? []);
 }
 

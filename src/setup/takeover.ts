@@ -11,7 +11,7 @@ import { collect } from '../findings/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
 import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';
-import { planFile, stepsOf, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
+import { planFile, fileSteps, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
 import { unitStep, type UnitFiles } from './unit-files.ts';
 
 export interface Takeover {
@@ -62,16 +62,16 @@ export async function planTakeover(
   const enable = (unit: string) =>
     unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
   const linksOnDisk: Step = { run: () => files.syncFolder(bootLink('')) };
-  const marking = stepsOf(mark).flatMap(step => [linksOnDisk, step]);
+  const marking = fileSteps(mark).flatMap(step => [linksOnDisk, step]);
   const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
 
   const steps = [
     ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
-    ...stepsOf(written),
+    ...fileSteps(written),
     ...(await dropInSteps(dropIns, files)),
     // The condition of 0.2.0 keeps muster from running on a disabled node, and only muster parks what is linked next.
     ...(isClusterDisabled ? marking : []),
-    ...stepsOf(removals),
+    ...fileSteps(removals),
     ...relinking,
     ...disabled.map(enable),
     ...(isClusterDisabled ? [] : marking),

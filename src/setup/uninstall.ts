@@ -9,13 +9,13 @@ import { lastValidPath } from '../config/load-config.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
 import type { Files } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
-import { typed } from '../systemd/unit-name.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { dropInSteps } from './drop-ins.ts';
 import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
 import { unitsToEnable, withUnrecorded } from './files.ts';
 import { byHand, recordPath, replacedFolder } from './layout.ts';
 import type { InstallContext, InstallRecord, Step } from './steps.ts';
-import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, stepsOf } from './steps.ts';
+import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, fileSteps } from './steps.ts';
 import { isOfTheCluster } from './takeover.ts';
 import { unitFilesOnline, unitStep } from './unit-files.ts';
 
@@ -44,7 +44,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
   const steps: Step[] = [
-    ...stepsOf(earlier.removals),
+    ...fileSteps(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
     ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
     ...own.map(({ name }) => unitStep('disable', name, unitFiles)),
@@ -52,7 +52,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     { run: () => forgetRuns(files) },
     { run: () => removeLoginMessage(context) },
     ...generated,
-    ...stepsOf(removals),
+    ...fileSteps(removals),
     reloadStep(context),
     {
       change: { verb: 'delete', object: `the record of the installation (${recordPath})` },
@@ -67,7 +67,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
 
   // A unit may have no [Install] section, and have been linked by hand.
   const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
-  for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${typed(name)}`);
+  for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
   return missing.length === 0;
 }
 
@@ -86,7 +86,7 @@ async function unitsToGiveBack(
   { systemd, files, say }: InstallContext,
 ): Promise<GivenBack> {
   const whyLeft = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
-    const again = name === pacemaker ? 'corosync pacemaker' : typed(name);
+    const again = name === pacemaker ? 'corosync pacemaker' : shellQuote(name);
     if (loadState === 'masked') return `as it is: it is masked; after you have unmasked it: systemctl enable ${again}`;
     if (loadState === 'not-found') return 'as it is: it is not installed';
     const isChosen =

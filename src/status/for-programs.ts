@@ -3,8 +3,8 @@ import type { Obstacle } from '../messages/findings.ts';
 import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
-import { attentionOf, type Attention } from '../report/words/outcome.ts';
-import { firstWordOf, headlineOf, type Headline } from './headline.ts';
+import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
+import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, levels, type Level } from './health.ts';
 import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
 
@@ -13,7 +13,7 @@ export interface StatusDocument {
   readonly schema: 'muster.status/1';
   readonly inProgress: boolean;
   /** Null: a run is in progress. */
-  readonly headline: ({ readonly word: string } & Pick<Headline, 'message' | 'why' | 'remedy'>) | null;
+  readonly headline: Readonly<Record<'word' | 'message' | 'why' | 'remedy', string>> | null;
   /** Null: nothing that is wrong by the daemons alone. */
   readonly attention: Attention | null;
   /** As `--check` has it. */
@@ -33,8 +33,8 @@ export function statusDocument(view: StatusView): StatusDocument {
   const { report: run = null, running, obstacles, daemons, bootId, cluster = null, nextBoot = null } = view;
   const inProgress = running !== undefined;
   const head = headlineOf(view);
-  const { message, why, remedy } = head;
-  const headline = inProgress ? null : { word: firstWordOf(head), message, why, remedy };
+  const { message, reason, remedy } = head;
+  const headline = inProgress ? null : { word: firstWordOf(head), message, why: reason, remedy };
   // Its remedy would start the cluster.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };

@@ -3,20 +3,20 @@
  * be out of date: after a boot that failed on an invalid file, it is the READY of the boot before.
  */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { joinNames, shortList } from '../lib/words.ts';
+import { joinNames, shortList } from '../lib/text.ts';
 import type { Report } from '../report/report.ts';
-import { prefixed, present, type Verdict } from '../report/text/layout.ts';
+import { prefixed, present, type Tone } from '../report/text/layout.ts';
 import {
   attentionOf,
   endedWell,
   meaningOf,
   obstacleWords,
   outcomeMeaning,
-  verdictOf,
+  toneOf,
   withCode,
-} from '../report/words/outcome.ts';
-import { daemonName } from '../report/words/stage.ts';
-import { typed } from '../systemd/unit-name.ts';
+} from '../report/phrases/outcome.ts';
+import { daemonName } from '../report/phrases/phase.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
 import { wordOf, type NodeState } from './node-state.ts';
 import {
   isUnchecked,
@@ -25,7 +25,7 @@ import {
   works,
   type BootUnit,
   type LiveDaemon,
-  type SecondLook,
+  type Recheck,
   type StatusView,
 } from './view.ts';
 
@@ -33,12 +33,12 @@ export interface Headline {
   readonly state: NodeState;
   /** Only the last run says so, because muster cannot see the daemons now. */
   readonly isOutOfDate?: boolean;
-  readonly verdict: Verdict;
+  readonly tone: Tone;
   /** `on n1`, `in this boot on n1`; empty: here. */
   readonly where: string;
   readonly message: string;
   /** Empty: the message says it. */
-  readonly why: string;
+  readonly reason: string;
   /** Empty: nothing has to be done. */
   readonly remedy: string;
   /** It is what the last run found, which is so still. */
@@ -49,8 +49,8 @@ export interface Headline {
   readonly isImpeded?: boolean;
 }
 
-function headline({ host }: StatusView, state: NodeState, verdict: Verdict, message: string): Headline {
-  return { state, verdict, where: `on ${host}`, message, why: '', remedy: '', isOfRun: false };
+function headline({ host }: StatusView, state: NodeState, tone: Tone, message: string): Headline {
+  return { state, tone, where: `on ${host}`, message, reason: '', remedy: '', isOfRun: false };
 }
 
 /** Capitals mean that it is so now. */
@@ -72,7 +72,7 @@ export function headlineOf(view: StatusView): Headline {
   if (lockspace)
     return {
       ...headline(view, 'not-working', 'bad', lockspace.effect),
-      why: withCode(lockspace),
+      reason: withCode(lockspace),
       remedy: lockspace.remedy,
     };
   const attention = attentionOf(daemons, running !== undefined);
@@ -83,24 +83,27 @@ export function headlineOf(view: StatusView): Headline {
   }
   const head = byLastRun(view);
   if (obstacles.length === 0 || running) return head;
-  const { effect, why, remedy } = obstacleWords(obstacles);
+  const { effect, reason, remedy } = obstacleWords(obstacles);
   const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
   return {
     ...head,
     isImpeded: isImpeded && head.state !== 'no-run',
-    verdict: head.verdict === 'good' ? 'doubtful' : head.verdict,
+    tone: head.tone === 'good' ? 'doubtful' : head.tone,
     message: present(!isImpeded && head.message, effect).join('; '),
-    why: present(why, head.verdict !== 'good' && head.why).join('; '),
+    reason: present(reason, head.tone !== 'good' && head.reason).join('; '),
     remedy: present(remedy, head.remedy).join('; '),
   };
 }
 
 /** Why a daemon is down, if it has fallen since a good run, or if the last run of this boot has found a cause. */
-function knownCause({ report, bootId, fall }: StatusView, then: string): Pick<Headline, 'why' | 'remedy'> | undefined {
-  if (fall) return { why: fall.why, remedy: `${fall.remedy}; then: ${then}` };
+function knownCause(
+  { report, bootId, fall }: StatusView,
+  then: string,
+): Pick<Headline, 'reason' | 'remedy'> | undefined {
+  if (fall) return { reason: fall.reason, remedy: `${fall.remedy}; then: ${then}` };
   const cause = report?.diagnosis?.cause;
   if (!cause || report.bootId !== bootId) return undefined;
-  return { why: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
+  return { reason: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
 }
 
 /** The words of the last run, corrected by what muster has just checked. */
@@ -121,68 +124,71 @@ function byLastRun(view: StatusView): Headline {
       : 'continue from the current state: muster up';
     return { ...headline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
   }
-  const why = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
-  const head = headline(view, outcome, verdictOf(outcome), meaningOf(outcome, report));
+  const withCause = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
+  const head = headline(view, outcome, toneOf(outcome), meaningOf(outcome, report));
   const correct = endedWell(report) ? afterGoodRun : afterBadRun;
-  return correct(view, report, { ...head, why, remedy: advice, isOfRun: true });
+  return correct(view, report, { ...head, reason: withCause, remedy: advice, isOfRun: true });
 }
 
 /** A daemon may have failed since, the obstacles of that time may be gone, and something optional may have come. */
 function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
-  const { daemons, finished, again } = view;
+  const { daemons, finished, rechecks } = view;
   if (daemons.length === 0) return { ...head, isOutOfDate: true, message: head.message + outOfDate };
   // A degraded run has already reported what is missing, and a oneshot may have finished.
   const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
   const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
   if (bad.length > 0) return byDaemons(view, bad);
-  const { effect, why } = obstacleWords(report.findings);
+  const { effect, reason } = obstacleWords(report.findings);
   if (daemons.some(isUnchecked))
-    return effect ? { ...head, isImpeded: true, message: effect + outOfDate, why, remedy: asRoot } : head;
+    return effect ? { ...head, isImpeded: true, message: effect + outOfDate, reason, remedy: asRoot } : head;
   const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
   const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
-  const left = again.filter(({ isOver }) => !isOver);
-  if (effect === '' && lacking.length === lacked.length && left.length === again.length) return head;
+  const left = rechecks.filter(({ isResolved }) => !isResolved);
+  if (effect === '' && lacking.length === lacked.length && left.length === rechecks.length) return head;
   const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
   if (missing.length === 0)
     return { ...headline(view, 'ready', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
   const message = `every required service works; missing: ${joinNames(missing, 5)}`;
   const facts = [...factsOf(left, report), ...lacking.map(unit => `${unit} does not work`)];
-  return { ...head, message, why: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
+  return { ...head, message, reason: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
 }
 
 function afterBadRun(view: StatusView, report: Report, head: Headline): Headline {
-  const { daemons, finished, again, bootUnit } = view;
+  const { daemons, finished, rechecks, bootUnit } = view;
   const working = headline(view, 'working', 'good', 'every service works now');
   const isProved = daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
   if (isProved && daemons.length > finished.length) return working;
   if (report.outcome === 'interrupted') return head;
   const bad = notWorking(view);
-  if (again.length === 0) {
+  if (rechecks.length === 0) {
     const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
     if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
     if (culprit?.ready === false) {
       const cause = report.diagnosis?.cause && `in the last run, ${withCode(report.diagnosis.cause)}`;
-      return { ...head, why: present(cause ?? '', `${culprit.unit} is still not ready: ${culprit.detail}`).join('; ') };
+      return {
+        ...head,
+        reason: present(cause ?? '', `${culprit.unit} is still not ready: ${culprit.detail}`).join('; '),
+      };
     }
-    return { ...head, why: `in the last run, ${head.why}` };
+    return { ...head, reason: `in the last run, ${head.reason}` };
   }
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
-  const facts = present(...again.map(({ fact }) => fact));
-  const left = again.filter(({ isOver }) => !isOver);
+  const facts = present(...rechecks.map(({ fact }) => fact));
+  const left = rechecks.filter(({ isResolved }) => !isResolved);
   if (left.length === 0) {
-    const why = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
-    return bad.length > 0 ? { ...byDaemons(view, bad), why, remedy: then } : working;
+    const reason = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
+    return bad.length > 0 ? { ...byDaemons(view, bad), reason, remedy: then } : working;
   }
   const remedy = `${left[0]?.hint ?? toCheck(left)}; then: ${then}`;
-  return facts.length === 0 ? head : { ...head, why: shortList(factsOf(left, report), 5, '; '), remedy };
+  return facts.length === 0 ? head : { ...head, reason: shortList(factsOf(left, report), 5, '; '), remedy };
 }
 
-function factsOf(looks: readonly SecondLook[], { prerequisites }: Report): string[] {
+function factsOf(looks: readonly Recheck[], { prerequisites }: Report): string[] {
   const details = new Map(prerequisites.map(({ name, detail }) => [name, detail]));
   return looks.map(({ name = '', fact }) => fact || `${name} is not met: ${details.get(name) ?? ''}`);
 }
 
-function toCheck(looks: readonly SecondLook[]): string {
+function toCheck(looks: readonly Recheck[]): string {
   const names = looks.slice(0, 5).map(({ name }) => name);
   return `see what is missing: muster check ${names.join(' ')}`;
 }
@@ -196,8 +202,8 @@ function withoutRun(view: StatusView, when: string): Headline {
     isIdle && allWork(daemons)
       ? 'muster starts the cluster from the next boot on; every service works now'
       : present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
-  const verdict = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
-  return { ...headline(view, 'no-run', verdict, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
+  const tone = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
+  return { ...headline(view, 'no-run', tone, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
 }
 
 function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
@@ -211,13 +217,14 @@ function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: Boot
 function whyWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
   const failure = bootUnit?.failure;
   if (failure && failure.exitStatus !== invalidFile) return { remedy: 'see its messages: journalctl -b -u muster' };
-  if (file.is === 'missing') return { why: `there is no file yet (${file.path})`, remedy: 'muster init' };
-  if (file.is === 'invalid') return { why: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
-  if (failure) return { why: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
+  if (file.is === 'missing') return { reason: `there is no file yet (${file.path})`, remedy: 'muster init' };
+  if (file.is === 'invalid') return { reason: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
+  if (failure)
+    return { reason: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
   if (bootUnit?.isStarting || !sawSystemd) return {};
   const up = allWork(daemons) ? '' : 'muster up';
   const enable = `to start at each boot: systemctl enable pacemaker corosync${prefixed('; now: ', up)}`;
-  if (isDisabled) return { why: 'the cluster is disabled on this node', remedy: enable };
+  if (isDisabled) return { reason: 'the cluster is disabled on this node', remedy: enable };
   if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { remedy: up };
   return { remedy: `to start at each boot: muster install${prefixed('; only now: ', up)}` };
 }
@@ -232,12 +239,12 @@ function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
     return `${joinNames(group.map(({ unit }) => daemonName(unit)))} ${group.length === 1 ? 'is' : 'are'} ${active}`;
   });
   const head = headline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
-  return { ...head, why: fall?.why ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
+  return { ...head, reason: fall?.reason ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
 }
 
 function remedyFor(bad: readonly LiveDaemon[]): string {
   const changing = bad.find(({ active }) => active.endsWith('ing'));
-  if (changing) return `see what it waits for: systemctl status ${typed(changing.unit)}`;
+  if (changing) return `see what it waits for: systemctl status ${shellQuote(changing.unit)}`;
   return bad.some(({ active }) => active === 'active')
     ? 'wait for it, and see why it is not ready: muster up; if it hangs: muster up --recover'
     : 'muster up';

@@ -2,7 +2,7 @@
 import { isAlarming } from '../reboot/next-boot.ts';
 import { prefixed, present, safeLine } from '../report/text/layout.ts';
 import { cut } from '../report/text/wrap.ts';
-import { describeAttempt, describeCluster } from '../report/words/outcome.ts';
+import { describeAttempt, describeCluster } from '../report/phrases/outcome.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { wordOf, type NodeState } from './node-state.ts';
 import { isUnchecked, notWorking, type StatusView } from './view.ts';
@@ -46,7 +46,7 @@ function levelOf(view: StatusView, head: Headline): Level {
   if (isRequiredServiceDown(view) || head.state === 'failed') return 'CRITICAL';
   if (obstacles.some(({ blocks }) => blocks)) return 'CRITICAL';
 
-  if (!healthyStates.has(head.state) || head.isOutOfDate || head.verdict === 'bad') return 'WARNING';
+  if (!healthyStates.has(head.state) || head.isOutOfDate || head.tone === 'bad') return 'WARNING';
   if (file.is === 'invalid' || obstacles.length > 0 || isAlarming(view.nextBoot)) return 'WARNING';
   if (notWorking(view).length > 0 || stillMissing(view).length > 0) return 'WARNING';
   return 'OK';
@@ -57,15 +57,15 @@ function isRequiredServiceDown(view: StatusView): boolean {
 }
 
 /** The prerequisites that the last run went without, and that have not come since. */
-function stillMissing({ again }: StatusView): string[] {
-  return again.filter(({ isOver }) => !isOver).flatMap(({ name }) => name ?? []);
+function stillMissing({ rechecks }: StatusView): string[] {
+  return rechecks.filter(({ isResolved }) => !isResolved).flatMap(({ name }) => name ?? []);
 }
 
 function describe(view: StatusView, head: Headline, level: Level): string {
   const { file, cluster, nextBoot } = view;
   const word = firstWordOf(head);
   // After a run that failed, the message only explains the outcome.
-  const summary = level === 'CRITICAL' && head.isOfRun && head.why ? head.why : head.message;
+  const summary = level === 'CRITICAL' && head.isOfRun && head.reason ? head.reason : head.message;
   const down = notWorking(view).map(({ unit }) => unit);
   const parts = present(
     head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,

@@ -13,8 +13,8 @@ import {
   describeStart,
   describeTrigger,
   stopMeaning,
-} from '../report/words/outcome.ts';
-import { daemonName } from '../report/words/stage.ts';
+} from '../report/phrases/outcome.ts';
+import { daemonName } from '../report/phrases/phase.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import type { LiveDaemon, StatusView } from './view.ts';
 
@@ -24,13 +24,13 @@ const mostLines = 4;
 export function renderStatus(view: StatusView, style: Style): string {
   const { report, running, cluster, file } = view;
   const head = headlineOf(view);
-  const { verdict, where, message, why, remedy, isImpeded, isOfRun, isOfFile } = head;
+  const { tone, where, message, reason, remedy, isImpeded, isOfRun, isOfFile } = head;
   const word = firstWordOf(head);
   const page = new Page(style);
   if (!running || !isOfRun) {
     const text = present(page.clean(where), page.clean(message)).join(isImpeded ? ', but ' : ': ');
-    page.say(where ? `${word} ` : `${word}: `, text, word, verdict);
-    if (why) page.say('  why:     ', why);
+    page.say(where ? `${word} ` : `${word}: `, text, word, tone);
+    if (reason) page.say('  why:     ', reason);
     page.remedy('  to do:   ', remedy);
   }
   if (report && running) addRunning(page, report, running);

@@ -29,19 +29,19 @@ export interface StatusView {
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
   /** Why a service has failed since a run that went well. */
-  readonly fall?: { readonly why: string; readonly remedy: string } | undefined;
+  readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Only of a running cluster. */
   readonly nextBoot?: NextBoot | undefined;
   /** After `pcs cluster disable`. */
   readonly isDisabled?: boolean;
   /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */
-  readonly again: readonly SecondLook[];
+  readonly rechecks: readonly Recheck[];
 }
 
-export interface SecondLook {
+export interface Recheck {
   /** The prerequisite, if it is one. */
   readonly name?: string;
-  readonly isOver: boolean;
+  readonly isResolved: boolean;
   /** One sentence with its subject. Empty if the words of the run are still true. */
   readonly fact: string;
   readonly hint?: string | undefined;

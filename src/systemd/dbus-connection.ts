@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { Message, MessageType, sessionBus } from 'dbus-next';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { messageOf } from '../lib/words.ts';
+import { messageOf } from '../lib/text.ts';
 import { SystemdError, type Patience, type Refusal } from './systemd.ts';
 
 export type BusCall = Pick<Message, 'destination' | 'path' | 'interface' | 'member' | 'signature' | 'body'>;

@@ -1,6 +1,6 @@
 /** The one interface to systemd. test/systemd/contract.ts keeps the real one and the virtual one in step. */
 import type { Milliseconds } from '../lib/duration.ts';
-import { ToldError } from '../messages/catalogue.ts';
+import { UserError } from '../messages/catalogue.ts';
 import type { ServiceSettings, UnitDetails, UnitFacts, UnitState } from './properties.ts';
 
 export type * from './properties.ts';
@@ -60,7 +60,7 @@ export interface NameState {
 }
 
 /** systemd cannot be reached or did not answer in time. The message names the socket or the call. */
-export class SystemdError extends ToldError {
+export class SystemdError extends UserError {
   override readonly name = 'SystemdError';
 
   /** systemd had no time to answer, as in a reload, and may answer later. Any other error would come again. */

@@ -66,7 +66,7 @@ function nameFromPath(path: string, type: UnitType): string | undefined {
 }
 
 /** For a command that somebody is to type: `'srv-my\x2ddata.mount'`, of which a shell would take the backslash away. */
-export function typed(name: string): string {
+export function shellQuote(name: string): string {
   return /^[\w@.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", String.raw`'\''`)}'`;
 }
 

@@ -8,23 +8,23 @@ it('knows at least 25 causes, each by a code of its own', () => {
   expect(new Set(codes).size).toBe(codes.length);
 });
 
-test.each(catalogue)('$code says what, why and what to do, each in one line', ({ code, message, why, todo }) => {
+test.each(catalogue)('$code says what, why and what to do, each in one line', ({ code, message, effect, remedy }) => {
   expect(code).toMatch(/^[a-z]+(-[a-z]+)*$/);
-  for (const text of [message, why, todo]) {
+  for (const text of [message, effect, remedy]) {
     expect(text).not.toMatch(/\n|\.$|^\s|\s$/);
     expect(text.length).toBeGreaterThan(10);
   }
 });
 
 // pcsd is started however the run ends, and a service may go down when all others are up.
-test.each(catalogue)('$code does not claim that other services were not started', ({ why }) => {
-  expect(why).not.toMatch(/not started/);
+test.each(catalogue)('$code does not claim that other services were not started', ({ effect }) => {
+  expect(effect).not.toMatch(/not started/);
 });
 
 // Either of them on a node whose peer is alive makes two nodes run the same resources.
-test.each(catalogue)('$code advises nothing that parts a cluster from a peer that is alive', ({ todo }) => {
+test.each(catalogue)('$code advises nothing that parts a cluster from a peer that is alive', ({ remedy }) => {
   const dangerous = /quorum unblock|stonith confirm|stonith_admin\s+(?:-C|--confirm)/;
-  expect(todo).not.toMatch(dangerous);
+  expect(remedy).not.toMatch(dangerous);
 });
 
 it('has each remedy tried on a real node, or a reason why not', () => {

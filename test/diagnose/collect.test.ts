@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { collect, digest, toolLimit } from '../../src/diagnose/diagnosis.ts';
+import { collectEvidence, digest, toolLimit } from '../../src/diagnose/diagnosis.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
 import { createVirtualHost } from '../simulation/host.ts';
 import { createVirtualSystemd } from '../simulation/systemd.ts';
@@ -37,7 +37,11 @@ function node(
     },
     ...changed,
   };
-  return { clock: host.clock, systemd, look: () => host.clock.run(collect(ports, { ...question, since }, running)) };
+  return {
+    clock: host.clock,
+    systemd,
+    look: () => host.clock.run(collectEvidence(ports, { ...question, since }, running)),
+  };
 }
 
 describe('a look at the node', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { recognise } from '../../src/diagnose/diagnosis.ts';
 import { evidence, output, unit, type Story } from './simulated.ts';
 
-const joining = { why: 'pending' } as const;
+const joining = { reasonCode: 'pending' } as const;
 const notScheduled =
   '  [MAIN  ] Corosync main process was not scheduled (@1795356424055) for 2405.9744 ms (threshold is 2400.0000 ms).';
 const diskMissing =
@@ -48,7 +48,7 @@ test.each<[string, Story, string | undefined]>([
   [
     'a part of pacemaker was slow, and the peers want this node fenced',
     {
-      why: 'unclean',
+      reasonCode: 'unclean',
       units: [unit('pacemaker', { log: [' notice: pacemaker-controld[77] is unresponsive to ipc after 1 tries'] })],
     },
     'fencing-awaited',
@@ -57,7 +57,7 @@ test.each<[string, Story, string | undefined]>([
     'a part of pacemaker was slow, and corosync has no quorum',
     {
       culprit: 'corosync.service',
-      why: 'not-quorate',
+      reasonCode: 'not-quorate',
       outputs: [output('corosync-quorumtool -s', ['Quorate:          No'])],
       units: [unit('pacemaker', { log: [' notice: pacemaker-controld[77] is unresponsive to ipc after 1 tries'] })],
     },
@@ -73,7 +73,7 @@ test.each<[string, Story, string | undefined]>([
     'wait_for_all is set, and the peers had been seen',
     {
       culprit: 'corosync.service',
-      why: 'not-quorate',
+      reasonCode: 'not-quorate',
       outputs: [output('corosync-quorumtool -s', ['Quorate:          No', 'Flags:            WaitForAll'])],
     },
     'quorum-lost',

@@ -131,7 +131,7 @@ it('with udpu the address that corosync-cfgtool shows is the one of a peer', () 
     output('corosync-cfgtool -s', [...links, ...nodes]),
     output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', 'host0@if3  UP  10.77.0.11/24']),
   ];
-  expect(recognise(evidence({ culprit: 'corosync.service', why: 'waits-for-all', outputs }))?.code).toBe(
+  expect(recognise(evidence({ culprit: 'corosync.service', reasonCode: 'waits-for-all', outputs }))?.code).toBe(
     'waiting-for-peers',
   );
 });
@@ -159,7 +159,7 @@ describe('what corosync-cfgtool prints in other versions, after their source', (
       output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', `eth1  UP  ${address}/24`]),
     ];
     const units = [unit('corosync', { log })];
-    return recognise(evidence({ culprit: 'corosync.service', why: 'not-quorate', outputs, units }))?.code;
+    return recognise(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs, units }))?.code;
   };
 
   it.each([
@@ -240,7 +240,7 @@ it('every cause of the catalogue has a real or a simulated case', () => {
 it('all words of what is told are filled in', () => {
   for (const evidence of [...fixtures.map(read), ...Object.values(simulated)]) {
     const found = recognise(evidence);
-    expect(`${found?.message} ${found?.todo}`).not.toMatch(/\{\w+\}/);
+    expect(`${found?.message} ${found?.remedy}`).not.toMatch(/\{\w+\}/);
   }
 });
 
@@ -253,14 +253,17 @@ it('a cause of the cluster is not looked for when pcsd or a service of the site 
 
 it("the words of muster's own reason decide nothing, only its code", () => {
   const reason = 'node n1 is pending: it is joining';
-  expect(recognise(evidence({ reason, why: 'not-listed' }))).toMatchObject({ code: 'node-unknown', seen: reason });
+  expect(recognise(evidence({ reason, reasonCode: 'not-listed' }))).toMatchObject({
+    code: 'node-unknown',
+    seen: reason,
+  });
   expect(recognise(evidence({ reason }))).toBeUndefined();
 });
 
 it('sbd of a remote node is a unit of its own, and the remedy names it', () => {
   const failed = unit('sbd_remote', { activeState: 'failed', subState: 'failed', result: 'timeout' });
   const found = recognise(evidence({ culprit: 'pacemaker_remote.service', units: [failed] }));
-  expect(found).toMatchObject({ code: 'sbd-start-timeout', todo: expect.stringMatching(/sbd_remote\.service$/) });
+  expect(found).toMatchObject({ code: 'sbd-start-timeout', remedy: expect.stringMatching(/sbd_remote\.service$/) });
 });
 
 // corosync says `bindnet` of this node's own name.
@@ -274,7 +277,7 @@ it.each(['node', 'bindnet'])('what corosync -t said of a %s address is enough', 
 });
 
 it('a cause that drove its unit into the start limit also resets that limit', () => {
-  const todoOf = (name: string) => recognise(read({ suite: 'bookworm', name }))?.todo;
+  const todoOf = (name: string) => recognise(read({ suite: 'bookworm', name }))?.remedy;
   expect(todoOf('start-limit')).toBe(
     `${todoOf('conf-missing')}; reset the start limit: systemctl reset-failed corosync.service`,
   );

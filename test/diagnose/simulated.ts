@@ -16,7 +16,7 @@ export function output(command: string, lines: readonly string[]): OutputEvidenc
 
 const failed = { activeState: 'failed', subState: 'failed' } as const;
 
-export interface Story extends Pick<Case, 'why'> {
+export interface Story extends Pick<Case, 'reasonCode'> {
   readonly culprit?: string;
   readonly reason?: string;
   readonly units?: readonly UnitEvidence[];
@@ -25,11 +25,11 @@ export interface Story extends Pick<Case, 'why'> {
 
 /** What muster itself says of the end is in no words that it would use: the causes go by the code. */
 export function evidence({ culprit = 'pacemaker.service', reason = 'it failed', ...more }: Story): Case {
-  const { why, units = [], outputs = [] } = more;
+  const { reasonCode, units = [], outputs = [] } = more;
   const usual = [unit('corosync'), unit('pacemaker')].filter(({ unit: name }) =>
     units.every(each => each.unit !== name),
   );
-  return { reason, why, culprit, units: [...usual, ...units], outputs };
+  return { reason, reasonCode, culprit, units: [...usual, ...units], outputs };
 }
 
 /** A pacemaker that systemd did not start, since sbd failed. */
@@ -99,9 +99,9 @@ export const simulated: Readonly<Record<string, Case>> = {
   'controller-fails': evidence({
     units: [unit('pacemaker', { log: [' error: Subdaemon pacemaker-controld exceeded maximum respawn count'] })],
   }),
-  'remote-key-missing': evidence({ culprit: 'pacemaker_remote.service', why: 'no-remote-key' }),
-  'remote-fatal': evidence({ culprit: 'pacemaker_remote.service', why: 'ended-for-good' }),
-  'pacemaker-fatal': evidence({ why: 'ended-for-good' }),
+  'remote-key-missing': evidence({ culprit: 'pacemaker_remote.service', reasonCode: 'no-remote-key' }),
+  'remote-fatal': evidence({ culprit: 'pacemaker_remote.service', reasonCode: 'ended-for-good' }),
+  'pacemaker-fatal': evidence({ reasonCode: 'ended-for-good' }),
   'corosync-lost': evidence({
     units: [
       unit('corosync', { activeState: 'inactive', subState: 'dead' }),
@@ -130,20 +130,20 @@ export const simulated: Readonly<Record<string, Case>> = {
     ],
   }),
   'sbd-awaited': {
-    ...evidence({ why: 'no-nodes' }),
+    ...evidence({ reasonCode: 'no-nodes' }),
     units: [unit('corosync'), unit('pacemaker', { log: [' notice: Waiting for startup-trigger from SBD.'] })],
   },
-  'ring-loopback': evidence({ why: 'ring-loopback' }),
-  'fencing-awaited': evidence({ why: 'unclean' }),
-  'node-unknown': evidence({ why: 'not-listed' }),
-  'joining-slowly': evidence({ why: 'pending' }),
+  'ring-loopback': evidence({ reasonCode: 'ring-loopback' }),
+  'fencing-awaited': evidence({ reasonCode: 'unclean' }),
+  'node-unknown': evidence({ reasonCode: 'not-listed' }),
+  'joining-slowly': evidence({ reasonCode: 'pending' }),
   'nodelist-missing': evidence({
     culprit: 'corosync-config',
     reason: 'corosync.conf is not valid: No valid name found for local host, because it has no nodelist',
   }),
   'ring-address-lost': evidence({
     culprit: 'corosync.service',
-    why: 'not-quorate',
+    reasonCode: 'not-quorate',
     outputs: [
       output('corosync-cfgtool -s', ['Local node ID 1, transport knet', 'LINK ID 0 udp', '\taddr\t= 10.77.0.11']),
       output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', 'host0@if3  UP  10.77.0.111/24']),
@@ -151,7 +151,7 @@ export const simulated: Readonly<Record<string, Case>> = {
   }),
   'quorum-lost': evidence({
     culprit: 'corosync.service',
-    why: 'not-quorate',
+    reasonCode: 'not-quorate',
     outputs: [
       output('corosync-quorumtool -s', ['Nodes:            2', 'Quorate:          No', 'Flags:            ']),
       output('corosync-cfgtool -s', ['\t\tnodeid:          2:\tconnected', '\t\tnodeid:          3:\tdisconnected']),
@@ -178,7 +178,7 @@ export const simulated: Readonly<Record<string, Case>> = {
   },
   'ring-mtu': evidence({
     culprit: 'corosync.service',
-    why: 'waits-for-all',
+    reasonCode: 'waits-for-all',
     units: [
       unit('corosync', {
         log: [

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { codeGroups } from '../../src/cli/explain.ts';
 import { catalogue } from '../../src/diagnose/diagnosis.ts';
 import { messages } from '../../src/messages/catalogue.ts';
-import { outcomeMeaning } from '../../src/report/words/outcome.ts';
+import { outcomeMeaning } from '../../src/report/phrases/outcome.ts';
 import { pages, read, sentences } from './support/pages.ts';
 import { textsOfSources } from './support/texts.ts';
 
@@ -36,7 +36,9 @@ describe('no text of the product', () => {
 
 const told: (readonly [code: string, text: string])[] = [
   ...Object.entries(messages).map(([code, { words }]) => [code, words] as const),
-  ...catalogue.flatMap(({ code, message, why, todo }) => [message, why, todo].map(text => [code, text] as const)),
+  ...catalogue.flatMap(({ code, message, effect, remedy }) =>
+    [message, effect, remedy].map(text => [code, text] as const),
+  ),
   ...Object.entries(outcomeMeaning),
 ];
 

@@ -29,11 +29,11 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
       services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }],
       stack: { stopLoneCorosync: true },
     },
-    done: { requested: new Set(['corosync.service']), ready: new Set(ready), stopped: new Set() },
+    progress: { requested: new Set(['corosync.service']), ready: new Set(ready), stopped: new Set() },
     ports: { systemd, clock, files: createVirtualFiles() },
     stop: new Stop(),
     wakeup: new Wakeup(),
-    over: new AbortController().signal,
+    finished: new AbortController().signal,
     emit: () => undefined,
   } as unknown as RunContext;
   await clock.run(stopLoneCorosync(context));

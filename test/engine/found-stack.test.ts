@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { stackOf, type RunContext, type Stack } from '../../src/engine/context.ts';
+import { stackOf, type RunContext, type StackState } from '../../src/engine/context.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { plainUnit } from '../support/unit-details.ts';
 
 const up: Partial<UnitState> = { activeState: 'active', subState: 'running' };
 
-test.each<[Stack, string, Partial<UnitState>, Partial<UnitState>]>([
+test.each<[StackState, string, Partial<UnitState>, Partial<UnitState>]>([
   ['down', 'nothing runs', {}, {}],
   ['corosync-alone', 'nobody starts pacemaker', up, {}],
   ['starting', 'pacemaker is queued behind an sbd that sleeps', up, { job: { id: 7, type: 'start' } }],
@@ -18,5 +18,5 @@ test.each<[Stack, string, Partial<UnitState>, Partial<UnitState>]>([
     ]),
   );
   const config = { services: [...states.keys()].map(unit => ({ unit })) };
-  expect(stackOf({ config, board: states } as unknown as RunContext)).toBe(stack);
+  expect(stackOf({ config, unitStates: states } as unknown as RunContext)).toBe(stack);
 });

@@ -9,7 +9,7 @@ test('a target that was asked for counts as queued before systemd has told of it
   const target = 'resource-agents-deps.target';
   const { promise: ended, resolve: end } = Promise.withResolvers<JobEnd>();
   // A board that never hears of the job: the signal is on its way.
-  const board = {
+  const unitStates = {
     follow: () => Promise.resolve(),
     get: () => ({ loadState: 'loaded', activeState: 'inactive', job: undefined }),
   };
@@ -18,8 +18,8 @@ test('a target that was asked for counts as queued before systemd has told of it
   const pacemaker = { after: ['corosync.service', target], requires: [], bindsTo: [] };
   const context = {
     identity: { trigger: 'manual' },
-    done: { facts: new Map([['pacemaker.service', pacemaker]]) },
-    board,
+    progress: { facts: new Map([['pacemaker.service', pacemaker]]) },
+    unitStates,
     config: { services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }], stopAfterPacemaker: [] },
     ports: { systemd: { start: () => Promise.resolve({ job: { id: 7, ended } }) } },
     stop: new Stop(),

@@ -247,10 +247,10 @@ describe('whether a service that was active is down', () => {
       { service: { mainExitCode: 1, mainExitStatus: 100 }, activeEnterAt: 1000, activeExitAt: 16_000 },
       pacemaker,
     );
-    expect(describeFall(unit)).toMatchObject({ why: 'ended-for-good', hopeless: true });
+    expect(describeFall(unit)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
     expect(describeFall(unit).detail).toMatch(/up for 15s, then it shut down for good .*fenced/);
     const remote = { ...unit, id: 'pacemaker_remote.service', name: 'pacemaker_remote.service' };
-    expect(describeFall(remote)).toMatchObject({ why: 'ended-for-good', hopeless: true });
+    expect(describeFall(remote)).toMatchObject({ reasonCode: 'ended-for-good', hopeless: true });
     expect(describeFall(remote).detail).toMatch(/shut down for good .*cannot accept connections/);
   });
 });

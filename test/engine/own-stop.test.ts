@@ -15,8 +15,8 @@ test.each([
   const clock = createVirtualClock();
   const ended = Promise.resolve({ result: 'done', unit: { activeState: 'active' } });
   const answers = [{ refused: { error: 'TransactionIsDestructive', message } }, { job: { id: 7, ended } }];
-  const done = new Progress();
-  for (const unit of started) done.started.add(unit);
+  const progress = new Progress();
+  for (const unit of started) progress.started.add(unit);
   const systemd = {
     start: () => Promise.resolve(answers.shift()),
     systemState: () => Promise.resolve('running'),
@@ -24,12 +24,17 @@ test.each([
     list: () => Promise.resolve([{ job: undefined }]),
   };
   const context = {
-    done,
+    progress,
     config: { deadline: 60_000 },
     ports: { systemd, clock, files: createVirtualFiles() },
-    board: { get: () => undefined, when: () => undefined, onChange: () => undefined, follow: () => Promise.resolve() },
+    unitStates: {
+      get: () => undefined,
+      when: () => undefined,
+      onChange: () => undefined,
+      follow: () => Promise.resolve(),
+    },
     stop: new Stop(),
-    over: new AbortController().signal,
+    finished: new AbortController().signal,
     emit: () => undefined,
   } as unknown as RunContext;
   const end = await clock.run(new Start(context, defaultService('pacemaker.service')).run());

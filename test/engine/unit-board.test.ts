@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createUnitBoard, Wakeup } from '../../src/engine/context.ts';
+import { createUnitStates, Wakeup } from '../../src/engine/context.ts';
 import { createVirtualClock } from '../simulation/clock.ts';
 import type { Systemd, UnitState } from '../../src/systemd/systemd.ts';
 
@@ -8,7 +8,7 @@ test('a unit is followed only once systemd has told its state', async () => {
   const watch = (_: string, tell: (state: UnitState) => void) => {
     clock.schedule(500, () => tell({ name: 'a.service', activeState: 'active' } as UnitState));
   };
-  const board = createUnitBoard({ watch } as unknown as Systemd, new Wakeup(), new AbortController().signal);
+  const board = createUnitStates({ watch } as unknown as Systemd, new Wakeup(), new AbortController().signal);
   await clock.run(board.follow(['a.service']));
   expect(clock.now()).toBe(500);
   expect(board.get('a.service')).toMatchObject({ activeState: 'active' });

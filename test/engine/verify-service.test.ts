@@ -10,23 +10,23 @@ test('a daemon that has answered and is down since is ready only once it is up a
   const restarts = { ...plainUnit('site.service'), activeState: 'activating', subState: 'auto-restart' };
   const context = {
     config: { stack: {} },
-    done: { ready: new Set() },
+    progress: { ready: new Set() },
     ports: { clock },
-    board: {
+    unitStates: {
       get: () => (clock.now() < 1000 ? restarts : { ...restarts, activeState: 'active' }),
       when: () => undefined,
     },
     probes: { readiness: () => undefined },
     examiner: { findObstacles: () => Promise.resolve([]) },
     stop: new Stop(),
-    over: new AbortController().signal,
+    finished: new AbortController().signal,
     emit: () => undefined,
   } as unknown as RunContext;
   // Muster knows nothing of it, so that each look finds it ready.
   const service = { unit: 'site.service', readyTimeout: 60_000 } as Service;
-  const verification = new Verification(context, context.over);
+  const verification = new Verification(context, context.finished);
   verification.begin(service);
   expect(await clock.run(verification.finish(0))).toEqual({ failed: [], obstacles: [] });
-  expect([...context.done.ready]).toEqual(['site.service']);
+  expect([...context.progress.ready]).toEqual(['site.service']);
   expect(clock.now()).toBe(1000);
 });

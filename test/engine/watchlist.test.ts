@@ -41,12 +41,12 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
     probes,
     ports: { clock },
     emit: (body: RunEventBody) => told.push(body),
-    done: new Progress(),
+    progress: new Progress(),
     wakeup: { poke: () => (changes += 1) },
     stop: new Stop(),
   } as unknown as RunContext);
   const tell = (name: string, observation: Observation) => tellers.get(name)?.(observation);
-  const judge = () => watchlist.judge(60_000, all).verdict.is;
+  const judge = () => watchlist.decide(60_000, all).verdict.is;
   const lines = () =>
     told
       .splice(0)

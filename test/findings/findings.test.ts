@@ -30,7 +30,7 @@ test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found
   expect(withFacts(lines, expected)).toEqual(expected);
 });
 
-/** The codes in the source of `muster plan`. Those of units that are down are in src/systemd/why.ts. */
+/** The codes in the source of `muster plan`. Those of units that are down are in src/systemd/failures.ts. */
 function codesOfChecks(): string[] {
   const folder = new URL('../../src/findings/', import.meta.url);
   const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { unmetKernelCondition } from '../../src/systemd/why.ts';
+import { unmetKernelCondition } from '../../src/systemd/failures.ts';
 import type { UnitCondition } from '../../src/systemd/systemd.ts';
 import { files } from './support/node.ts';
 

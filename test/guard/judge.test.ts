@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Rejoin } from '../../src/config/config.ts';
-import { judge } from '../../src/engine/guard.ts';
+import { decideRejoin } from '../../src/engine/guard.ts';
 import { crash, history, minute } from './support/history.ts';
 
 const start: Rejoin = { afterUncleanShutdown: 'start', maxUncleanBoots: undefined, within: undefined, pause: 0 };
@@ -222,7 +222,7 @@ describe('within', () => {
       ],
     };
     const now = '2026-03-01T00:00:00Z';
-    const { held } = judge({ rejoin: most(1, hour), lastRun: undefined, record: damaged, bootId: 'b', now });
+    const { held } = decideRejoin({ rejoin: most(1, hour), lastRun: undefined, record: damaged, bootId: 'b', now });
     expect(held).toBeDefined();
   });
 });
@@ -234,6 +234,6 @@ test('a snapshot that is restored is judged by what it says', () => {
   const snapshot = { record: node.record, lastRun: { run: 'run-1', end: 'running', at: undefined } as const };
   node.stackStops().boot();
   node.ask();
-  const { held } = judge({ rejoin: hold, ...snapshot, bootId: 'boot-9', now: '2026-03-02T00:00:00Z' });
+  const { held } = decideRejoin({ rejoin: hold, ...snapshot, bootId: 'boot-9', now: '2026-03-02T00:00:00Z' });
   expect(held?.reason).toContain('was not stopped in order');
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Rejoin } from '../../src/config/config.ts';
-import { createRejoinGuard, emptyRecord, parseRecord, printRecord } from '../../src/engine/guard.ts';
+import { createRejoinGuard, emptyGuardRecord, parseRecord, printRecord } from '../../src/engine/guard.ts';
 import { createVolatileFolder, createVolatileStore, type FolderContent } from './support/volatile-folder.ts';
 
 const clock = { wallTime: () => new Date('2026-03-01T00:00:00Z') };
@@ -35,12 +35,12 @@ async function allCuts(before: FolderContent, act: (guard: Guard) => Promise<unk
 
 const recordIn = (content: FolderContent) => {
   const text = content['record.json'];
-  return text === undefined ? emptyRecord : parseRecord(text);
+  return text === undefined ? emptyGuardRecord : parseRecord(text);
 };
 
 const clean = {
   clean: 'run-1\n',
-  'record.json': printRecord({ ...emptyRecord, seen: { run: 'run-1', end: 'clean' } }),
+  'record.json': printRecord({ ...emptyGuardRecord, seen: { run: 'run-1', end: 'clean' } }),
 };
 const crashed = { running: 'run-1\n' };
 

@@ -69,7 +69,7 @@ describe('asking a server over HTTP', () => {
 
   it('says why there is no answer', async () => {
     const silent = await listen(createServer());
-    expect(await get(`http://127.0.0.1:${silent}/`, { timeout: 50 })).toMatchObject({ why: 'silent' });
+    expect(await get(`http://127.0.0.1:${silent}/`, { timeout: 50 })).toMatchObject({ reasonCode: 'silent' });
     const rude = await listen(createServer(socket => socket.end('220 smtp.example.com\r\n')));
     expect(await get(`http://127.0.0.1:${rude}/`)).toEqual({ reason: 'does not speak HTTP' });
     expect(await get(`http://${'x'.repeat(64)}/`)).toMatchObject({

@@ -25,7 +25,7 @@ test('an answer that takes longer than anybody waits serves the next looks, whil
     calls.at(-1)?.resolve([{ address, family: 4 }]);
     await new Promise(setImmediate);
   };
-  expect(await ask(AbortSignal.abort())).toMatchObject({ why: 'name-server-silent' });
+  expect(await ask(AbortSignal.abort())).toMatchObject({ reasonCode: 'name-server-silent' });
   vi.advanceTimersByTime(5010);
   await answer('10.9.0.5');
   for (let look = 0; look < 3; look += 1) expect(await ask()).toEqual({ answers: ['10.9.0.5'] });

@@ -51,7 +51,7 @@ describe('connecting', () => {
     expect(await hostNetwork.connect({ host: '127.0.0.1', port }, limit, duringTest())).toEqual({
       open: false,
       reason: 'connection refused',
-      why: 'refused',
+      reasonCode: 'refused',
     });
   });
 
@@ -60,7 +60,7 @@ describe('connecting', () => {
     expect(await hostNetwork.connect({ host: '127.0.0.1', port }, 100, duringTest())).toEqual({
       open: false,
       reason: 'no answer',
-      why: 'silent',
+      reasonCode: 'silent',
     });
   });
 
@@ -191,9 +191,9 @@ it('a knock is silent while a socket listens, and refused after it has closed', 
   const target = { address: '127.0.0.1', port: socket.address().port };
 
   const received = once(socket, 'message');
-  expect(await hostNetwork.knock(target, 200, duringTest())).toMatchObject({ why: 'silent' });
+  expect(await hostNetwork.knock(target, 200, duringTest())).toMatchObject({ reasonCode: 'silent' });
   expect((await received)[0]).toHaveLength(0);
 
   await once(socket.close(), 'close');
-  expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ why: 'refused' });
+  expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ reasonCode: 'refused' });
 });

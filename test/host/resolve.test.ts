@@ -51,10 +51,10 @@ describe('resolving by a name server', () => {
 
   it('says what is wrong', async () => {
     const server = await nameServer(zone);
-    expect(await resolve({ name: 'other.example.com', server })).toMatchObject({ why: 'unknown-name' });
+    expect(await resolve({ name: 'other.example.com', server })).toMatchObject({ reasonCode: 'unknown-name' });
     expect(await resolve({ name: 'text.example.com', server })).toEqual({ reason: 'name has no such record' });
     expect(await resolve({ name: 'nas.example.com', server: await silentServer() }, 100)).toMatchObject({
-      why: 'name-server-silent',
+      reasonCode: 'name-server-silent',
     });
   });
 

@@ -149,7 +149,7 @@ describe('not, before the network is up', () => {
     ['a name server', { kind: 'resolve', settings: by } as const],
   ])('%s that could not even be asked are not absent', async (_, part) => {
     const world = createWorld();
-    const unreachable = { open: false, why: 'unreachable', reason: 'network unreachable' } as const;
+    const unreachable = { open: false, reasonCode: 'unreachable', reason: 'network unreachable' } as const;
     for (const host of ['10.9.0.8', '10.9.0.9']) world.network.set(`${host}:22`, unreachable);
     world.network.setName('old.example.com', 'silent', '10.0.0.53:53');
     const condition = conditionOf(specOf('not', { parts: [part] }), polling, world);

@@ -60,7 +60,7 @@ describe('corosync 2.4.5 is not started without', () => {
     ['a network', multicast(), ['10.9.0.1'], 'config-valid', 'an address in the network of bindnetaddr: 10.77.0.0'],
   ])('%s', async (...[, conf, addresses, answer, missing]) => {
     const seen = await look(worldWith(conf, addresses, answer));
-    expect(seen).toMatchObject({ status: 'unmet', why: 'no-ring-address' });
+    expect(seen).toMatchObject({ status: 'unmet', reasonCode: 'no-ring-address' });
     expect(seen.reason).toContain(`no interface has ${missing}`);
     expect(seen.hint).toContain('corosync 2 would exit at once');
   });

@@ -5,8 +5,8 @@ import { echo } from '../../src/kinds/network.ts';
 import { unlessBlind } from '../../src/kinds/spec.ts';
 import { createWorld } from './support/world.ts';
 
-function statusBeneathNot(why: Observation['why']): string {
-  return unlessBlind({ status: 'unmet', reason: 'in whatever words', why }).status;
+function statusBeneathNot(reasonCode: Observation['reasonCode']): string {
+  return unlessBlind({ status: 'unmet', reason: 'in whatever words', reasonCode }).status;
 }
 
 describe('beneath a `not`', () => {
@@ -21,7 +21,7 @@ describe('beneath a `not`', () => {
     ['ENOTFOUND', 'unmet'],
     ['EWHATEVER', 'unmet'],
   ])('a connection that ends with %s is %s', (code, status) =>
-    expect(statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).why)).toBe(status),
+    expect(statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).reasonCode)).toBe(status),
   );
 
   it.each([
@@ -33,6 +33,6 @@ describe('beneath a `not`', () => {
     world.commands.answer(['ping', '-n', '-c', '1', '-W', '2', 'old.example.com'], { exitCode: 2, stderr });
     const answer = await world.clock.run(echo(world, 'old.example.com', new AbortController().signal));
     if (answer.status !== 'unmet') throw new Error('it was asked');
-    expect(statusBeneathNot(answer.why)).toBe(status);
+    expect(statusBeneathNot(answer.reasonCode)).toBe(status);
   });
 });

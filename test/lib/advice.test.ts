@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnose/diagnosis.ts';
 import { stepsOf, withSteps } from '../../src/lib/advice.ts';
-import { typed } from '../../src/systemd/unit-name.ts';
+import { shellQuote } from '../../src/systemd/unit-name.ts';
 
 test.each<[string, string[][]]>([
   ['', []],
@@ -30,14 +30,14 @@ test.each<[string, string[][]]>([
 });
 
 test.each(['/srv/my data', "/srv/it's; rm -r x", '/srv/$(id)'])('the name %s stays one word of its command', name => {
-  const [step, ...others] = stepsOf(`look: ls ${typed(name)}`);
+  const [step, ...others] = stepsOf(`look: ls ${shellQuote(name)}`);
   expect([step?.commands.length, others]).toEqual([1, []]);
   const script = `ls() { printf %s "$1"; }; ${step?.commands[0] ?? ''}`;
   expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(name);
 });
 
 test('the commands of all causes are shell, and none is left among the words', () => {
-  const steps = catalogue.flatMap(({ todo }) => stepsOf(todo));
+  const steps = catalogue.flatMap(({ remedy }) => stepsOf(remedy));
   const commands = steps.flatMap(step => step.commands);
   expect(commands.length).toBeGreaterThan(100);
   expect(

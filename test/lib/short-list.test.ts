@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { shortList } from '../../src/lib/words.ts';
+import { shortList } from '../../src/lib/text.ts';
 
 const nodes = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 

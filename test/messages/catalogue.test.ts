@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { labelled, ToldError, wordsOf } from '../../src/messages/catalogue.ts';
+import { labelled, UserError, wordsOf } from '../../src/messages/catalogue.ts';
 
 describe('a message', () => {
   test('has its facts in their places, each as it is', () => {
@@ -16,20 +16,20 @@ describe('a message', () => {
   });
 
   test('as an error has the exit status of the catalogue, and 1 where it is no reason to end', () => {
-    expect(new ToldError('no-terminal')).toMatchObject({ code: 'no-terminal', exitCode: 2 });
-    expect(new ToldError('daemons-unseen', { reason: 'x' }).exitCode).toBe(1);
+    expect(new UserError('no-terminal')).toMatchObject({ code: 'no-terminal', exitCode: 2 });
+    expect(new UserError('daemons-unseen', { reason: 'x' }).exitCode).toBe(1);
   });
 });
 
 // What no virtual node does: bugs, and a systemd that answers nonsense.
 test.each([
-  new ToldError('bug', { trace: 'Error: x' }),
-  new ToldError('init-invalid', { problems: 'a.yaml:1:1: x' }),
-  new ToldError('install-failed', { reason: 'EIO: i/o error' }),
-  new ToldError('not-built'),
-  new ToldError('systemd-late'),
-  new ToldError('systemd-strange', { answer: '/x' }),
-  new ToldError('systemd-silent', { call: 'GetAll', socket: '/run/bus', waited: '25s' }),
+  new UserError('bug', { trace: 'Error: x' }),
+  new UserError('init-invalid', { problems: 'a.yaml:1:1: x' }),
+  new UserError('install-failed', { reason: 'EIO: i/o error' }),
+  new UserError('not-built'),
+  new UserError('systemd-late'),
+  new UserError('systemd-strange', { answer: '/x' }),
+  new UserError('systemd-silent', { call: 'GetAll', socket: '/run/bus', waited: '25s' }),
 ])('%o', error => {
   expect(error.message).not.toMatch(/[{}]/);
   // Only a run can end with it, and then it is late.

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { randomScenario, simplerScenarios } from '../../src/rehearsal/explore.ts';
-import { seededRandom } from '../../src/rehearsal/stage.ts';
+import { seededRandom } from '../../src/rehearsal/virtual-node.ts';
 import { scenarioSchema } from '../../scripts/json-schema.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { fairWeather } from '../../src/rehearsal/scenario.ts';

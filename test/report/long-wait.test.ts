@@ -3,7 +3,7 @@ import type { RunEvent } from '../../src/engine/event.ts';
 import { apply, initialState } from '../../src/engine/state.ts';
 import { formatDuration } from '../../src/lib/duration.ts';
 import { toReport } from '../../src/report/to-report.ts';
-import { createJournalLines, createProgressLines } from '../../src/report/words/journal.ts';
+import { createJournalLines, createProgressLines } from '../../src/report/phrases/journal.ts';
 import { prerequisite, stream } from './support/stream.ts';
 
 const journal = (events: readonly RunEvent[]) => events.flatMap(createJournalLines());

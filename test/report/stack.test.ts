@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { apply, initialState } from '../../src/engine/state.ts';
 import { toReport } from '../../src/report/to-report.ts';
-import { createNarrator } from '../../src/report/words/journal.ts';
-import { describeNow } from '../../src/report/words/run.ts';
+import { createNarrator } from '../../src/report/phrases/journal.ts';
+import { describeNow } from '../../src/report/phrases/run.ts';
 import { withDefects } from '../engine/support/defects.ts';
 import { play } from '../engine/support/schedule.ts';
 

@@ -33,8 +33,8 @@ test.each([
   ['unclean', dc + node('online="true" pending="false" unclean="true"'), 'unclean'],
   ['offline without a DC', node('online="false"'), 'no-dc'],
   ['unclean only because no DC has judged it yet', node('online="false" unclean="true"'), 'no-dc'],
-])('is not met, with a code for why: %s', (_title, inside, why) => {
-  expect(look(inside)).toMatchObject({ status: 'unmet', why });
+])('is not met, with a code for why: %s', (_title, inside, reasonCode) => {
+  expect(look(inside)).toMatchObject({ status: 'unmet', reasonCode });
 });
 
 test.each([
@@ -122,6 +122,6 @@ function pacemakerWith(nodes: readonly string[]) {
 
 test('a node does not count as online because another one is', () => {
   const nodes = '<nodes><node name="n2" online="true"/><node name="n1" online="false"/></nodes>';
-  expect(look(dc + nodes)).toMatchObject({ status: 'unmet', why: 'offline' });
-  expect(look(dc + nodes, 'n3')).toMatchObject({ status: 'unmet', why: 'not-listed' });
+  expect(look(dc + nodes)).toMatchObject({ status: 'unmet', reasonCode: 'offline' });
+  expect(look(dc + nodes, 'n3')).toMatchObject({ status: 'unmet', reasonCode: 'not-listed' });
 });

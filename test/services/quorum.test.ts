@@ -81,7 +81,7 @@ test.each([
 test.each([
   ['waits for the peers that it has not seen', 1, 'waits-for-all'],
   ['has lost peers that it had seen, and waits for nobody in particular', 0, 'not-quorate'],
-])('with wait_for_all a corosync without quorum %s', async (_, waits, why) => {
+])('with wait_for_all a corosync without quorum %s', async (_, waits, reasonCode) => {
   const commands = createVirtualCommands(createVirtualClock());
   const { exitCode = 0, stdout } = fixture('corosync-3.1.9', 'wait-for-all');
   commands.answer(['corosync-quorumtool', '-s', '-i'], { exitCode, stdout });
@@ -93,7 +93,7 @@ test.each([
   const readiness = corosyncReadiness(ports as Ports, { requireQuorum: true });
   expect(await readiness.look(new AbortController().signal)).toMatchObject({
     status: 'unmet',
-    why,
+    reasonCode,
     cluster: { quorate: false, waitForAll: waits === 1 },
   });
 });

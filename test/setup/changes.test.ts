@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { summarise, type Change } from '../../src/setup/changes.ts';
+import { summariseChanges, type Change } from '../../src/setup/changes.ts';
 
 const all = (verb: Change['verb'], ...objects: string[]): Change[] => objects.map(object => ({ verb, object }));
 
@@ -10,7 +10,7 @@ test("a summary counts muster's own files and units, and names whatever is the a
     ...all('reload', 'the unit files of systemd'),
     { verb: 'disable', object: 'pacemaker.timer', rest: ', because it starts the cluster', isNotable: true },
   ];
-  expect(summarise(changes)).toEqual([
+  expect(summariseChanges(changes)).toEqual([
     'wrote 3 files under /usr/local and /etc/systemd',
     'enabled muster.service, pacemaker.service and 2 helper units of muster',
     'disabled pacemaker.timer, because it starts the cluster',

@@ -4,7 +4,7 @@ import type { UnitState } from '../../src/systemd/systemd.ts';
 import type { ScriptedAnswer } from './commands.ts';
 import type { VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';
-import { daemons, type Daemon } from '../../src/rehearsal/stage.ts';
+import { daemons, type Daemon } from '../../src/rehearsal/virtual-node.ts';
 
 export interface Cluster {
   /** From pacemaker active to its node online; Infinity: its controller never joins. */

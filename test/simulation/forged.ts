@@ -3,13 +3,13 @@ import type { Config } from '../../src/config/config.ts';
 import { diagnose } from '../../src/diagnose/diagnosis.ts';
 import { findObstacles } from '../../src/diagnose/obstacles.ts';
 import type { Scenario } from '../../src/rehearsal/scenario.ts';
-import { playCourses, whileActive, type Cast, type Stage } from '../../src/rehearsal/stage.ts';
+import { playCourses, whileActive, type FakePorts, type VirtualNode } from '../../src/rehearsal/virtual-node.ts';
 import { withControls } from './clock.ts';
 import { answerForCluster, healthy, type Cluster } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { corosyncConf, peerAddresses, propOf, remotePort, withoutContents, type Props } from './props.ts';
 
-export function forged(stage: Stage): Cast {
+export function forged(stage: VirtualNode): FakePorts {
   const { clock, systemd, random, scenario } = stage;
   const config = rehearsable(stage.config);
   const host = createVirtualHost({

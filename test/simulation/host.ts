@@ -1,6 +1,6 @@
 /** All ports but systemd, virtual and scripted: for rehearsals and tests. */
 import type { Milliseconds } from '../../src/lib/duration.ts';
-import type { NetworkWhy } from '../../src/lib/why.ts';
+import type { NetworkReasonCode } from '../../src/lib/reason-code.ts';
 import type {
   Clock,
   Connection,
@@ -213,7 +213,7 @@ interface VirtualNetwork extends Network {
   /** `target` is the path of a unix socket or `host:port`; a string is the reason of a failure. */
   setHttp(target: string, path: string, answer: LocalAnswer | (() => LocalAnswer)): void;
   /** `target` is `address:port`. Any other one is silent. */
-  setUdp(target: string, answer: NetworkWhy): void;
+  setUdp(target: string, answer: NetworkReasonCode): void;
   /** `url` as it is asked for; `silent` is as for connections. */
   setUrl(url: string, answer: HttpAnswer | HttpFailure | 'silent'): void;
   /** `name` as it is asked for, whatever the type; `server` when a server is asked. */
@@ -225,7 +225,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   const targets = new Map<string, { readonly connection: ScriptedConnection; readonly takes: Milliseconds }>();
   const urls = new Map<string, HttpAnswer | HttpFailure | 'silent'>();
   const names = new Map<string, ScriptedName>();
-  const udpPorts = new Map<string, NetworkWhy>();
+  const udpPorts = new Map<string, NetworkReasonCode>();
   const pages = new Map<string, () => LocalAnswer>();
   let connecting = 0;
 
@@ -250,9 +250,9 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
 
   async function knock(...[{ address, port }, timeout, signal]: Parameters<Network['knock']>): Promise<NetworkFailure> {
     signal.throwIfAborted();
-    const why = udpPorts.get(`${address}:${port}`) ?? 'silent';
-    if (why === 'silent') await take(timeout, signal);
-    return { reason: why, why };
+    const reasonCode = udpPorts.get(`${address}:${port}`) ?? 'silent';
+    if (reasonCode === 'silent') await take(timeout, signal);
+    return { reason: reasonCode, reasonCode };
   }
 
   async function getLocal(...[target, path, , signal]: Parameters<Network['getLocal']>): Promise<LocalAnswer> {
@@ -269,7 +269,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     if (answer === undefined) throw new Error(`virtual network: unexpected GET ${url}`);
     if (answer !== 'silent') return answer;
     await take(timeout, signal);
-    return { reason: 'no answer', why: 'silent' };
+    return { reason: 'no answer', reasonCode: 'silent' };
   }
 
   async function resolve(...[{ name, server }, timeout, signal]: Parameters<Network['resolve']>): Promise<NameAnswer> {
@@ -279,8 +279,8 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     if (answer === 'silent') await take(timeout, signal);
     if (typeof answer !== 'string') return { answers: answer };
     return answer === 'silent'
-      ? { reason: 'the name server does not answer', why: 'name-server-silent' }
-      : { reason: 'name does not resolve', why: 'unknown-name' };
+      ? { reason: 'the name server does not answer', reasonCode: 'name-server-silent' }
+      : { reason: 'name does not resolve', reasonCode: 'unknown-name' };
   }
 
   return {
@@ -301,10 +301,10 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   };
 }
 
-const timedOut: Connection = { open: false, reason: 'no answer', why: 'silent' };
+const timedOut: Connection = { open: false, reason: 'no answer', reasonCode: 'silent' };
 
 function answerOf(connection: ScriptedConnection, name: string): Connection {
   if (connection === 'open') return { open: true, address: name };
-  if (connection === 'refused') return { open: false, reason: 'connection refused', why: 'refused' };
+  if (connection === 'refused') return { open: false, reason: 'connection refused', reasonCode: 'refused' };
   return connection === 'silent' ? timedOut : connection;
 }

@@ -4,7 +4,7 @@ import { bytesOf } from '../../src/kinds/space.ts';
 import type { Milliseconds } from '../../src/lib/duration.ts';
 import type { FileType } from '../../src/ports.ts';
 import { mountUnitName } from '../../src/systemd/unit-name.ts';
-import { unitSwitch } from '../../src/rehearsal/stage.ts';
+import { unitSwitch } from '../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from './cluster.ts';
 import type { VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../src/rehearsal/virtual/systemd.ts';

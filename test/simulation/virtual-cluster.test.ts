@@ -1,4 +1,4 @@
-import { clusterTargets, daemons } from '../../src/rehearsal/stage.ts';
+import { clusterTargets, daemons } from '../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy } from './cluster.ts';
 import { createVirtualHost } from './host.ts';
 import { createVirtualSystemd } from './systemd.ts';

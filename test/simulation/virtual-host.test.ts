@@ -89,8 +89,8 @@ describe('virtual files', () => {
 describe('virtual network', () => {
   it.each([
     ['open', 0, { open: true, address: 'nas:2049' }],
-    ['refused', 0, { open: false, reason: 'connection refused', why: 'refused' }],
-    ['silent', 1000, { open: false, reason: 'no answer', why: 'silent' }],
+    ['refused', 0, { open: false, reason: 'connection refused', reasonCode: 'refused' }],
+    ['silent', 1000, { open: false, reason: 'no answer', reasonCode: 'silent' }],
   ] as const)('answers by script: %s', async (script, takes, connection) => {
     const { clock, network } = createVirtualHost();
     network.set('nas:2049', script);

@@ -31,7 +31,7 @@ const failed: Report = {
   services: ready.services.map(service => ({ ...service, state: 'failed' })),
 };
 const failedUnit = { ...unknownNode.bootUnit!, failure: { exitStatus: 1, how: 'failed', at: 1 } };
-const stillUnmet = [{ name: 'data', isOver: false, fact: '' }];
+const stillUnmet = [{ name: 'data', isResolved: false, fact: '' }];
 
 function obstacle(blocks: boolean): Obstacle {
   return { code: 'peer-silent', severity: 'warning', message: 'n2 is away', remedy: '', effect: 'it waits', blocks };
@@ -57,7 +57,7 @@ const cases: Readonly<Record<Level, readonly [title: string, state: NodeState, c
     ['muster was killed', 'ended-without-a-report', { report: waiting }],
     ['the file is invalid', 'ready', { file: { is: 'invalid', problem: '1 problem' } }],
     ['an obstacle lets resources start', 'ready', { obstacles: [obstacle(false)] }],
-    ['a prerequisite is still missing', 'working', { report: failed, again: stillUnmet }],
+    ['a prerequisite is still missing', 'working', { report: failed, rechecks: stillUnmet }],
     ['the next boot would wait', 'ready', { nextBoot: nextBoot('waits') }],
     ['the next boot would be held', 'ready', { nextBoot: nextBoot('stays-down') }],
     ['only the last run is known', 'ready', { daemons: [] }],

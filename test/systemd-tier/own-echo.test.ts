@@ -13,5 +13,5 @@ console.log(JSON.stringify(connection));`;
 
 test('a port where nobody listens is refused, also when TCP connects to itself', () => {
   const answer = execFileSync('unshare', ['--net', 'sh', '-c', alone, process.execPath, connect], { encoding: 'utf8' });
-  expect(JSON.parse(answer)).toEqual({ open: false, reason: 'connection refused', why: 'refused' });
+  expect(JSON.parse(answer)).toEqual({ open: false, reason: 'connection refused', reasonCode: 'refused' });
 });

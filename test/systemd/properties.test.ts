@@ -3,7 +3,7 @@ import { errorWord } from '../../src/systemd/dbus-connection.ts';
 import { applyChange, decodeDetails, decodeRow, impossibleUnit, time } from '../../src/systemd/properties.ts';
 import type { UnitState } from '../../src/systemd/systemd.ts';
 import { unitPath } from '../../src/systemd/unit-name.ts';
-import { whyServiceDown } from '../../src/systemd/why.ts';
+import { whyServiceDown } from '../../src/systemd/failures.ts';
 
 const inactive: UnitState = { ...impossibleUnit('a.service'), loadState: 'loaded' };
 

@@ -19,11 +19,11 @@ import {
   printed,
   unless,
   when,
-  withoutQuorum,
+  endsWithoutQuorum,
   type Find,
 } from '../cause.ts';
 
-const noStart = { ...ofCluster, why: 'corosync does not start, so this node cannot join the cluster' };
+const noStart = { ...ofCluster, effect: 'corosync does not start, so this node cannot join the cluster' };
 
 /** Searches the log of corosync, and then the output of `corosync -t`, which is in the reason of the run. */
 function corosyncSays(pattern: RegExp): Find {
@@ -47,34 +47,37 @@ const compareMtu =
 export const corosyncCauses = causes(noStart, {
   'authkey-missing': {
     message: 'the cluster key {file} is missing',
-    todo: 'copy /etc/corosync/authkey from a working node (owner root, mode 0400); for a new cluster, create it on one node: corosync-keygen; copy it to the others',
+    remedy:
+      'copy /etc/corosync/authkey from a working node (owner root, mode 0400); for a new cluster, create it on one node: corosync-keygen; copy it to the others',
     find: corosyncSays(/Could not open (?<file>\S*authkey\S*): No such file/),
   },
   'authkey-invalid': {
     message: 'the cluster key is too short or damaged',
-    todo: 'copy /etc/corosync/authkey again from a working node (owner root, mode 0400)',
+    remedy: 'copy /etc/corosync/authkey again from a working node (owner root, mode 0400)',
     find: corosyncSays(/Could only read \d+ bits of |Could not read from \S*authkey|Invalid (?:auth)?key/),
   },
   'corosync-config-missing': {
     message: '{file} is missing',
-    todo: getCorosyncConf,
+    remedy: getCorosyncConf,
     find: corosyncSays(/Can't read file (?<file>[^\s:]*corosync\.conf[^\s:]*)(?:: | reason = \()No such file/),
   },
   'nodelist-missing': {
     message: 'corosync.conf has no nodelist, which corosync 3 needs',
-    todo: 'add a nodelist with the name and the ring addresses of each node to /etc/corosync/corosync.conf, and copy the file to all nodes: man corosync.conf',
+    remedy:
+      'add a nodelist with the name and the ring addresses of each node to /etc/corosync/corosync.conf, and copy the file to all nodes: man corosync.conf',
     find: corosyncSays(/because it has no nodelist/),
   },
   'ring-loopback': {
     message: 'the ring name of this node resolves to a loopback address',
-    why: 'corosync would use that address, and never reach its peers',
-    todo: correctHosts,
+    effect: 'corosync would use that address, and never reach its peers',
+    remedy: correctHosts,
     find: endsFor('ring-loopback'),
   },
   'ring-address-missing': {
     message: 'no interface has the ring address of this node',
-    why: 'corosync refuses to start, or finds no peers and forms a cluster of its own',
-    todo: 'compare the addresses: ip -brief address; grep ring /etc/corosync/corosync.conf; configure the missing one, or correct the file on all nodes',
+    effect: 'corosync refuses to start, or finds no peers and forms a cluster of its own',
+    remedy:
+      'compare the addresses: ip -brief address; grep ring /etc/corosync/corosync.conf; configure the missing one, or correct the file on all nodes',
     find: anyOf(
       corosyncSays(
         /No valid name found for local host|knet_link_set_config failed: Cannot assign requested address|ip addresses are now bound to localhost/,
@@ -84,60 +87,66 @@ export const corosyncCauses = causes(noStart, {
   },
   'node-name-unresolvable': {
     message: 'the node address {address} in corosync.conf does not resolve',
-    why: 'corosync starts only if it can resolve the names of all nodes, including its peers',
-    todo: 'test the name: getent ahosts {address}; check the name servers, and that this file can be read: ls -lL /etc/hosts; add the name to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
+    effect: 'corosync starts only if it can resolve the names of all nodes, including its peers',
+    remedy:
+      'test the name: getent ahosts {address}; check the name servers, and that this file can be read: ls -lL /etc/hosts; add the name to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
     find: corosyncSays(/failed to parse (?:node|bindnet) address '(?<address>[^']+)'/),
   },
   'ring-families-differ': {
     message: 'some ring names resolve to IPv6 addresses and others to IPv4 addresses',
-    why: 'corosync takes the IPv6 address of a name first, and starts only if all nodes of a ring have the same family',
-    todo: chooseIpVersion,
+    effect:
+      'corosync takes the IPv6 address of a name first, and starts only if all nodes of a ring have the same family',
+    remedy: chooseIpVersion,
     find: corosyncSays(/Nodes for link \d+ have different IP families/),
   },
   'nodeid-twice': {
     message: 'corosync.conf gives the node ID {id} to two nodes',
-    todo: 'give each node in nodelist its own nodeid in /etc/corosync/corosync.conf, and copy the file to all nodes',
+    remedy: 'give each node in nodelist its own nodeid in /etc/corosync/corosync.conf, and copy the file to all nodes',
     find: corosyncSays(/Nodeid (?<id>\d+) appears twice/),
   },
   'nodeid-missing': {
     message: 'corosync.conf has no node ID for this node',
-    todo: 'add a nodeid for each node in nodelist in /etc/corosync/corosync.conf, and copy the file to all nodes',
+    remedy: 'add a nodeid for each node in nodelist in /etc/corosync/corosync.conf, and copy the file to all nodes',
     find: corosyncSays(/requires an explicit nodeid/),
   },
   'corosync-config-invalid': {
     message: 'corosync cannot read its configuration',
-    todo: 'find the error: corosync -t; correct /etc/corosync/corosync.conf, or copy it from a working node',
+    remedy: 'find the error: corosync -t; correct /etc/corosync/corosync.conf, or copy it from a working node',
     find: corosyncSays(/parse(?:r)? error|parse error in config/),
   },
   'quorum-options-refused': {
     message: 'corosync rejects the quorum section of corosync.conf ({reason})',
-    why: 'corosync exits at startup because of these options, which corosync -t does not check',
-    todo: 'find the options that exclude each other: man votequorum; correct the section on all nodes. With a quorum device, remove two_node',
+    effect: 'corosync exits at startup because of these options, which corosync -t does not check',
+    remedy:
+      'find the options that exclude each other: man votequorum; correct the section on all nodes. With a quorum device, remove two_node',
     find: corosyncSays(
       /engine 'corosync_quorum' failed to load for reason '(?:configuration error: )?(?<reason>[^']*?)!?'/,
     ),
   },
   'config-version-differs': {
     message: 'corosync.conf has version {own} on this node and version {other} on its peers',
-    why: 'corosync exits when it meets a node with another version. The configuration was changed while this node was away',
-    todo: 'copy /etc/corosync/corosync.conf from a working node',
+    effect:
+      'corosync exits when it meets a node with another version. The configuration was changed while this node was away',
+    remedy: 'copy /etc/corosync/corosync.conf from a working node',
     find: corosyncSays(/config version \((?<other>\d+)\) is different than my config version \((?<own>\d+)\)/),
   },
   'crypto-module-missing': {
     message: 'corosync cannot load its encryption module',
-    todo: 'install or reinstall the crypto plugins of kronosnet (Debian: libnss3 and libknet1 or libknet1t64, others: libknet1-crypto-nss-plugin)',
+    remedy:
+      'install or reinstall the crypto plugins of kronosnet (Debian: libnss3 and libknet1 or libknet1t64, others: libknet1-crypto-nss-plugin)',
     find: logged(corosync, /unable to dlopen \S*crypto|Unable to load (?:nss|openssl) lib/i),
   },
   'corosync-already-running': {
     message: 'another corosync is running that systemd did not start',
-    why: 'it blocks corosync.service, and nothing would stop it in order at shutdown',
-    todo: 'find out who started it: pgrep -a corosync; if no resources run on this node, end it: kill PID',
+    effect: 'it blocks corosync.service, and nothing would stop it in order at shutdown',
+    remedy: 'find out who started it: pgrep -a corosync; if no resources run on this node, end it: kill PID',
     find: logged(corosync, /Another Corosync instance is already running/),
   },
   'corosync-port-taken': {
     message: "another program uses corosync's UDP port (5405, or mcastport)",
-    why: 'corosync exits, or keeps running without seeing any other node',
-    todo: 'find the program: ss -lunp "sport = :5405"; stop it, or set another mcastport on all nodes (corosync.conf, totem, interface)',
+    effect: 'corosync exits, or keeps running without seeing any other node',
+    remedy:
+      'find the program: ss -lunp "sport = :5405"; stop it, or set another mcastport on all nodes (corosync.conf, totem, interface)',
     find: logged(
       corosync,
       /(?:knet_link_set_config failed|bind token socket failed|Unable to create sockets|Unable to bind \w+ socket).*: Address already in use/,
@@ -145,39 +154,43 @@ export const corosyncCauses = causes(noStart, {
   },
   'shared-memory-full': {
     message: '/dev/shm is full or too small',
-    why: 'programs need space there to talk to corosync and pacemaker, so nothing can join or query the cluster',
-    todo: 'free some space: df -h /dev/shm; ls -lS /dev/shm; a container needs at least 64 MB (--shm-size)',
+    effect: 'programs need space there to talk to corosync and pacemaker, so nothing can join or query the cluster',
+    remedy: 'free some space: df -h /dev/shm; ls -lS /dev/shm; a container needs at least 64 MB (--shm-size)',
     find: eitherLogged(/\/dev\/shm\/\S+: No space left on device/),
   },
   'disk-full': {
     message: 'the disk that holds {path} is full',
-    why: 'corosync and pacemaker must save their state before they can join the cluster',
-    todo: 'check space and inodes: df -h {path}; df -i {path}; see what fills it: du -xah $(stat -c %m {path}) | sort -h | tail -20; free some space; if the journal is on that disk: journalctl --vacuum-size=200M',
+    effect: 'corosync and pacemaker must save their state before they can join the cluster',
+    remedy:
+      'check space and inodes: df -h {path}; df -i {path}; see what fills it: du -xah $(stat -c %m {path}) | sort -h | tail -20; free some space; if the journal is on that disk: journalctl --vacuum-size=200M',
     find: eitherLogged(/(?<path>\/var\/\w+\/\w+)\S*: No space left on device/),
   },
   'disk-read-only': {
     message: 'the file system of {path} is read-only',
-    why: 'corosync and pacemaker must save their state before they can join the cluster. A failing disk often becomes read-only',
-    todo: 'find the reason: dmesg | grep -i -e error -e remount; findmnt -T {path}; repair the disk and remount it: mount -o remount,rw MOUNTPOINT',
+    effect:
+      'corosync and pacemaker must save their state before they can join the cluster. A failing disk often becomes read-only',
+    remedy:
+      'find the reason: dmesg | grep -i -e error -e remount; findmnt -T {path}; repair the disk and remount it: mount -o remount,rw MOUNTPOINT',
     find: eitherLogged(/(?<path>\/var\/\w+\/\w+)\S*: Read-only file system/),
   },
   'ring-never-forms': {
     message: 'corosync hears its peers, but the network loses its larger packets, so no membership forms',
-    why: 'corosync answers no program until it has a membership. A switch port without jumbo frames has this effect, and so has a firewall on this node',
-    todo: `${compareMtu}; for jumbo frames, also try: ping -M do -s 8972 ADDRESS; if all sizes pass, check the firewall of this node (UDP 5405-5412)`,
+    effect:
+      'corosync answers no program until it has a membership. A switch port without jumbo frames has this effect, and so has a firewall on this node',
+    remedy: `${compareMtu}; for jumbo frames, also try: ping -M do -s 8972 ADDRESS; if all sizes pass, check the firewall of this node (UDP 5405-5412)`,
     rerun: 'up',
     find: when(isSilent, logged(corosync, /totem is continuously in gather state/i)),
   },
   'corosync-hangs': {
     message: 'corosync is running but does not answer',
-    why: 'it is stopped or gets no CPU time, so its peers consider this node dead and may fence it',
-    todo: resumeOrFindLoad('-C corosync'),
+    effect: 'it is stopped or gets no CPU time, so its peers consider this node dead and may fence it',
+    remedy: resumeOrFindLoad('-C corosync'),
     find: isSilent,
   },
   'quorum-provider-missing': {
     message: 'corosync runs without votequorum',
-    why: 'pacemaker does not work with a corosync that has no quorum provider',
-    todo: addQuorumProvider,
+    effect: 'pacemaker does not work with a corosync that has no quorum provider',
+    remedy: addQuorumProvider,
     find: anyOf(
       logged(pacemaker, /Corosync quorum is not configured/),
       printed('corosync-quorumtool', /CS_ERR_BAD_HANDLE/),
@@ -187,7 +200,7 @@ export const corosyncCauses = causes(noStart, {
 
 // Why this node and its peers do not form one cluster.
 
-const notTogether = anyOf(withoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
+const notTogether = anyOf(endsWithoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
 
 /** corosync logs every pause. A pause explains the failure only if corosync failed or the nodes are not together. */
 const starved = when(
@@ -207,14 +220,15 @@ const badDigest = unless(logged(corosync, /message is too short/), logged(corosy
 export const keyCauses = causes(ofCluster, {
   'peers-have-another-key': {
     message: 'this node cannot decrypt what its peers send, because their authkey or crypto settings differ',
-    why: 'each node forms its own cluster. Without fencing, both may run the same resources',
-    todo: 'compare on all nodes: sha256sum /etc/corosync/authkey; grep crypto_ /etc/corosync/corosync.conf; copy both files from a working node',
+    effect: 'each node forms its own cluster. Without fencing, both may run the same resources',
+    remedy:
+      'compare on all nodes: sha256sum /etc/corosync/authkey; grep crypto_ /etc/corosync/corosync.conf; copy both files from a working node',
     find: when(alone, anyOf(logged(corosync, /Digest does not match|Unable to decrypt packet from \S+/), badDigest)),
   },
   'ring-mtu': {
     message: "corosync's packets are larger than the network to a peer allows",
-    why: 'small keep-alive packets arrive and data does not, so the nodes join and drop out again',
-    todo: compareMtu,
+    effect: 'small keep-alive packets arrive and data does not, so the nodes join and drop out again',
+    remedy: compareMtu,
     rerun: 'none',
     find: when(notTogether, logged(corosync, /pmtud: Invalid MTU detected for host: \d+ link: \d+ mtu: \d+/)),
   },
@@ -224,41 +238,49 @@ export const keyCauses = causes(ofCluster, {
 export const quorumCauses = causes(ofCluster, {
   'ring-address-lost': {
     message: 'this node has lost its ring address {address}',
-    why: 'corosync is running but cannot reach its peers',
-    todo: 'find out what removed it: ip -brief address; journalctl -b -u NetworkManager -u systemd-networkd | tail -30; configure {address} again',
+    effect: 'corosync is running but cannot reach its peers',
+    remedy:
+      'find out what removed it: ip -brief address; journalctl -b -u NetworkManager -u systemd-networkd | tail -30; configure {address} again',
     find: when(notTogether, lostAddress),
   },
   'waiting-for-peers': {
     message: 'this node waits until it has seen all other nodes once (wait_for_all)',
-    why: 'it runs no resources until then, which is correct, because it cannot know what its peers are running',
-    todo: 'start the other nodes, and this one becomes quorate by itself; if they are up, check the firewall (UDP 5405) and the ring: corosync-cfgtool -s; if one is gone for good: muster explain peer-silent',
+    effect: 'it runs no resources until then, which is correct, because it cannot know what its peers are running',
+    remedy:
+      'start the other nodes, and this one becomes quorate by itself; if they are up, check the firewall (UDP 5405) and the ring: corosync-cfgtool -s; if one is gone for good: muster explain peer-silent',
     rerun: 'none',
     find: endsFor('waits-for-all'),
   },
   'peers-unreachable': {
     message: 'no other node answers on the ring',
-    why: 'this node has no quorum and runs no resources. Its peers consider it dead and may fence it',
-    todo: 'check the links: corosync-cfgtool -s; ping ADDRESS; check the switch, the firewall (UDP 5405-5412) and corosync on the peers; this node then becomes quorate by itself',
+    effect: 'this node has no quorum and runs no resources. Its peers consider it dead and may fence it',
+    remedy:
+      'check the links: corosync-cfgtool -s; ping ADDRESS; check the switch, the firewall (UDP 5405-5412) and corosync on the peers; this node then becomes quorate by itself',
     rerun: 'none',
-    find: unless(peerConnected, when(withoutQuorum, alone)),
+    find: unless(peerConnected, when(endsWithoutQuorum, alone)),
   },
   'quorum-lost': {
     message: 'too few nodes are online for quorum',
-    why: 'the cluster starts no resources without quorum',
-    todo: 'find the missing nodes: corosync-quorumtool -s; crm_mon -1; start the cluster there: muster up; this node then becomes quorate by itself',
+    effect: 'the cluster starts no resources without quorum',
+    remedy:
+      'find the missing nodes: corosync-quorumtool -s; crm_mon -1; start the cluster there: muster up; this node then becomes quorate by itself',
     rerun: 'none',
-    find: when(withoutQuorum, printed('corosync-quorumtool', /^Quorate:\s+No/)),
+    find: when(endsWithoutQuorum, printed('corosync-quorumtool', /^Quorate:\s+No/)),
   },
   'memory-not-locked': {
     message: 'corosync was paused for longer than its token timeout, and its memory is not locked',
-    why: 'its peers consider this node dead while corosync waits for swapped memory. An overloaded or paused machine has the same effect',
-    todo: 'check swapping and load: vmstat 1 5; free -m; dmesg | tail; set LimitMEMLOCK=infinity: systemctl edit corosync.service; for a container, use --ulimit memlock=-1',
+    effect:
+      'its peers consider this node dead while corosync waits for swapped memory. An overloaded or paused machine has the same effect',
+    remedy:
+      'check swapping and load: vmstat 1 5; free -m; dmesg | tail; set LimitMEMLOCK=infinity: systemctl edit corosync.service; for a container, use --ulimit memlock=-1',
     find: when(logged(corosync, /not locking memory|Could not lock memory of service/), starved),
   },
   'corosync-starved': {
     message: 'corosync got no CPU time for longer than its token timeout',
-    why: 'its peers consider this node dead meanwhile. Paused or migrated virtual machines, overloaded hosts and clock jumps cause this',
-    todo: 'check the load and the host: uptime; dmesg | tail; journalctl -b -u corosync.service | grep "not scheduled"; if it cannot be avoided, raise token in corosync.conf on all nodes',
+    effect:
+      'its peers consider this node dead meanwhile. Paused or migrated virtual machines, overloaded hosts and clock jumps cause this',
+    remedy:
+      'check the load and the host: uptime; dmesg | tail; journalctl -b -u corosync.service | grep "not scheduled"; if it cannot be avoided, raise token in corosync.conf on all nodes',
     find: starved,
   },
 });

@@ -12,12 +12,12 @@ import {
   printed,
   unless,
   when,
-  withoutQuorum,
+  endsWithoutQuorum,
   type Find,
 } from '../cause.ts';
 
 const runsNothing = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
-const notOnline = { ...ofCluster, why: runsNothing };
+const notOnline = { ...ofCluster, effect: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
 /** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
@@ -38,22 +38,23 @@ function exited(unit: string, status: number, note = ''): Find {
 export const pacemakerFileCauses = causes(notOnline, {
   'hacluster-missing': {
     message: 'the user hacluster does not exist',
-    why: 'pacemaker runs its daemons as this user and does not start without it',
+    effect: 'pacemaker runs its daemons as this user and does not start without it',
     // A reinstallation does not help, because dpkg refuses all work while this user is missing.
-    todo: 'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
+    remedy:
+      'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
     find: anyOf(pacemakerSays(/Cluster user \S+ does not exist/), exited(pacemaker, 67, ' (no user)')),
   },
   'cib-permissions': {
     message: 'pacemaker is not allowed to read its configuration (CIB)',
-    todo: `restore the owner and mode: chown -R hacluster:haclient ${cib} && chmod 600 ${cib}/cib.xml`,
+    remedy: `restore the owner and mode: chown -R hacluster:haclient ${cib} && chmod 600 ${cib}/cib.xml`,
     find: pacemakerSays(
       /\/cib(?:\/cib\.xml(?:\.sig)?)? must be owned and writable|\/cib\/cib\.xml: .*Permission denied/,
     ),
   },
   'cib-schema-unknown': {
     message: 'the cluster configuration (CIB) is invalid or needs a newer pacemaker',
-    why: 'pacemaker shuts down, stops corosync as well, and stays down',
-    todo: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml; correct the file and remove its old checksum: rm -f ${cib}/cib.xml.sig`,
+    effect: 'pacemaker shuts down, stops corosync as well, and stays down',
+    remedy: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml; correct the file and remove its old checksum: rm -f ${cib}/cib.xml.sig`,
     find: pacemakerSays(
       /does not conform to the configured schema|CIB does not validate with |Cannot validate CIB with .*validate-with/,
     ),
@@ -61,7 +62,7 @@ export const pacemakerFileCauses = causes(notOnline, {
   'cib-corrupt': {
     message: "this node's copy of the cluster configuration (CIB) is damaged",
     // A running pacemaker may write the files again, and it rejects a backup beside the checksum of another copy.
-    todo: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
+    remedy: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
     // A new node has no copy yet, and pacemaker logs `Primary configuration corrupt or unusable` there too.
     find: pacemakerSays(
       /cib\.xml(?: is corrupt|:\d+: parser error)|Cluster configuration file \S+ is corrupt|Archiv(?:ing|ed) unusable file \S+|Archived \S+ and \S+ in \S+ after digest mismatch|assert(?:ion)? at cib_ops/,
@@ -73,36 +74,39 @@ export const pacemakerFileCauses = causes(notOnline, {
 export const pacemakerCauses = causes(notOnline, {
   fenced: {
     message: 'pacemaker was told that its node had been fenced',
-    why: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
-    todo: 'find out on another node when and why: stonith_admin --history "*"; if this node was back before its fencing was confirmed, set `rejoin: { pause: 60s }` in the prerequisites file to prevent that; check that this node is healthy and may rejoin',
+    effect: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
+    remedy:
+      'find out on another node when and why: stonith_admin --history "*"; if this node was back before its fencing was confirmed, set `rejoin: { pause: 60s }` in the prerequisites file to prevent that; check that this node is healthy and may rejoin',
     find: pacemakerSays(/allegedly just fenced by .+ for \S+/),
   },
   'subdaemon-missing': {
     message: "one of pacemaker's daemons cannot be executed",
-    why: 'pacemaker gives up and stops corosync as well',
-    todo: 'find out what happened to its files: ls -l /usr/lib*/pacemaker /usr/libexec/pacemaker; reinstall pacemaker',
+    effect: 'pacemaker gives up and stops corosync as well',
+    remedy:
+      'find out what happened to its files: ls -l /usr/lib*/pacemaker /usr/libexec/pacemaker; reinstall pacemaker',
     find: pacemakerSays(/Could not execute (?:subdaemon |\/\S*\/)pacemaker-\w+: /),
   },
   'version-refused': {
     message: 'the DC does not let this node join',
-    why: 'its pacemaker is probably older than that of all members. It shuts down and stays down',
-    todo: 'compare on all nodes: pacemakerd --version; install the version of the others here',
+    effect: 'its pacemaker is probably older than that of all members. It shuts down and stays down',
+    remedy: 'compare on all nodes: pacemakerd --version; install the version of the others here',
     find: pacemakerSays(
       /cluster join with leader \S+ failed|Local feature set \(\S+\) is incompatible with DC's \(\S+\)/,
     ),
   },
   'controller-fails': {
     message: '{daemon} exits again and again',
-    why: 'pacemaker restarts it until it gives up, so this node never joins or soon leaves again',
-    todo: fixPacemakerError,
+    effect: 'pacemaker restarts it until it gives up, so this node never joins or soon leaves again',
+    remedy: fixPacemakerError,
     find: pacemakerSays(
       /(?:Subdaemon (?=\S+ exceeded maximum respawn count)|respawn count exceeded by )(?<daemon>pacemaker-\w+)/,
     ),
   },
   'pacemaker-fatal': {
     message: 'pacemaker shut down for good (exit status 100)',
-    why: 'one of its daemons failed in a way that a restart cannot fix. systemd counts this as a success, and corosync stops too',
-    todo: fixPacemakerError,
+    effect:
+      'one of its daemons failed in a way that a restart cannot fix. systemd counts this as a success, and corosync stops too',
+    remedy: fixPacemakerError,
     find: anyOf(
       pacemakerSays(/staying down after fatal error|Inhibiting respawn|had fatal failure/),
       endsFor('ended-for-good'),
@@ -111,7 +115,7 @@ export const pacemakerCauses = causes(notOnline, {
   },
   'corosync-lost': {
     message: 'pacemaker lost its connection to corosync',
-    todo: fixErrorIn(corosync),
+    remedy: fixErrorIn(corosync),
     find: unless(
       isActive(corosync),
       pacemakerSays(/Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
@@ -119,16 +123,17 @@ export const pacemakerCauses = causes(notOnline, {
   },
   'controller-restarted': {
     message: '{daemon} exited and was restarted',
-    why: 'this node has to join again after each restart, and it was not back in time',
-    todo: 'find out why it exited: grep -e error -e crit -e terminated /var/log/pacemaker/pacemaker.log | tail -30; if it happens again, check the cluster: crm_mon -1',
+    effect: 'this node has to join again after each restart, and it was not back in time',
+    remedy:
+      'find out why it exited: grep -e error -e crit -e terminated /var/log/pacemaker/pacemaker.log | tail -30; if it happens again, check the cluster: crm_mon -1',
     find: pacemakerSays(
       /(?<daemon>pacemaker-\w+)\[\d+\] (?:terminated with signal|dumped core|exited with status (?!102))/,
     ),
   },
   'sbd-awaited': {
     message: 'pacemaker waits for sbd before it starts its own daemons',
-    why: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
-    todo: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
+    effect: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
+    remedy: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
     find: unless(
       pacemakerSays(/Received startup-trigger from SBD/),
       pacemakerSays(/Waiting for startup-trigger from SBD/),
@@ -136,11 +141,11 @@ export const pacemakerCauses = causes(notOnline, {
   },
   'controller-stuck': {
     message: "one of pacemaker's daemons does not answer",
-    todo: resumeOrFindLoad('$(pgrep ^pacemaker)'),
+    remedy: resumeOrFindLoad('$(pgrep ^pacemaker)'),
     find: anyOf(
       // pacemaker logs this also for a daemon that was only slow to start.
       unless(
-        anyOf(withoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
+        anyOf(endsWithoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
         pacemakerSays(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
       // A working controller lists the nodes two seconds after its start.
@@ -149,30 +154,34 @@ export const pacemakerCauses = causes(notOnline, {
   },
   'fencing-awaited': {
     message: 'the cluster wants to fence this node',
-    why: 'this node gets no resources and may be reset at any moment',
-    todo: 'find out on another node why fencing fails: crm_mon -1; stonith_admin --history "*"; repair the fence device and let the cluster fence this node',
+    effect: 'this node gets no resources and may be reset at any moment',
+    remedy:
+      'find out on another node why fencing fails: crm_mon -1; stonith_admin --history "*"; repair the fence device and let the cluster fence this node',
     rerun: 'up',
     find: endsFor('unclean'),
   },
   'no-dc-yet': {
     message: 'no DC was elected within the time that pacemaker was given',
-    why: 'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
-    todo: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
+    effect:
+      'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
+    remedy: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
     rerun: 'up',
     find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },
   'node-unknown': {
     message: 'the cluster does not know this node under its name',
-    why: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
-    todo: `compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes; with a \`name:\` for each node in corosync.conf, the host name no longer matters; ${endMisnamed}`,
+    effect: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
+    remedy: `compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes; with a \`name:\` for each node in corosync.conf, the host name no longer matters; ${endMisnamed}`,
     rerun: 'up',
     // Pacemaker 3 lists the node under its new name, but the DC does not let it join.
     find: anyOf(endsFor('not-listed'), when(endsFor('offline'), pacemakerSays(/Could not obtain a node name for/))),
   },
   'joining-slowly': {
     message: 'this node was still joining when its time ran out',
-    why: 'it gets no resources before it has joined. A pending fencing delays this, and so does a peer that is busy or has another version',
-    todo: 'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if its fencing is pending, repair the fence device and let the cluster fence this node; otherwise find the error on the DC and fix it: journalctl -b -u pacemaker.service | grep -i -e join -e version',
+    effect:
+      'it gets no resources before it has joined. A pending fencing delays this, and so does a peer that is busy or has another version',
+    remedy:
+      'check whether it is online now: crm_mon -1; if so, set a longer readyTimeout; if its fencing is pending, repair the fence device and let the cluster fence this node; otherwise find the error on the DC and fix it: journalctl -b -u pacemaker.service | grep -i -e join -e version',
     rerun: 'up',
     find: endsFor('pending'),
   },
@@ -181,14 +190,15 @@ export const pacemakerCauses = causes(notOnline, {
 // Why pacemaker_remote does not start, or why the cluster cannot connect to it.
 
 const remoteIsDown = 'pacemaker_remote shuts down for good, so the cluster cannot run resources on this node';
-const staysDown = { ...ofCluster, why: remoteIsDown, rerun: 'up' } as const;
+const staysDown = { ...ofCluster, effect: remoteIsDown, rerun: 'up' } as const;
 const settings = '/etc/default/pacemaker /etc/sysconfig/pacemaker';
 
 export const pacemakerRemoteCauses = causes(staysDown, {
   'pacemaker-and-remote': {
     message: 'pacemaker and pacemaker_remote both run on this node',
-    why: 'they need the same sockets, so the second one shuts down for good',
-    todo: 'keep only one of them; on a cluster node: systemctl disable --now pacemaker_remote.service; on a remote node: systemctl disable --now pacemaker.service corosync.service',
+    effect: 'they need the same sockets, so the second one shuts down for good',
+    remedy:
+      'keep only one of them; on a cluster node: systemctl disable --now pacemaker_remote.service; on a remote node: systemctl disable --now pacemaker.service corosync.service',
     find: anyOf(
       logged(remote, /Could not start \S+ IPC server: Address already in use/),
       ...[pacemaker, remote].map(unit => logged(unit, /Verify pacemaker and pacemaker_remote are not both enabled/)),
@@ -196,29 +206,29 @@ export const pacemakerRemoteCauses = causes(staysDown, {
   },
   'remote-port-taken': {
     message: "another program uses pacemaker_remote's port (3121, or PCMK_remote_port)",
-    todo: `find the program: ss -ltnp "sport = :3121"; stop it, or set another port here and in the cluster's resource for this node; to see the setting: grep PCMK_remote_port ${settings}`,
+    remedy: `find the program: ss -ltnp "sport = :3121"; stop it, or set another port here and in the cluster's resource for this node; to see the setting: grep PCMK_remote_port ${settings}`,
     find: logged(remote, /Cannot (?:bind to|listen on) \S+: Address already in use/),
   },
   'remote-address-missing': {
     message: 'no interface has the address that pacemaker_remote should listen on',
-    todo: `compare: ip -brief address; grep PCMK_remote_address ${settings}; ${addListenAddress}`,
+    remedy: `compare: ip -brief address; grep PCMK_remote_address ${settings}; ${addListenAddress}`,
     find: logged(remote, /Cannot bind to \S+: Cannot assign requested address|Unable to get IP address\(es\) for /),
   },
   'remote-certificates': {
     message: 'pacemaker_remote cannot use its certificates',
-    todo: `check that these files exist and belong together: grep -e PCMK_ca_file -e PCMK_cert_file -e PCMK_key_file -e PCMK_crl_file ${settings}; restore the files or correct the settings`,
+    remedy: `check that these files exist and belong together: grep -e PCMK_ca_file -e PCMK_cert_file -e PCMK_key_file -e PCMK_crl_file ${settings}; restore the files or correct the settings`,
     find: logged(remote, /Failed to set X509 (?:CA file|CRL file|cert\/key pair)/),
   },
   'remote-key-missing': {
     message: 'the key of pacemaker_remote is missing',
-    why: 'it runs, but the cluster cannot connect to it',
-    todo: 'copy /etc/pacemaker/authkey from a cluster node',
+    effect: 'it runs, but the cluster cannot connect to it',
+    remedy: 'copy /etc/pacemaker/authkey from a cluster node',
     find: endsFor('no-remote-key'),
   },
   'remote-fatal': {
     message: 'pacemaker_remote shut down for good (exit status 100)',
-    why: 'it cannot accept connections of the cluster, and systemd counts this as a success',
-    todo: fixPacemakerError,
+    effect: 'it cannot accept connections of the cluster, and systemd counts this as a success',
+    remedy: fixPacemakerError,
     find: when(
       ({ culprit }) => culprit === remote,
       anyOf(

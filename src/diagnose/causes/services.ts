@@ -3,7 +3,7 @@ import { addListenAddress, addQuorumDevice, fixErrorIn, renewQuorumDevice } from
 import { foundFencingMessage } from '../../cluster/sbd.ts';
 import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { downs, factOf, whyDown, whyNotLoaded, type DownCode } from '../../systemd/why.ts';
+import { downs, factOf, whyDown, whyNotLoaded, type DownCode } from '../../systemd/failures.ts';
 import {
   anyOf,
   causes,
@@ -15,32 +15,35 @@ import {
   ofCluster,
   unless,
   when,
-  withoutQuorum,
+  endsWithoutQuorum,
   type Cause,
   type Find,
 } from '../cause.ts';
 
 const needsSbd = 'pacemaker does not start without sbd, because the watchdog must be able to reset this node';
-const withoutSbd = { ...ofCluster, why: needsSbd };
+const withoutSbd = { ...ofCluster, effect: needsSbd };
 
 /** Failures of sbd, corosync-qdevice and dlm, which pacemaker may need. */
 export const companionCauses = causes(withoutSbd, {
   'sbd-watchdog': {
     message: 'sbd cannot open its watchdog',
-    todo: 'check the watchdog and what uses it: ls -l /dev/watchdog*; fuser -v /dev/watchdog*; correct SBD_WATCHDOG_DEV, or load the driver (softdog only if there is no hardware watchdog)',
+    remedy:
+      'check the watchdog and what uses it: ls -l /dev/watchdog*; fuser -v /dev/watchdog*; correct SBD_WATCHDOG_DEV, or load the driver (softdog only if there is no hardware watchdog)',
     find: sbdSays(
       /Cannot open watchdog device|isn't a valid watchdog-device|No watchdog device|watchdog device .*(?:busy|not exist)/i,
     ),
   },
   'sbd-fence-message': {
     message: 'the sbd device holds a fencing message for this node',
-    why: 'with SBD_STARTMODE=clean, sbd keeps a fenced node out until an administrator clears the message',
-    todo: 'find out on another node why this one was fenced: stonith_admin --history "*"; if it may rejoin: sbd -d DEVICE message LOCAL clear',
+    effect: 'with SBD_STARTMODE=clean, sbd keeps a fenced node out until an administrator clears the message',
+    remedy:
+      'find out on another node why this one was fenced: stonith_admin --history "*"; if it may rejoin: sbd -d DEVICE message LOCAL clear',
     find: sbdSays(foundFencingMessage),
   },
   'sbd-device': {
     message: 'sbd cannot open its device',
-    todo: 'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; connect the disk or correct SBD_DEVICE; if the disk appears late at boot, add a `device` prerequisite for it',
+    remedy:
+      'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; connect the disk or correct SBD_DEVICE; if the disk appears late at boot, add a `device` prerequisite for it',
     find: anyOf(
       sbdSays(
         /Opening device \S+ failed|device \S+ .*(?:not exist|No such)|Failed to (?:open|read header from) \S+\. Trying|header .* on \S+ (?:is )?(?:invalid|unreadable)/i,
@@ -50,36 +53,39 @@ export const companionCauses = causes(withoutSbd, {
   },
   'sbd-start-timeout': {
     message: 'sbd took longer to start than systemd allows',
-    todo: 'if SBD_DELAY_START is set, raise TimeoutStartSec= to at least 1.2 times the delay: systemctl edit {unit}',
+    remedy: 'if SBD_DELAY_START is set, raise TimeoutStartSec= to at least 1.2 times the delay: systemctl edit {unit}',
     find: inState(sbds, 'result', 'timeout'),
   },
   'sbd-failed': {
     message: 'sbd did not start',
-    todo: fixErrorIn('{unit}'),
+    remedy: fixErrorIn('{unit}'),
     find: inState(sbds, 'activeState', 'failed'),
   },
   'qdevice-not-configured': {
     message: 'corosync-qdevice should start, but corosync.conf has no quorum device',
-    why: 'corosync-qdevice exits at once, and services ordered after it do not start',
-    todo: `remove corosync-qdevice from services: in the prerequisites file, or ${addQuorumDevice}`,
+    effect: 'corosync-qdevice exits at once, and services ordered after it do not start',
+    remedy: `remove corosync-qdevice from services: in the prerequisites file, or ${addQuorumDevice}`,
     find: qdeviceSays(/Can't read quorum\.device\.model/),
   },
   'qdevice-certificates': {
     message: 'corosync-qdevice cannot read the certificates for its quorum device',
-    why: 'corosync-qdevice exits without them and its vote is missing. They are needed unless corosync.conf sets tls to off',
-    todo: `copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, ${renewQuorumDevice}`,
+    effect:
+      'corosync-qdevice exits without them and its vote is missing. They are needed unless corosync.conf sets tls to off',
+    remedy: `copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, ${renewQuorumDevice}`,
     find: qdeviceSays(/Can't init nss|NSS error \(-?\d+\)/i),
   },
   'qdevice-unreachable': {
     message: 'corosync-qdevice cannot reach its server',
-    why: 'the vote of the quorum device is missing, so this part of the cluster may lack quorum',
-    todo: 'test the connection: corosync-qdevice-tool -s; nc -vz HOST 5403; on that host, check the firewall and the server: systemctl status corosync-qnetd',
+    effect: 'the vote of the quorum device is missing, so this part of the cluster may lack quorum',
+    remedy:
+      'test the connection: corosync-qdevice-tool -s; nc -vz HOST 5403; on that host, check the firewall and the server: systemctl status corosync-qnetd',
     find: qdeviceSays(/Can't connect to qnetd|Unhandled error when connecting|Connect timeout|host\. *\(-?\d+\)/i),
   },
   'dlm-module-missing': {
     message: 'the kernel module dlm is missing',
-    why: 'dlm cannot start, and neither can lvmlockd or a cluster file system that needs it',
-    todo: 'install the modules of the running kernel (Debian: linux-image-$(uname -r), Ubuntu: linux-modules-extra-$(uname -r), others: kernel-modules-extra), and test it: modprobe dlm',
+    effect: 'dlm cannot start, and neither can lvmlockd or a cluster file system that needs it',
+    remedy:
+      'install the modules of the running kernel (Debian: linux-image-$(uname -r), Ubuntu: linux-modules-extra-$(uname -r), others: kernel-modules-extra), and test it: modprobe dlm',
     find: logged('dlm.service', /Module dlm not found|modprobe: (?:FATAL|ERROR).*dlm/i),
   },
 });
@@ -91,7 +97,7 @@ function sbdSays(pattern: RegExp): Find {
 
 /** A missing vote matters only if this node lacks quorum or corosync-qdevice itself failed. */
 function qdeviceSays(pattern: RegExp): Find {
-  return when(evidence => evidence.culprit === qdevice || withoutQuorum(evidence), logged(qdevice, pattern));
+  return when(evidence => evidence.culprit === qdevice || endsWithoutQuorum(evidence), logged(qdevice, pattern));
 }
 
 function inState(names: readonly string[], field: 'result' | 'activeState', value: string): Find {
@@ -103,30 +109,34 @@ function inState(names: readonly string[], field: 'result' | 'activeState', valu
 
 const ruby = 'pcsd-ruby.service';
 const withoutPcsd = {
-  of: [pcsd],
-  why: 'the cluster works without pcsd, but pcs on other nodes cannot manage this one, and its web interface is down',
+  appliesTo: [pcsd],
+  effect:
+    'the cluster works without pcsd, but pcs on other nodes cannot manage this one, and its web interface is down',
   rerun: 'up',
 } as const;
 
 export const pcsdCauses = causes(withoutPcsd, {
   'pcsd-port-taken': {
     message: "another program uses pcsd's port (2224, or PCSD_PORT)",
-    todo: 'find the program: ss -ltnp "sport = :2224"; stop it, or set PCSD_PORT on all nodes in /etc/default/pcsd (Debian) or /etc/sysconfig/pcsd',
+    remedy:
+      'find the program: ss -ltnp "sport = :2224"; stop it, or set PCSD_PORT on all nodes in /etc/default/pcsd (Debian) or /etc/sysconfig/pcsd',
     find: logged(pcsd, /\[Errno 98\] Address already in use/),
   },
   'pcsd-address-missing': {
     message: 'no interface has the address that pcsd should listen on',
-    todo: `compare: ip -brief address; grep PCSD_BIND_ADDR /etc/default/pcsd /etc/sysconfig/pcsd; ${addListenAddress}`,
+    remedy: `compare: ip -brief address; grep PCSD_BIND_ADDR /etc/default/pcsd /etc/sysconfig/pcsd; ${addListenAddress}`,
     find: logged(pcsd, /\[Errno 99\] Cannot assign requested address/),
   },
   'pcsd-permissions': {
     message: 'pcsd is not allowed to read or write its own files',
-    todo: 'restore the owner and mode: chown -R root:root /var/lib/pcsd && chmod 600 /var/lib/pcsd/*; if that does not help: dmesg | grep -i -e apparmor -e avc',
+    remedy:
+      'restore the owner and mode: chown -R root:root /var/lib/pcsd && chmod 600 /var/lib/pcsd/*; if that does not help: dmesg | grep -i -e apparmor -e avc',
     find: logged(pcsd, /\[Errno 13\]|Permission denied/),
   },
   'pcsd-certificate': {
     message: "pcsd's certificate or key is damaged, or they do not match",
-    todo: 'move both away, and pcsd creates new ones: mv /var/lib/pcsd/pcsd.crt /var/lib/pcsd/pcsd.key $(mktemp -d /root/pcsd.XXXXXX); to install your own: pcs pcsd certkey CRT KEY',
+    remedy:
+      'move both away, and pcsd creates new ones: mv /var/lib/pcsd/pcsd.crt /var/lib/pcsd/pcsd.key $(mktemp -d /root/pcsd.XXXXXX); to install your own: pcs pcsd certkey CRT KEY',
     find: logged(
       pcsd,
       /SSL certificate does not match the key|Invalid SSL certificate|Unable to load SSL (?:certificate|key)/i,
@@ -134,22 +144,27 @@ export const pcsdCauses = causes(withoutPcsd, {
   },
   'pcsd-disk-full': {
     message: 'pcsd cannot write its files, because the disk is full',
-    todo: 'free some space: df -h /var/lib/pcsd /var/log/pcsd; journalctl --vacuum-size=200M',
+    remedy: 'free some space: df -h /var/lib/pcsd /var/log/pcsd; journalctl --vacuum-size=200M',
     find: logged(pcsd, /\[Errno 28\]|No space left on device/),
   },
   'pcsd-environment-missing': {
     message: "pcsd's environment file is missing",
-    todo: 'create an empty one, which is /etc/sysconfig/pcsd if this is not Debian: touch /etc/default/pcsd; or reinstall pcs',
+    remedy:
+      'create an empty one, which is /etc/sysconfig/pcsd if this is not Debian: touch /etc/default/pcsd; or reinstall pcs',
     find: anyOf(...[ruby, pcsd].map(unit => logged(unit, /Failed to load environment files/))),
   },
   'pcsd-ruby-failed': {
     message: 'pcsd-ruby.service did not start, and pcsd needs it',
-    todo: fixErrorIn(ruby),
+    remedy: fixErrorIn(ruby),
     find: inState([ruby], 'activeState', 'failed'),
   },
 });
 
-const notUp = { of: 'any', why: 'the service is down, and anything that needs it cannot work', rerun: 'up' } as const;
+const notUp = {
+  appliesTo: 'any',
+  effect: 'the service is down, and anything that needs it cannot work',
+  rerun: 'up',
+} as const;
 
 /** The kernel's names for the processes of a unit, where they differ from its own. At most 15 characters. */
 const processNames: Readonly<Record<string, string>> = {
@@ -177,35 +192,40 @@ function isDownFor(code: DownCode): Find {
   });
 }
 
-/** The entry for a cause that systemd itself names. src/systemd/why.ts words it. */
-function ofSystemd(code: DownCode, own?: Partial<Cause>): Record<string, Pick<Cause, 'message' | 'todo' | 'find'>> {
-  return { [code]: { message: `{unit} ${downs[code].fact}`, todo: downs[code].remedy, find: isDownFor(code), ...own } };
+/** The entry for a cause that systemd itself names. src/systemd/failures.ts words it. */
+function ofSystemd(code: DownCode, own?: Partial<Cause>): Record<string, Pick<Cause, 'message' | 'remedy' | 'find'>> {
+  return {
+    [code]: { message: `{unit} ${downs[code].fact}`, remedy: downs[code].remedy, find: isDownFor(code), ...own },
+  };
 }
 
 export const systemdCauses = causes(notUp, {
   ...ofSystemd('unit-masked', {
-    why: 'systemd refuses to start a masked unit',
+    effect: 'systemd refuses to start a masked unit',
     // Without the option, systemctl leaves such a mask in place and reports no error.
-    todo: 'find out who masked it and why; to unmask it (add --runtime if it is masked in /run): systemctl unmask {unit}',
+    remedy:
+      'find out who masked it and why; to unmask it (add --runtime if it is masked in /run): systemctl unmask {unit}',
   }),
   ...ofSystemd('unit-missing'),
   ...ofSystemd('out-of-memory'),
   'access-denied': {
     message: 'AppArmor or SELinux denied {unit} access to something',
-    todo: 'find out what: journalctl -k -b | grep -e DENIED -e avc; with auditd: ausearch -m AVC -ts boot; allow it in the profile (aa-logprof, audit2allow), or set only that profile to complain',
+    remedy:
+      'find out what: journalctl -k -b | grep -e DENIED -e avc; with auditd: ausearch -m AVC -ts boot; allow it in the profile (aa-logprof, audit2allow), or set only that profile to complain',
     find: denied,
   },
   ...ofSystemd('program-missing'),
   'library-missing': {
     message: 'a library that {unit} needs is missing',
-    todo: 'find the library: ldd $(systemctl show --value -p ExecStart {unit} | grep -o "path=[^ ;]*" | cut -d= -f2) | grep "not found"; finish an interrupted upgrade, or reinstall the package',
+    remedy:
+      'find the library: ldd $(systemctl show --value -p ExecStart {unit} | grep -o "path=[^ ;]*" | cut -d= -f2) | grep "not found"; finish an interrupted upgrade, or reinstall the package',
     find: culpritIs(({ exitStatus }) => exitStatus === 127 && 'exited with status 127 (before it could say anything)'),
   },
   ...ofSystemd('environment-file-missing'),
   ...ofSystemd('unit-set-up-failed'),
   ...ofSystemd('start-command-failed'),
   ...ofSystemd('start-limit', {
-    why: 'systemd refuses to start it again until the limit is reset, even if it would work now',
+    effect: 'systemd refuses to start it again until the limit is reset, even if it would work now',
     find: anyOf(isDownFor('start-limit'), hitStartLimit),
   }),
   ...ofSystemd('start-timeout'),

@@ -2,8 +2,8 @@
 import { lacksFenceDevice } from '../../cluster/cib.ts';
 import type { CrmNode } from '../../cluster/crm-mon.ts';
 import { addFenceDevice, allowAllResources } from '../../cluster/remedies.ts';
-import { joinNames, mostNamed } from '../../lib/words.ts';
-import { typed } from '../../systemd/unit-name.ts';
+import { joinNames, mostNamed } from '../../lib/text.ts';
+import { shellQuote } from '../../systemd/unit-name.ts';
 import type { Reason, Scene } from './scene.ts';
 
 export function clusterWideReason(scene: Scene): Reason | undefined {
@@ -42,5 +42,5 @@ export function isInStandby({ standby, pending, standby_onfail }: CrmNode): bool
 function leaveStandby(names: readonly string[], { cib }: Scene): string {
   const [first = ''] = names;
   if (!names.every(name => cib.inStandbyUntilReboot.has(name))) return 'pcs node unstandby --all';
-  return `crm_standby --node ${typed(first)} --delete --lifetime reboot`;
+  return `crm_standby --node ${shellQuote(first)} --delete --lifetime reboot`;
 }

@@ -1,6 +1,6 @@
 /** Why Pacemaker does not place a resource on one node. */
 import { pacemakerFlag } from '../../cluster/cib.ts';
-import { anyResource, roleOf, type Location, type Role } from '../../cluster/constraints.ts';
+import { anyResource, roleOf, type Location, type ResourceRole } from '../../cluster/constraints.ts';
 import type { CrmNode, Failure } from '../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../cluster/live-cib.ts';
 import { isInStandby } from './cluster-wide.ts';
@@ -64,7 +64,7 @@ function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): bool
 }
 
 function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
-  const runsHere = ({ instances }: WholeResource, wanted: Role = 'any') => {
+  const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
     // What runs in a bundle has the bundle's own node, so its role cannot be matched with a host.
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);

@@ -2,8 +2,8 @@
 import { pacemakerFlag } from '../../cluster/cib.ts';
 import type { Failure } from '../../cluster/crm-mon.ts';
 import { redactFileText } from '../../lib/redact.ts';
-import { joinNames, mostNamed, shortList } from '../../lib/words.ts';
-import { typed } from '../../systemd/unit-name.ts';
+import { joinNames, mostNamed, shortList } from '../../lib/text.ts';
+import { shellQuote } from '../../systemd/unit-name.ts';
 import { exclusionOf, type Exclusion } from './exclusions.ts';
 import { hasPromoted, type WholeResource } from './resource-list.ts';
 import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
@@ -71,11 +71,13 @@ function describeFailures(failures: readonly Failure[]): string {
 
 /** pcs has another verb for fence devices. */
 function cleanupOf({ id, isFenceDevice }: WholeResource): string {
-  return isFenceDevice ? `crm_resource --cleanup --resource ${typed(id)}` : `pcs resource cleanup ${typed(id)}`;
+  return isFenceDevice
+    ? `crm_resource --cleanup --resource ${shellQuote(id)}`
+    : `pcs resource cleanup ${shellQuote(id)}`;
 }
 
 function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
-  const look = `journalctl -b -u pacemaker | grep -F ${typed(resource.id)}`;
+  const look = `journalctl -b -u pacemaker | grep -F ${shellQuote(resource.id)}`;
   const words = `see the details on ${failures[0]?.node ?? ''}: ${look}; fix that error; then`;
   return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
 }
@@ -102,15 +104,15 @@ function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): R
     names.findLast(name => pacemakerFlag(cib.meta.get(name)?.get(key) ?? '') === value);
   const inMaintenance = withMeta('maintenance', true);
   if (inMaintenance !== undefined) {
-    const command = `crm_resource --resource ${typed(inMaintenance)} --meta --delete-parameter maintenance`;
+    const command = `crm_resource --resource ${shellQuote(inMaintenance)} --meta --delete-parameter maintenance`;
     return left(`${inMaintenance} is in maintenance`, command);
   }
   const id = withMeta('is-managed', false);
-  if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${typed(id)}`);
+  if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${shellQuote(id)}`);
 
   // Pacemaker manages no resource that has a history on a node in maintenance.
   const node = view.nodes.find(({ maintenance }) => maintenance)?.name;
-  if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${typed(node)}`);
+  if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${shellQuote(node)}`);
   return left('the defaults make resources unmanaged', 'crm_attribute --type rsc_defaults --name is-managed --delete');
 }
 
@@ -118,7 +120,7 @@ function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
   const node = cib.lockedTo.get(id);
   if (node === undefined || pacemakerFlag(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
   const message = `shutdown-lock keeps ${id} for ${node}, where it ran before that node was shut down`;
-  const command = `crm_resource --refresh --resource ${typed(id)} --node ${typed(node)}`;
+  const command = `crm_resource --refresh --resource ${shellQuote(id)} --node ${shellQuote(node)}`;
   return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
 }
 
@@ -155,7 +157,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
   const alike = exclusions.filter(({ by }) => by === first.by);
   const nodes = nodesOf(alike);
   const others = alike.length < exclusions.length ? '; no other node may run it' : '';
-  const node = typed(first.node);
+  const node = shellQuote(first.node);
 
   switch (first.by) {
     case 'standby':
@@ -172,7 +174,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       return reasonWith(
         'resource-banned',
         message,
-        ['remove it', `pcs resource clear ${typed(first.resource)}`],
+        ['remove it', `pcs resource clear ${shellQuote(first.resource)}`],
         'always',
       );
     }
@@ -188,14 +190,14 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       return reasonWith(
         'resource-banned',
         message,
-        [`if it may run on ${first.node}`, `pcs constraint delete ${typed(id)}`],
+        [`if it may run on ${first.node}`, `pcs constraint delete ${shellQuote(id)}`],
         'idle',
       );
     }
     case 'opt-in': {
       const id = resource.instances[0]?.partOf[0] ?? resource.id;
       const message = `symmetric-cluster is off, and no location constraint allows a node for ${id}`;
-      const command = `crm_resource --move --resource ${typed(id)} --node ${node}`;
+      const command = `crm_resource --move --resource ${shellQuote(id)} --node ${node}`;
       return reasonWith('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
     }
     case 'rival':
@@ -204,7 +206,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
         first.by === 'rival'
           ? `keeps ${resource.id} from ${first.other}, which runs on ${nodes}`
           : `ties ${resource.id} to ${first.other}`;
-      const command = `crm_resource --constraints --resource ${typed(resource.id)}`;
+      const command = `crm_resource --constraints --resource ${shellQuote(resource.id)}`;
       return reasonWith(
         'resource-banned',
         `a colocation ${tie}${others}`,

@@ -2,7 +2,7 @@
 import { askCrmMon, type CrmView } from '../../cluster/crm-mon.ts';
 import { askLiveCib, isDcIdle, type LiveCib } from '../../cluster/live-cib.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { count, joinNames } from '../../lib/words.ts';
+import { count, joinNames } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 import { firstCauses, type FirstCause } from './first-causes.ts';

@@ -1,7 +1,7 @@
 /** Follows a run of the boot, and says once why this node is not in its cluster. */
 import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
-import { goesOnStatus } from '../../engine/ending.ts';
+import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink, RunEvent } from '../../engine/event.ts';
 import { apply, initialState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -49,7 +49,7 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
 }
 
 function factAfter({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
-  if (exitCode === goesOnStatus) return waits;
+  if (exitCode === restartStatus) return waits;
   if (outcome === 'held') return 'muster holds this node out of the cluster';
   if (outcome === 'failed' || outcome === 'broken') return 'muster could not start the cluster on this node';
   return undefined;

@@ -4,13 +4,13 @@ import { stripVTControlCharacters } from 'node:util';
 import type { EventSink, RunEvent } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
-import { joinNames } from '../../lib/words.ts';
+import { joinNames } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
 import { clean, Page, present, type Style } from '../text/layout.ts';
 import { foldLine } from '../text/steps.ts';
 import { cut, padEnd, widthOf, wrap } from '../text/wrap.ts';
-import { isLeftToTheReport, narrate, type Line } from '../words/journal.ts';
-import { severityVerdicts } from '../words/outcome.ts';
+import { isLeftToTheReport, narrate, type Line } from '../phrases/journal.ts';
+import { severityTones } from '../phrases/outcome.ts';
 import {
   decisiveWords,
   holdUpWords,
@@ -20,8 +20,8 @@ import {
   startHead,
   unmetPrerequisites,
   waitHead,
-} from '../words/run.ts';
-import { described, describeService, lastSeen, marksOf, timeWords } from '../words/stage.ts';
+} from '../phrases/run.ts';
+import { described, describeService, lastSeen, marksOf, timeWords } from '../phrases/phase.ts';
 
 export interface LiveOptions {
   /** What it throws ends the view, not the run. */
@@ -140,7 +140,7 @@ function permanentLines(settled: readonly Settled[], page: Page): string[] {
       continue;
     for (const { level, text } of lines) {
       const folded = foldLine(page.clean(text), page.style.columns);
-      page.add(...folded.map(line => (level === 'info' ? line : page.paint(line, severityVerdicts[level]))));
+      page.add(...folded.map(line => (level === 'info' ? line : page.paint(line, severityTones[level]))));
     }
   }
   return page.lines;

@@ -1,15 +1,15 @@
 /** Sends systemd the line for `systemctl status`, and signs of life, while a run lasts. */
-import { goesOnStatus } from '../../engine/ending.ts';
+import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 import { prefixed, present, safeLine } from '../text/layout.ts';
 import { cut, widthOf } from '../text/wrap.ts';
-import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../words/outcome.ts';
-import { describeNow } from '../words/run.ts';
+import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../phrases/outcome.ts';
+import { describeNow } from '../phrases/run.ts';
 
-export interface ServiceStatusOptions {
+export interface StatusNotifierOptions {
   /** sd_notify(3). Never rejects. */
   readonly notify: (assignments: readonly string[]) => Promise<void>;
   readonly clock: Clock;
@@ -17,7 +17,7 @@ export interface ServiceStatusOptions {
   readonly longest: (deadline: Milliseconds) => Milliseconds;
 }
 
-export interface ServiceStatus {
+export interface StatusNotifier {
   readonly sink: EventSink;
   /** Sends the result of the run. Resolves when systemd has it and no timer is left. */
   close(): Promise<void>;
@@ -41,7 +41,7 @@ const leastBound: Milliseconds = 3 * 3_600_000;
  * Tells what has changed, not more often than once a second; how long it has lasted, every ten seconds at first and, after
  * ten minutes, every two minutes; and how it ended.
  */
-export function createServiceStatus({ notify, clock, longest }: ServiceStatusOptions): ServiceStatus {
+export function createStatusNotifier({ notify, clock, longest }: StatusNotifierOptions): StatusNotifier {
   const closing = new AbortController();
   let state = initialState;
   let offset: Milliseconds = 0;
@@ -118,7 +118,7 @@ function describe(state: RunState, now: Milliseconds): string {
   const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
   const reason = obstacle || end.reason || outcomeMeaning[end.outcome];
   if (end.outcome === 'held') return describeHeld({ ...end, reason });
-  const again = end.exitCode === goesOnStatus && run.trigger === 'boot' ? ', trying again' : '';
+  const again = end.exitCode === restartStatus && run.trigger === 'boot' ? ', trying again' : '';
   return `${end.outcome} after ${formatDuration(end.at - run.at)}${again}: ${reason}`;
 }
 

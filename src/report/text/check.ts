@@ -1,8 +1,8 @@
 /** What `muster check` prints. */
 import type { Observation } from '../../kinds/condition.ts';
-import { count } from '../../lib/words.ts';
+import { count } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { described } from '../words/stage.ts';
+import { described } from '../phrases/phase.ts';
 import { Page, type Style } from './layout.ts';
 import { addFindings } from './report.ts';
 import { padEnd, widthOf } from './wrap.ts';

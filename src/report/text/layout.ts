@@ -54,8 +54,8 @@ export interface Style {
 }
 
 /** What became of something. It decides the sign and the colour: green, yellow, red or dim. */
-export type Verdict = 'good' | 'doubtful' | 'bad' | 'none';
-export type Paint = Verdict | 'bold';
+export type Tone = 'good' | 'doubtful' | 'bad' | 'none';
+export type Paint = Tone | 'bold';
 
 const codes: Readonly<Record<Paint, number>> = { good: 32, doubtful: 33, bad: 31, none: 2, bold: 1 };
 

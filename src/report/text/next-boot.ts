@@ -1,7 +1,7 @@
 /** The answer to "will this node come back?" as text. */
-import { shortList } from '../../lib/words.ts';
+import { shortList } from '../../lib/text.ts';
 import { isAlarming, type NextBoot } from '../../reboot/next-boot.ts';
-import { Page, type Style, type Verdict } from './layout.ts';
+import { Page, type Style, type Tone } from './layout.ts';
 
 /** For `muster install` and `muster down`. */
 export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
@@ -25,7 +25,7 @@ export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   if (unknown.length > 0) page.say('  unknown: ', shortList(unknown, 3, '; '));
 }
 
-function verdictOf(nextBoot: NextBoot): Verdict {
+function verdictOf(nextBoot: NextBoot): Tone {
   if (nextBoot.outcome === 'starts') return 'good';
   return isAlarming(nextBoot) ? 'bad' : 'doubtful';
 }

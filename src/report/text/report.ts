@@ -2,8 +2,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { noCause, type Diagnosis } from '../../cluster/evidence.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { count, joinNames } from '../../lib/words.ts';
-import { factOf } from '../../systemd/why.ts';
+import { count, joinNames } from '../../lib/text.ts';
+import { factOf } from '../../systemd/failures.ts';
 import { criticalChain, lengthOf, type ChainSegment } from '../critical-chain.ts';
 import { settledAtGate } from '../key-times.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../report.ts';
@@ -13,11 +13,11 @@ import {
   headingOf,
   isAdvice,
   paintOutcome,
-  severityVerdicts,
+  severityTones,
   stoppedAgain,
   withCode,
-} from '../words/outcome.ts';
-import { allMetWords, forCorosync, gateWords } from '../words/run.ts';
+} from '../phrases/outcome.ts';
+import { allMetWords, forCorosync, gateWords } from '../phrases/run.ts';
 import {
   attemptWords,
   daemonName,
@@ -25,11 +25,11 @@ import {
   inBrackets,
   isUnseen,
   marksOf,
-  serviceVerdicts,
-  stageName,
+  serviceTones,
+  phaseName,
   stateWord,
-  verdictOfPrerequisite,
-} from '../words/stage.ts';
+  toneOfPrerequisite,
+} from '../phrases/phase.ts';
 import { Page, prefixed, type Style } from './layout.ts';
 import { cut, padEnd, widthOf } from './wrap.ts';
 
@@ -92,7 +92,7 @@ export function addChain(page: Page, report: Report, all: boolean): string[] {
   const longest = chain.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, mostWaits);
   const shown = chain.filter(segment => all || (longest.includes(segment) && lengthOf(segment) >= shortestWait));
   if (shown.length === 0) return [];
-  const nameOf = (segment: ChainSegment) => cut(page.clean(stageName(segment)), 26, page.style);
+  const nameOf = (segment: ChainSegment) => cut(page.clean(phaseName(segment)), 26, page.style);
   const names = Math.max(...shown.map(nameOf).map(widthOf));
   const left = chain.length - shown.length;
   const more = left > 0 ? `; ${left} shorter ${left === 1 ? 'wait is' : 'waits are'} hidden (-v shows all)` : '';
@@ -126,7 +126,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   page.say('', `Prerequisites: ${summaryOf(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
-    const [word, verdict, name] = [stateWord(row), verdictOfPrerequisite(row), page.clean(row.name)];
+    const [word, verdict, name] = [stateWord(row), toneOfPrerequisite(row), page.clean(row.name)];
     const fact = described(row.description, row.detail || row.text) + inBrackets(marksOf(row));
     const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
     const indent = ' '.repeat(before.length + names + 2);
@@ -174,7 +174,7 @@ function addServices(page: Page, { services, reason }: Report): void {
   page.section('Services', isTable ? head : '');
   for (const service of services) {
     const { unit, state, detail } = service;
-    const row = `  ${padEnd(page.clean(unit), isTable ? names : 0)}  ${page.paint(state, serviceVerdicts[state])}`;
+    const row = `  ${padEnd(page.clean(unit), isTable ? names : 0)}  ${page.paint(state, serviceTones[state])}`;
     if (service.foundActive && state !== 'failed') page.add(`${row}, was up`);
     else if (isTable) page.add(row + ' '.repeat(9 - state.length) + columns(timesOf(service)));
     else {
@@ -251,7 +251,7 @@ function whenLooked(units: Diagnosis['units'], report: Report): string {
 export function addFindings(page: Page, findings: Report['findings']): void {
   if (findings.length > 0) page.section('Findings');
   for (const { code, severity, message, remedy } of bySeverity(findings).flatMap(([, found]) => found)) {
-    page.say(`  ${severity.padEnd(9)}`, `${code}: ${message}`, severity, severityVerdicts[severity]);
+    page.say(`  ${severity.padEnd(9)}`, `${code}: ${message}`, severity, severityTones[severity]);
     page.remedy(`           ${page.style.utf8 ? '→' : '->'} `, remedy);
   }
 }

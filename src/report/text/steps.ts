@@ -1,5 +1,5 @@
 /** Lays out an advice with one step a line, and each command on a line of its own, from where it can be pasted. */
-import { leadOf, shellWords, stepsOf, type Step } from '../../lib/advice.ts';
+import { leadOf, shellWords, stepsOf, type AdviceStep } from '../../lib/advice.ts';
 import { narrowIndent, widthOf, wrap } from './wrap.ts';
 
 /** The first line begins with `first`, and the steps stand under each other. */
@@ -19,7 +19,7 @@ export function wrapSteps(first: string, advice: string, columns: number): strin
 /** With less room than this beside its label, few commands would fit. */
 const leastRoom = 40;
 
-function stepLines(step: Step, first: string, columns: number): string[] {
+function stepLines(step: AdviceStep, first: string, columns: number): string[] {
   const commands = step.commands.flatMap(command => commandLines(command, widthOf(first) + 2, columns));
   return [...wrap(first, leadOf(step), columns), ...commands];
 }
@@ -56,7 +56,7 @@ export function foldLine(line: string, columns: number): string[] {
   const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
   const margin = ' '.repeat(first.length);
   // A message is a sentence, so only a command ends one of its lines early.
-  const parts: Step[] = [];
+  const parts: AdviceStep[] = [];
   for (const step of stepsOf(line.slice(first.length))) {
     const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
     parts.push(before ? { ...step, text: `${before.text}; ${step.text}` } : step);

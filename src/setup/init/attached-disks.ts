@@ -1,7 +1,7 @@
 /** Disks that are there only because the cluster runs. A boot that waited for one would wait for itself. */
 import type { Cib, Resource } from '../../cluster/cib.ts';
 import { isBelow } from '../../findings/cluster-provides.ts';
-import type { Evidence } from './evidence.ts';
+import type { NodeEvidence } from './evidence.ts';
 
 /** They connect a disk to this node, which may then have any name. */
 const attaches = /:(iscsi|gcp-pd-move|openstack-cinder-volume|rbd)$/;
@@ -23,7 +23,7 @@ export type Origin =
   | { readonly is: 'doubtful'; readonly suspect: string };
 
 /** Makes the test that says where a device of a resource comes from. */
-export function originTest(cib: Cib, { provided }: Evidence): (path: string, user: Resource) => Origin {
+export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string, user: Resource) => Origin {
   const ofAgents = (isWanted: (agent: string) => boolean) => cib.resources.filter(({ agent }) => isWanted(agent));
   const attaching = ofAgents(agent => attaches.test(agent));
   const bringing = [...attaching, ...ofAgents(agent => stacks.test(agent))];

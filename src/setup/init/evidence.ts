@@ -9,14 +9,14 @@ import { clusterProvides, drbdFolder, type Provided } from '../../findings/clust
 import { collect } from '../../findings/node-facts.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
-import { messageOf, shortList } from '../../lib/words.ts';
+import { messageOf, shortList } from '../../lib/text.ts';
 import type { Ports } from '../../ports.ts';
 import { daemonSettings, type DaemonSettings } from '../../systemd/environment-file.ts';
 import { isUp, type UnitFile } from '../../systemd/systemd.ts';
 
 type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 
-export interface Evidence {
+export interface NodeEvidence {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
   /** The cluster connects to its remote nodes with this key. Debian's packages make another one on each node. */
@@ -60,7 +60,7 @@ interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
 }
 
 /** Unreadable parts are reported and skipped. */
-export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<Evidence> {
+export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<NodeEvidence> {
   const { files, commands } = ports;
   const unseen: string[] = [];
   const misread: string[] = [];
@@ -118,10 +118,10 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
 }
 
 async function resolveServers(
-  { fstab, cib, iscsiTargets, hosts }: Pick<Evidence, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
+  { fstab, cib, iscsiTargets, hosts }: Pick<NodeEvidence, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
   { network }: EvidencePorts,
   signal: AbortSignal,
-): Promise<Evidence['resolved']> {
+): Promise<NodeEvidence['resolved']> {
   const ofResources = (cib?.resources ?? []).flatMap(({ agent, parameters }) => {
     const value = (name: string) => parameters.get(name) ?? '';
     if (agent.endsWith(':Filesystem')) return serversOf({ source: value('device'), type: value('fstype') });
@@ -145,7 +145,7 @@ async function physicalVolumesOf(
   resources: readonly Resource[],
   { commands, files }: EvidencePorts,
   signal: AbortSignal,
-): Promise<Evidence['physicalVolumes']> {
+): Promise<NodeEvidence['physicalVolumes']> {
   if (!resources.some(({ agent }) => /:LVM(-activate)?$/.test(agent))) return new Map();
   // With these options LVM takes no locks, and shows the groups that are active on other nodes too.
   const argv = ['pvs', '--readonly', '--foreign', '--shared', '--noheadings', '--options=vg_name,pv_uuid'];
@@ -191,19 +191,19 @@ async function unitFilesOf(
 }
 
 /** Whether nothing but another unit starts it: it is disabled, or has nothing to be enabled by (`static`). */
-export function isIdle({ unitFiles }: Evidence, unit: string): boolean {
+export function isIdle({ unitFiles }: NodeEvidence, unit: string): boolean {
   return (
     unitFiles?.some(({ name, state }) => name === unit && /^(disabled|static|indirect|linked)/.test(state)) === true
   );
 }
 
 /** Whether systemd starts it at boot. */
-export function isEnabled({ unitFiles }: Evidence, unit: string): boolean {
+export function isEnabled({ unitFiles }: NodeEvidence, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && /^enabled/.test(state)) === true;
 }
 
 /** Whether there is such a unit file; true where nobody knows. */
-export function exists({ unitFiles }: Evidence, unit: string): boolean {
+export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && !/^masked/.test(state)) !== false;
 }
 
@@ -211,7 +211,7 @@ export function exists({ unitFiles }: Evidence, unit: string): boolean {
  * A remote node runs pacemaker_remote in place of corosync and pacemaker. A node whose cluster is not set up yet has no
  * corosync.conf either, but it has both services, and neither is enabled.
  */
-export function isRemoteNode(evidence: Evidence): boolean {
+export function isRemoteNode(evidence: NodeEvidence): boolean {
   if (evidence.corosyncConf !== undefined || evidence.unitFiles === undefined) return false;
   if (!exists(evidence, 'pacemaker_remote.service')) return false;
   return isEnabled(evidence, 'pacemaker_remote.service') || !exists(evidence, 'corosync.service');

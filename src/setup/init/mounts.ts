@@ -1,8 +1,8 @@
 /** The mounts of /etc/fstab that the cluster may need. */
 import { fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../../cluster/fstab.ts';
 import { isBelow, type Provided } from '../../findings/cluster-provides.ts';
-import { shortList } from '../../lib/words.ts';
-import type { Evidence } from './evidence.ts';
+import { shortList } from '../../lib/text.ts';
+import type { NodeEvidence } from './evidence.ts';
 import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';
 import { keyOf, limits, nameFrom, serverProposal, type Part, type Proposal } from './proposal.ts';
 import { leftOutRemarks } from './shorten.ts';
@@ -15,7 +15,7 @@ const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs',
 
 const onAccess = 'systemd mounts it at the first access';
 
-export function fstabPart(evidence: Evidence): Part {
+export function fstabPart(evidence: NodeEvidence): Part {
   const whyLeftOut = leftOutTest(evidence);
   const mounts = readFstab(evidence.fstab).filter(one => one.unit && !virtual.has(one.type) && !isThereBefore(one));
   const judged = mounts.map(mount => ({ mount, because: whyLeftOut(mount) }));
@@ -34,7 +34,7 @@ export function fstabPart(evidence: Evidence): Part {
 }
 
 /** Makes the test for a mount that is not there by the time that the cluster is to start. It returns the reason. */
-export function leftOutTest(evidence: Evidence): (mount: Mount) => string | undefined {
+export function leftOutTest(evidence: NodeEvidence): (mount: Mount) => string | undefined {
   const isOfCluster = clusterHostTest(evidence);
   return mount => {
     if (evidence.provided.some(each => isBelow(mount.path, each) || isInPool(mount, each)))
@@ -61,15 +61,15 @@ function isInPool({ type, source }: Mount, { by }: Provided): boolean {
 function mountProposals(mount: Mount): Proposal[] {
   const { path, options, unit = '' } = mount;
   const noted = options.filter(option => ['_netdev', 'nofail'].includes(option));
-  const why = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;
+  const reason = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;
   const name = nameFrom(path.slice(1), 'mount');
   const servers = serverProposals(mount);
-  if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.otherStorage, why }];
+  if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.otherStorage, reason }];
   // systemd tries the mount only once, so muster starts it again after the server is there.
-  return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, why }];
+  return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, reason }];
 }
 
 function serverProposals(mount: Mount): Proposal[] {
-  const rest = { limit: limits.otherStorage, why: `the server of ${mount.path}` };
+  const rest = { limit: limits.otherStorage, reason: `the server of ${mount.path}` };
   return serversOf(mount).flatMap(({ host, port }) => (port === undefined ? [] : serverProposal(host, port, rest)));
 }

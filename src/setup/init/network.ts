@@ -6,15 +6,15 @@ import { knownAddresses } from '../../cluster/host-names.ts';
 import { drbdSection } from '../../findings/cluster-provides.ts';
 import { isInNetwork } from '../../kinds/ip.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
-import { shortList } from '../../lib/words.ts';
-import { authkeyPath, type Evidence } from './evidence.ts';
+import { shortList } from '../../lib/text.ts';
+import { authkeyPath, type NodeEvidence } from './evidence.ts';
 import { briefLimit, deviceProposal, hostAndPort, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
 import { sbdDisks } from './sbd.ts';
 
 const qnetdPort = '5403';
 
 /** The file gets no ring address, because muster reads those from corosync.conf at each boot. */
-export function quorumPart(evidence: Evidence): Part {
+export function quorumPart(evidence: NodeEvidence): Part {
   const { corosyncConf: conf } = evidence;
   const heading = 'The quorum device.';
   if (conf === undefined) return { heading, proposals: [], taken: [`${usualConf}: missing`] };
@@ -25,12 +25,12 @@ export function quorumPart(evidence: Evidence): Part {
   const host = device?.get('host');
   if (host === undefined) return { heading, proposals: [], taken };
   const fields = { tcp: hostAndPort(host, device?.get('port') ?? qnetdPort) };
-  const proposal = { name: 'qdevice-host', fields, limit: briefLimit(evidence), why: 'its host in corosync.conf' };
+  const proposal = { name: 'qdevice-host', fields, limit: briefLimit(evidence), reason: 'its host in corosync.conf' };
   return { heading, proposals: [proposal], taken };
 }
 
 /** A remote node has no ring: members of the cluster connect to it. */
-export function remotePart({ hasAuthkey }: Evidence): Part {
+export function remotePart({ hasAuthkey }: NodeEvidence): Part {
   const missing = `${authkeyPath} does not exist yet. Copy it from a cluster node, or the cluster cannot connect.`;
   const advice =
     'Write the address that they use, such as network: { address: 10.0.0.5 }, and what the resources on this node need.';
@@ -43,7 +43,7 @@ export function remotePart({ hasAuthkey }: Evidence): Part {
 }
 
 /** Such a network often carries a spare ring too, so the wait is brief. */
-export function interfacePart(evidence: Evidence): Part {
+export function interfacePart(evidence: NodeEvidence): Part {
   const heading =
     'The networks of resources. The wait is short, because the other nodes may fence a node that is late.';
   const resources = (evidence.cib?.resources ?? []).filter(({ isDisabled }) => !isDisabled);
@@ -52,14 +52,14 @@ export function interfacePart(evidence: Evidence): Part {
   return { heading, proposals, taken: found ? [`${cibPath}: networks to wait for: ${found}`] : [] };
 }
 
-function networkOf({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
+function networkOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   const limit = briefLimit(evidence);
   if (agent.endsWith(':drbd')) {
     const resource = parameters.get('drbd_resource') ?? '';
     const address = replicationAddressOf(resource, evidence);
-    const why = `the replication address of DRBD's ${resource}`;
+    const reason = `the replication address of DRBD's ${resource}`;
     return address
-      ? [{ name: nameFrom(`replication-${resource}`, 'replication'), fields: { address }, limit, why }]
+      ? [{ name: nameFrom(`replication-${resource}`, 'replication'), fields: { address }, limit, reason }]
       : [];
   }
   if (!/:IPaddr2?$/.test(agent)) return [];
@@ -67,14 +67,14 @@ function networkOf({ id, agent, parameters }: Resource, evidence: Evidence): Pro
   const [link = ''] = (parameters.get('nic') ?? '').split(':');
   if (link === 'lo' || evidence.provided.some(({ links }) => links.includes(link))) return [];
   if (link !== '')
-    return [{ name: nameFrom(`link-${link}`, 'link'), fields: { link }, limit, why: `the interface of ${id}` }];
+    return [{ name: nameFrom(`link-${link}`, 'link'), fields: { link }, limit, reason: `the interface of ${id}` }];
 
   const address = ownAddressBeside(parameters.get('ip') ?? '', evidence);
-  const why = `the address of this node by which ${id} finds its interface`;
-  return address ? [{ name: nameFrom(`address-${address}`, 'address'), fields: { address }, limit, why }] : [];
+  const reason = `the address of this node by which ${id} finds its interface`;
+  return address ? [{ name: nameFrom(`address-${address}`, 'address'), fields: { address }, limit, reason }] : [];
 }
 
-function replicationAddressOf(resource: string, { drbd, hostname }: Evidence): string | undefined {
+function replicationAddressOf(resource: string, { drbd, hostname }: NodeEvidence): string | undefined {
   const own = drbdSection([drbdSection(drbd, 'resource', resource)], 'on', hostname);
   return canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
 }
@@ -82,7 +82,7 @@ function replicationAddressOf(resource: string, { drbd, hostname }: Evidence): s
 /** The fixed address of this node in the network of a floating one. Undefined if corosync.conf has it already. */
 function ownAddressBeside(
   ip: string,
-  { ownAddresses, provided, corosyncConf = '', hosts }: Evidence,
+  { ownAddresses, provided, corosyncConf = '', hosts }: NodeEvidence,
 ): string | undefined {
   const floating = canonicalAddress(ip);
   if (floating === undefined) return undefined;
@@ -101,7 +101,7 @@ const withoutTcp =
   /fence_(ipmilan|idrac|ilo3|ilo4|ilo5|imm|ipmilanplus|\w+_snmp|ifmib|cisco_mds|ibmblade|intelmodular|emerson|ipdu|lindypdu)$/;
 
 /** The addresses and disks of the fence devices in the CIB. A cluster that cannot fence does not recover. */
-export function fencingPart(evidence: Evidence): Part {
+export function fencingPart(evidence: NodeEvidence): Part {
   const { cib, hostname } = evidence;
   const heading = 'The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.';
   const resources = cib && isFencingOn(cib) ? cib.resources : [];
@@ -112,13 +112,13 @@ export function fencingPart(evidence: Evidence): Part {
   return { heading, proposals, taken: found ? [`${cibPath}: fence devices at ${found}`] : [] };
 }
 
-function disksOf({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
+function disksOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   if (!/:(fence_(sbd|scsi|mpath)|external\/sbd)$/.test(agent)) return [];
   const listed = (parameters.get('devices') ?? parameters.get('sbd_device') ?? '').split(/[\s,;]+/);
   // Only the settings of sbd itself say which disks this node cannot start without.
   const paths = listed.filter(path => deviceOf(path) === path && !sbdDisks(evidence).includes(path));
   return paths.map(path =>
-    deviceProposal(path, { limit: briefLimit(evidence), why: `a disk of the fence device ${id}` }),
+    deviceProposal(path, { limit: briefLimit(evidence), reason: `a disk of the fence device ${id}` }),
   );
 }
 
@@ -129,12 +129,12 @@ function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
   return hosts.length > 0 && hosts.every(host => host === hostname);
 }
 
-function reach({ id, agent, parameters }: Resource, evidence: Evidence): Proposal[] {
+function reach({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   const host = addressNames.map(name => parameters.get(name)).find(Boolean) ?? '';
   // An address or a name, and nothing else: some agents take a whole URL, or several.
   if (canonicalAddress(host) === undefined && !/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(host)) return [];
   const port = parameters.get('ipport') ?? '';
   const fields = /^\d+$/.test(port) && !withoutTcp.test(agent) ? { tcp: hostAndPort(host, port) } : { ping: host };
   const name = nameFrom(`fence-${id.replace(/^(fence|stonith|st)[-_]/, '')}`, 'fence');
-  return [{ name, fields, limit: briefLimit(evidence), why: `the address of the fence device ${id}` }];
+  return [{ name, fields, limit: briefLimit(evidence), reason: `the address of the fence device ${id}` }];
 }

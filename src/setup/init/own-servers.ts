@@ -3,10 +3,10 @@ import { clusterNodes } from '../../cluster/corosync-conf.ts';
 import type { Mount } from '../../cluster/fstab.ts';
 import { knownAddresses } from '../../cluster/host-names.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
-import type { Evidence } from './evidence.ts';
+import type { NodeEvidence } from './evidence.ts';
 
 /** Makes the test for an address of a resource, for this node and for its peers, by address or by name. */
-export function clusterHostTest(evidence: Evidence): (host: string) => boolean {
+export function clusterHostTest(evidence: NodeEvidence): (host: string) => boolean {
   const { corosyncConf = '', cib, hostname, hosts, provided, ownAddresses, resolved } = evidence;
   const members = clusterNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
   const names = new Set(['localhost', hostname, ...members, ...(cib?.nodes ?? [])].map(name => name.toLowerCase()));
@@ -23,7 +23,7 @@ export function clusterHostTest(evidence: Evidence): (host: string) => boolean {
 }
 
 /** The servers of Lustre and Gluster often have addresses in a network of their own, which no file of the cluster names. */
-export function servesThatType({ type }: Pick<Mount, 'type'>, { cib }: Evidence): boolean {
+export function servesThatType({ type }: Pick<Mount, 'type'>, { cib }: NodeEvidence): boolean {
   const resources = cib?.resources ?? [];
   if (type.endsWith('glusterfs')) return resources.some(({ agent }) => /:(glusterd|glusterfs:volume)\b/.test(agent));
   if (type !== 'lustre') return false;

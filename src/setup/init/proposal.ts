@@ -2,7 +2,7 @@
 import { safeDelay } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
-import type { Evidence } from './evidence.ts';
+import type { NodeEvidence } from './evidence.ts';
 
 /** A list is one of alternatives, or of names. */
 export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
@@ -18,7 +18,7 @@ export interface Proposal {
   /** What has to be there first, as `keyOf` has it: the names are known only when all are put together. */
   readonly after?: readonly string[];
   /** Where it comes from, for the comment above it. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 /** One section of the file. */
@@ -48,7 +48,7 @@ export const limits = {
 } satisfies Record<string, Milliseconds>;
 
 /** For what a node can work without. Peers fence a node that they have not seen within dc-deadtime. */
-export function briefLimit({ cib }: Evidence): Milliseconds {
+export function briefLimit({ cib }: NodeEvidence): Milliseconds {
   return safeDelay(cib);
 }
 
@@ -75,11 +75,11 @@ export function hostAndPort(host: string, port: string): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-export function serverProposal(host: string, port: string, rest: Pick<Proposal, 'limit' | 'why'>): Proposal {
+export function serverProposal(host: string, port: string, rest: Pick<Proposal, 'limit' | 'reason'>): Proposal {
   return { name: nameFrom(`server-${host}`, 'server'), fields: { tcp: hostAndPort(host, port) }, ...rest };
 }
 
-export function deviceProposal(path: string, rest: Pick<Proposal, 'limit' | 'why'>): Proposal {
+export function deviceProposal(path: string, rest: Pick<Proposal, 'limit' | 'reason'>): Proposal {
   const name = path.split('/').at(-1) ?? '';
   const isByTag = /^\/dev\/disk\/by-(uuid|label)\//.test(path);
   return { name: nameFrom(isByTag ? `disk-${name}` : name, 'disk'), fields: { device: path }, ...rest };

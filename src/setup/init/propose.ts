@@ -1,7 +1,7 @@
 /** From what the node shows to the text of its file. Pure. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { exists, isRemoteNode, type Evidence } from './evidence.ts';
+import { exists, isRemoteNode, type NodeEvidence } from './evidence.ts';
 import { fstabPart } from './mounts.ts';
 import { fencingPart, interfacePart, quorumPart, remotePart } from './network.ts';
 import { keyOf, limits, thingOf, type Part, type Proposal, type Value } from './proposal.ts';
@@ -19,7 +19,7 @@ export interface Starter {
   readonly choice: readonly string[];
 }
 
-export function propose(evidence: Evidence, schemaPath: string, { requireStorage = false } = {}): Starter {
+export function propose(evidence: NodeEvidence, schemaPath: string, { requireStorage = false } = {}): Starter {
   const daemons = daemonPart(evidence);
   const storage = storagePart(evidence, requireStorage);
   const found = [
@@ -80,7 +80,7 @@ function merged(parts: readonly Part[]): Part[] {
 }
 
 /** Undefined on a usual member, because a copy of the default would become wrong with the first change of the node. */
-function unusualServices(evidence: Evidence): Value[] | undefined {
+function unusualServices(evidence: NodeEvidence): Value[] | undefined {
   const pcsd = exists(evidence, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
   if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];
 

@@ -1,7 +1,7 @@
 /** The text of the file, with a comment for each entry that says where it comes from. */
 import { writeDuration } from '../../lib/duration.ts';
 import { printable } from '../../lib/terminal-text.ts';
-import { isRemoteNode, type Evidence } from './evidence.ts';
+import { isRemoteNode, type NodeEvidence } from './evidence.ts';
 import { limits, type Part, type Proposal, type Value } from './proposal.ts';
 
 export interface Content {
@@ -14,7 +14,7 @@ export interface Content {
 const followPeers = `# Peers may fence a node that starts much later than they do. This cuts the optional waits short in time.
 stack: { followPeers: true }`;
 
-export function render({ parts, services, schemaPath }: Content, evidence: Evidence): string {
+export function render({ parts, services, schemaPath }: Content, evidence: NodeEvidence): string {
   const { hostname, unseen } = evidence;
   const stopLater = [...new Set(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker))];
   const head = [
@@ -49,8 +49,8 @@ function section({ heading, proposals, remarks = [] }: Part): string[] {
   return lines.length > 0 ? [[comment(heading, '  '), ...lines].join('\n')] : [];
 }
 
-function entry({ name, fields, limit, why }: Proposal): string[] {
-  const sentence = why.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
+function entry({ name, fields, limit, reason }: Proposal): string[] {
+  const sentence = reason.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
   const all = limit === limits.required ? fields : { ...fields, timeout: writeDuration(limit), required: false };
   return [comment(`${sentence}:`, '  '), `  ${word(name)}: ${inOneLine(all)}`];
 }

@@ -1,9 +1,9 @@
 /** The disks of sbd, which are the only thing that `muster init` requires by itself. */
 import { sbdDisksOf } from '../../cluster/sbd.ts';
-import { isEnabled, type Evidence } from './evidence.ts';
+import { isEnabled, type NodeEvidence } from './evidence.ts';
 import { limits, type Part } from './proposal.ts';
 
-export function sbdPart(evidence: Evidence): Part {
+export function sbdPart(evidence: NodeEvidence): Part {
   const heading = 'The disks of sbd. pacemaker does not start without sbd.';
   const { file, values } = evidence.sbd;
   if (file === undefined || !values.has('SBD_DEVICE')) return { heading, proposals: [], taken: [] };
@@ -13,16 +13,16 @@ export function sbdPart(evidence: Evidence): Part {
     name: 'sbd-disks',
     fields: { sbd: 'disks' },
     limit: limits.required,
-    why: `SBD_DEVICE in ${file}, as it is at each boot`,
+    reason: `SBD_DEVICE in ${file}, as it is at each boot`,
   };
   return { heading, proposals: sbdDisks(evidence).length > 0 ? [disks] : [], taken: [`${file}: ${found}`] };
 }
 
 /** Empty if sbd does not run on this node, or runs with a watchdog alone. */
-export function sbdDisks(evidence: Evidence): readonly string[] {
+export function sbdDisks(evidence: NodeEvidence): readonly string[] {
   return hasSbd(evidence) ? sbdDisksOf(evidence.sbd.values) : [];
 }
 
-function hasSbd(evidence: Evidence): boolean {
+function hasSbd(evidence: NodeEvidence): boolean {
   return isEnabled(evidence, 'sbd.service') || isEnabled(evidence, 'sbd_remote.service');
 }

@@ -1,6 +1,6 @@
 /** Keeps the file short for a cluster with hundreds of file systems. */
 import { mostMatches } from '../../kinds/path.ts';
-import { count, joinNames, mostNamed } from '../../lib/words.ts';
+import { count, joinNames, mostNamed } from '../../lib/text.ts';
 import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
 
 /** Of one section. */
@@ -51,8 +51,8 @@ function patternsOf(devices: readonly Proposal[]): Proposal[] {
     if (first === undefined || group.length === 1) return group;
     const device = patternFor(group.map(thingOf));
     const fields = { device, count: Math.min(group.length, mostMatches) };
-    const why = `${count(group.length, 'device')}, such as ${first.why}`;
-    return [{ name: nameFrom(device.replace(/^\/dev\/(disk\/)?/, ''), 'disks'), fields, limit: first.limit, why }];
+    const reason = `${count(group.length, 'device')}, such as ${first.reason}`;
+    return [{ name: nameFrom(device.replace(/^\/dev\/(disk\/)?/, ''), 'disks'), fields, limit: first.limit, reason }];
   });
 }
 

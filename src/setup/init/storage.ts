@@ -4,9 +4,9 @@ import { deviceOf, serversOf } from '../../cluster/fstab.ts';
 import { loginStarters } from '../../cluster/iscsi.ts';
 import { drbdSection } from '../../findings/cluster-provides.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { count, joinNames, mostNamed, shortList } from '../../lib/words.ts';
+import { count, joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import { originTest } from './attached-disks.ts';
-import { isEnabled, portalOf, type Evidence } from './evidence.ts';
+import { isEnabled, portalOf, type NodeEvidence } from './evidence.ts';
 import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';
 import {
   briefLimit,
@@ -23,8 +23,8 @@ import { leftOutRemarks, type LeftOut } from './shorten.ts';
 
 /** What the settings of a resource say about its storage. */
 type Need =
-  | { readonly is: 'device'; readonly path: string; readonly why: string; readonly name?: string }
-  | { readonly is: 'server'; readonly host: string; readonly port: string | undefined; readonly why: string }
+  | { readonly is: 'device'; readonly path: string; readonly reason: string; readonly name?: string }
+  | { readonly is: 'server'; readonly host: string; readonly port: string | undefined; readonly reason: string }
   /** `what` has disks that only the administrator can name. */
   | { readonly is: 'unnamed'; readonly what: string };
 
@@ -34,7 +34,7 @@ interface Storage {
   readonly unnamed: string[];
 }
 
-export function storagePart(evidence: Evidence, requireStorage: boolean): Part {
+export function storagePart(evidence: NodeEvidence, requireStorage: boolean): Part {
   const { cib } = evidence;
   const heading = `The storage of the cluster's resources, without what a resource provides itself. ${tradeOf(requireStorage)}`;
   if (!cib) return { heading, proposals: sanProposals(evidence, 'none'), taken: [`${cibPath}: missing`] };
@@ -60,14 +60,14 @@ function tradeOf(requireStorage: boolean): string {
   return `After ${formatDuration(limits.storage)} the cluster starts without it. To wait without a limit, remove timeout and required.`;
 }
 
-function storageOf(cib: Cib, evidence: Evidence, requireStorage: boolean): Storage {
+function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): Storage {
   const storage: Storage = { proposals: [], leftOut: [], unnamed: [] };
   const leaveOut = (thing: string, because: string) => storage.leftOut.push({ thing, because });
   const originOf = originTest(cib, evidence);
   const isOfCluster = clusterHostTest(evidence);
   const limit = requireStorage ? limits.required : limits.storage;
 
-  function addDevice({ path, why, name }: Need & { is: 'device' }, resource: Resource): void {
+  function addDevice({ path, reason, name }: Need & { is: 'device' }, resource: Resource): void {
     const origin = originOf(path, resource);
     if (origin.is === 'cluster') return;
     if (origin.is === 'hidden') {
@@ -80,17 +80,17 @@ function storageOf(cib: Cib, evidence: Evidence, requireStorage: boolean): Stora
     }
     const rest =
       origin.is === 'doubtful'
-        ? { limit: briefLimit(evidence), why: `${why}, which the resource ${origin.suspect} may attach` }
-        : { limit, why };
+        ? { limit: briefLimit(evidence), reason: `${reason}, which the resource ${origin.suspect} may attach` }
+        : { limit, reason };
     storage.proposals.push({ ...deviceProposal(path, rest), ...(name && { name }) });
   }
 
-  function addServer({ host, port, why }: Need & { is: 'server' }): void {
+  function addServer({ host, port, reason }: Need & { is: 'server' }): void {
     // A name that does not resolve may stand for an address of the cluster.
     const isDoubtful = evidence.resolved.get(host)?.length === 0;
     if (isOfCluster(host)) leaveOut(host, servedByCluster);
     else if (port)
-      storage.proposals.push(serverProposal(host, port, { limit: isDoubtful ? limits.storage : limit, why }));
+      storage.proposals.push(serverProposal(host, port, { limit: isDoubtful ? limits.storage : limit, reason }));
   }
 
   for (const resource of cib.resources) {
@@ -104,33 +104,33 @@ function storageOf(cib: Cib, evidence: Evidence, requireStorage: boolean): Stora
   return storage;
 }
 
-function needsOf({ id, agent, parameters }: Resource, evidence: Evidence): Need[] {
+function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Need[] {
   const value = (name: string) => parameters.get(name) ?? '';
-  const device = (source: string, why: string): Need[] => {
+  const device = (source: string, reason: string): Need[] => {
     const path = deviceOf(source);
-    return path === undefined ? [] : [{ is: 'device', path, why }];
+    return path === undefined ? [] : [{ is: 'device', path, reason }];
   };
   switch (agent.split(':').at(-1)) {
     case 'Filesystem': {
       const mount = { source: value('device'), type: value('fstype') };
       const servers = servesThatType(mount, evidence) ? [] : serversOf(mount);
-      const why = `the server of ${id}`;
+      const reason = `the server of ${id}`;
       return [
         ...device(mount.source, `the device of ${id}`),
-        ...servers.map((one): Need => ({ is: 'server', ...one, why })),
+        ...servers.map((one): Need => ({ is: 'server', ...one, reason })),
       ];
     }
     case 'iSCSILogicalUnit':
       return device(value('path'), `what ${id} exports`);
     case 'iscsi':
-      return value('portal') ? [{ is: 'server', ...portalOf(value('portal')), why: `the portal of ${id}` }] : [];
+      return value('portal') ? [{ is: 'server', ...portalOf(value('portal')), reason: `the portal of ${id}` }] : [];
     case 'LVM-activate':
     case 'LVM': {
       const group = value('vgname') || value('volgrpname');
       const disks = evidence.physicalVolumes.get(group) ?? [];
       if (disks.length === 0) return [{ is: 'unnamed', what: `the volume group ${group} (pvs lists them)` }];
-      const why = `a disk of the volume group ${group} (${id})`;
-      return disks.map(path => ({ is: 'device', path, why, name: nameFrom(`pv-${group}`, 'pv') }));
+      const reason = `a disk of the volume group ${group} (${id})`;
+      return disks.map(path => ({ is: 'device', path, reason, name: nameFrom(`pv-${group}`, 'pv') }));
     }
     case 'ZFS':
       return [{ is: 'unnamed', what: `the ZFS pool ${value('pool')} (zpool status -P lists them where it runs)` }];
@@ -145,15 +145,15 @@ function needsOf({ id, agent, parameters }: Resource, evidence: Evidence): Need[
 }
 
 /** Reads the disks of this node from the resource's own file. */
-function drbdNeeds(id: string, resource: string, { drbd, hostname }: Evidence): Need[] {
+function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidence): Need[] {
   const section = drbdSection(drbd, 'resource', resource);
   const own = drbdSection([section], 'on', hostname);
   // Each volume has one. A section `disk { … }` and `meta-disk` are something else.
   const disk = /(?<=(?<![-\w])disk\s+"?)\/dev\/[^\s;"]+/g;
   const paths = [...new Set(own.match(disk) ?? section.match(disk))];
   if (paths.length === 0) return [{ is: 'unnamed', what: `DRBD's ${resource} (${id})` }];
-  const why = `the disk under DRBD's ${resource} (${id})`;
-  return paths.map(path => ({ is: 'device', path, why, name: nameFrom(`drbd-${resource}`, 'drbd') }));
+  const reason = `the disk under DRBD's ${resource} (${id})`;
+  return paths.map(path => ({ is: 'device', path, reason, name: nameFrom(`drbd-${resource}`, 'drbd') }));
 }
 
 /** Whether resources use disks, and whether the file names them. */
@@ -170,22 +170,22 @@ function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: re
 }
 
 /** The way to shared disks: the iSCSI login and multipath. */
-function sanProposals(evidence: Evidence, disks: Disks): Proposal[] {
+function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
   if (disks === 'none' && sbdDisks(evidence).length === 0) return [];
   const logins = loginProposals(evidence, disks === 'unnamed');
   const unit = 'multipathd.service';
   if (!isEnabled(evidence, unit) || !evidence.usesMultipath) return logins;
   // On RHEL, systemd skips multipathd without multipath.conf. A wait for a disk gives it the time that it needs.
   const limit = disks === 'unnamed' ? limits.otherStorage : briefLimit(evidence);
-  return [...logins, { name: 'multipathd', fields: { unit }, limit, why: 'enabled on this node' }];
+  return [...logins, { name: 'multipathd', fields: { unit }, limit, reason: 'enabled on this node' }];
 }
 
 /** Any target is enough, and none is required, because muster does not know which one holds which disk. */
-function loginProposals(evidence: Evidence, hasUnnamedDisks: boolean): Proposal[] {
+function loginProposals(evidence: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
   const isOfCluster = clusterHostTest(evidence);
   const targets = evidence.iscsiTargets.filter(({ hosts }) => !hosts.every(isOfCluster));
   if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
-  const why = 'a login that muster repeats while it waits, with a scan for LUNs';
+  const reason = 'a login that muster repeats while it waits, with a scan for LUNs';
   // Without a named disk, only this entry gives a late array time.
-  return [{ name: 'iscsi', fields: { iscsi: 'any' }, limit: hasUnnamedDisks ? limits.storage : limits.login, why }];
+  return [{ name: 'iscsi', fields: { iscsi: 'any' }, limit: hasUnnamedDisks ? limits.storage : limits.login, reason }];
 }

@@ -7,7 +7,7 @@ import { isBelow } from '../../findings/cluster-provides.ts';
 import { isSleep } from '../../findings/delays.ts';
 import { completeUnitName, isUnitName, pathOfUnit, simplifyPath, unitType } from '../../systemd/unit-name.ts';
 import { isWrittenByMuster } from '../files.ts';
-import { exists, isEnabled, isIdle, type Evidence } from './evidence.ts';
+import { exists, isEnabled, isIdle, type NodeEvidence } from './evidence.ts';
 import { leftOutTest } from './mounts.ts';
 import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal } from './proposal.ts';
 
@@ -20,7 +20,7 @@ const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlock
  * Takes over the units that drop-ins make the daemons wait for, and names their sleeps. `onDemand`: units that may be
  * down on a healthy node, so that a wait for them might never end.
  */
-export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Part {
+export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]): Part {
   const mounts = readFstab(evidence.fstab);
   const settings = evidence.dropIns.flatMap(({ unit, path, text }) => {
     const isOwn = isWrittenByMuster(text) || path === generatedDropIn(unit);
@@ -53,17 +53,17 @@ export function dropInPart(evidence: Evidence, onDemand: readonly string[]): Par
   return { heading: 'What your drop-ins have waited for until now.', proposals, remarks, taken };
 }
 
-function proposalFor(unit: string, why: string, evidence: Evidence, mounts: readonly Mount[]): Proposal {
-  if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.otherStorage, why });
+function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mounts: readonly Mount[]): Proposal {
+  if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.otherStorage, reason });
   const mount = mounts.find(each => each.unit === unit)?.path;
   if (mount !== undefined)
-    return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, why };
+    return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, reason };
 
   // It was started by the daemon's own start, which now comes after it.
   const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
   // The drop-in still makes systemd wait for a start that takes longer.
   const limit = briefLimit(evidence);
-  return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, why };
+  return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, reason };
 }
 
 /** The units that a setting names. */
@@ -75,7 +75,7 @@ function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[
   return found.flatMap(({ unit }) => unit ?? []);
 }
 
-function isPrerequisite(name: string, evidence: Evidence, mounts: readonly Mount[]): boolean {
+function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly Mount[]): boolean {
   if (!isUnitName(name) || ofTheCluster.test(name)) return false;
   const mount = mounts.find(({ unit }) => unit === name);
   if (mount) return leftOutTest(evidence)(mount) === undefined;
@@ -101,7 +101,7 @@ const drivers = ['qemu', 'xen', 'lxc', 'storage', 'network', 'nodedev', 'nwfilte
 const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.service`)];
 
 /** The daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
-export function daemonPart(evidence: Evidence): Part {
+export function daemonPart(evidence: NodeEvidence): Part {
   const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
   // The agent SAPStartSrv stops its unit, and that stop would wait for pacemaker's own.
   const ofStartSrv = resources.filter(({ agent }) => agent.endsWith(':SAPStartSrv')).flatMap(sapUnitsOf);
@@ -120,7 +120,7 @@ export function daemonPart(evidence: Evidence): Part {
       name: 'docker',
       fields: { unit },
       limit: briefLimit(evidence),
-      why: 'enabled on this node',
+      reason: 'enabled on this node',
     })),
     stopAfterPacemaker: units.filter(unit => !awaited.includes(unit)),
     remarks: [...new Set(unstarted.flatMap(([unit]) => unit ?? []))].map(
@@ -147,14 +147,14 @@ function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
 }
 
 /** Certificates and logs are worth little while the clock is wrong, but a cluster is worth more. */
-export function timePart(evidence: Evidence): Part {
+export function timePart(evidence: NodeEvidence): Part {
   const heading = 'The clock.';
   const unit = timeDaemons.find(name => isEnabled(evidence, name));
   const none = evidence.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
   if (unit === undefined) return { heading, proposals: [], taken: [`time daemon: ${none}`] };
-  const why = 'enabled on this node; a cluster with a wrong clock is better than none';
+  const reason = 'enabled on this node; a cluster with a wrong clock is better than none';
   const limit = briefLimit(evidence);
-  const daemon = { name: 'time-daemon', fields: { unit }, limit, why };
-  const clock = { name: 'clock', fields: { clock: 'synchronised' }, limit, why: 'it must agree with its servers' };
+  const daemon = { name: 'time-daemon', fields: { unit }, limit, reason };
+  const clock = { name: 'clock', fields: { clock: 'synchronised' }, limit, reason: 'it must agree with its servers' };
   return { heading, proposals: [daemon, clock], taken: [`time daemon: ${unit}`] };
 }

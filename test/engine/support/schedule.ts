@@ -9,7 +9,7 @@ import { findObstacles } from '../../../src/diagnose/obstacles.ts';
 import type { Finding, RunEvent, Trigger } from '../../../src/engine/event.ts';
 import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
-import type { Daemon } from '../../../src/rehearsal/stage.ts';
+import type { Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from '../../simulation/cluster.ts';
 import type { VirtualUnit } from '../../simulation/unit.ts';
 import { defectsOf } from './defects.ts';

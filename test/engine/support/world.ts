@@ -2,7 +2,7 @@
 import type { Orders, Stop } from '../../../src/engine/context.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
-import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/stage.ts';
+import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy, type Cluster } from '../../simulation/cluster.ts';
 import { createVirtualHost, type VirtualHost } from '../../simulation/host.ts';
 import { createVirtualSystemd, type VirtualSystemd } from '../../simulation/systemd.ts';

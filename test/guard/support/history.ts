@@ -1,10 +1,10 @@
 import type { Rejoin } from '../../../src/config/config.ts';
 import {
-  emptyRecord,
-  judge,
+  emptyGuardRecord,
+  decideRejoin,
   parseRecord,
   printRecord,
-  release,
+  recordRelease,
   type GuardRecord,
   type LastRun,
 } from '../../../src/engine/guard.ts';
@@ -13,7 +13,7 @@ export const minute = 60_000;
 
 /** A node from boot to boot: what happens to it, and what is decided each time `up` asks. */
 export function history(rejoin: Rejoin) {
-  let record: GuardRecord = emptyRecord;
+  let record: GuardRecord = emptyGuardRecord;
   let lastRun: LastRun | undefined;
   let boots = 1;
   let runs = 0;
@@ -28,12 +28,12 @@ export function history(rejoin: Rejoin) {
     },
     /** `muster up`, till it is held or waits. */
     ask: () => {
-      const { held, record: next } = judge(facts());
+      const { held, record: next } = decideRejoin(facts());
       // As it is read back.
-      record = parseRecord(printRecord(next)) ?? emptyRecord;
+      record = parseRecord(printRecord(next)) ?? emptyGuardRecord;
       return held ? 'held' : 'waits';
     },
-    why: () => judge(facts()).held?.reason ?? '',
+    why: () => decideRejoin(facts()).held?.reason ?? '',
     /** The run of `up` has come to its end. */
     ends: () => {
       record = { ...record, waiting: null };
@@ -49,7 +49,7 @@ export function history(rejoin: Rejoin) {
       return node;
     },
     release: (once = false) => {
-      record = release(facts(), once);
+      record = recordRelease(facts(), once);
       return node;
     },
     clock: (change: number) => {

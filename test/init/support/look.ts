@@ -1,10 +1,10 @@
 import type { Ports } from '../../../src/ports.ts';
-import { gather, type Evidence } from '../../../src/setup/init/evidence.ts';
+import { gather, type NodeEvidence } from '../../../src/setup/init/evidence.ts';
 import { decodeUnit } from '../../../src/systemd/properties.ts';
 import type { Site } from './sites.ts';
 
 /** All that `muster init` sees on such a node. */
-export async function look(site: Site, changes: Partial<Parameters<typeof gather>[0]> = {}): Promise<Evidence> {
+export async function look(site: Site, changes: Partial<Parameters<typeof gather>[0]> = {}): Promise<NodeEvidence> {
   return await gather({ ...portsOf(site), ...changes }, new AbortController().signal);
 }
 

@@ -1,6 +1,6 @@
 /** A node with an in-memory disk and a systemd that stands still, on which muster can be installed and killed. */
 import type { Config } from '../../../src/config/config.ts';
-import { messageOf } from '../../../src/lib/words.ts';
+import { messageOf } from '../../../src/lib/text.ts';
 import type { CommandResult, Program } from '../../../src/ports.ts';
 import { refreshDropIns } from '../../../src/setup/drop-ins.ts';
 import { units as unitTexts, unitScripts } from '../../../src/setup/embedded.ts';

@@ -151,7 +151,7 @@ export const not: readonly Explanation[] = [
     world: world =>
       world.network.set('old.example.com:22', {
         open: false,
-        why: 'refused',
+        reasonCode: 'refused',
         reason: 'fd00::9 network unreachable, 10.9.0.9 connection refused',
       }),
     status: 'met',
@@ -161,7 +161,7 @@ export const not: readonly Explanation[] = [
     title: 'its part could not even be asked',
     spec: negated({ kind: 'tcp', settings: { tcp: { host: '10.9.0.9', port: 22 } } }),
     world: world =>
-      world.network.set('10.9.0.9:22', { open: false, why: 'unreachable', reason: 'network unreachable' }),
+      world.network.set('10.9.0.9:22', { open: false, reasonCode: 'unreachable', reason: 'network unreachable' }),
     status: 'unknown',
     reason: '10.9.0.9:22: network unreachable',
     hint: 'there is no route to 10.9.0.9 yet; see: ip route',

@@ -56,7 +56,7 @@ export const http: readonly Explanation[] = (
     },
     {
       title: 'no connection',
-      answer: { reason: 'connection refused', why: 'refused' },
+      answer: { reason: 'connection refused', reasonCode: 'refused' },
       status: 'unmet',
       reason: `${url}: connection refused`,
       hint: 'the host answers, but nothing listens on that port yet',

@@ -195,7 +195,7 @@ export const tcp: readonly Explanation[] = [
   {
     title: 'name unknown',
     spec: nas,
-    world: answers({ open: false, reason: 'name does not resolve', why: 'unknown-name' }),
+    world: answers({ open: false, reason: 'name does not resolve', reasonCode: 'unknown-name' }),
     status: 'unmet',
     reason: 'nas.example.com:2049: name does not resolve',
     hint: 'check /etc/hosts and the name servers in /etc/resolv.conf: getent ahosts nas.example.com',
@@ -206,7 +206,7 @@ export const tcp: readonly Explanation[] = [
     world: answers({
       open: false,
       reason: 'name does not resolve: the name server does not answer',
-      why: 'name-server-silent',
+      reasonCode: 'name-server-silent',
     }),
     status: 'unmet',
     reason: 'nas.example.com:2049: name does not resolve: the name server does not answer',
@@ -215,7 +215,7 @@ export const tcp: readonly Explanation[] = [
   {
     title: 'no route yet',
     spec: nas,
-    world: answers({ open: false, reason: 'network unreachable', why: 'unreachable' }),
+    world: answers({ open: false, reason: 'network unreachable', reasonCode: 'unreachable' }),
     status: 'unmet',
     reason: 'nas.example.com:2049: network unreachable',
     hint: 'there is no route to nas.example.com yet; see: ip route',
@@ -223,7 +223,7 @@ export const tcp: readonly Explanation[] = [
   {
     title: 'nobody has the address',
     spec: nas,
-    world: answers({ open: false, reason: 'no route to host', why: 'no-route' }),
+    world: answers({ open: false, reason: 'no route to host', reasonCode: 'no-route' }),
     status: 'unmet',
     reason: 'nas.example.com:2049: no route to host',
     hint: 'nas.example.com does not answer on its network, or a firewall rejects it; see: ip neigh',

@@ -5,7 +5,7 @@ import type { World } from '../support/world.ts';
 import { pingOf } from './ping.ts';
 
 const file = '/etc/corosync/corosync.conf';
-const noRoute: Connection = { open: false, reason: 'no route to host', why: 'no-route' };
+const noRoute: Connection = { open: false, reason: 'no route to host', reasonCode: 'no-route' };
 
 /** A corosync.conf with these nodes: the name and the addresses of its rings. */
 export function confOf(nodes: Readonly<Record<string, readonly string[]>>): string {

@@ -10,7 +10,7 @@ src/engine/job.ts:
     becomes: ''
   cancelled-pacemaker-counts-as-requested:
     means: the report of a stopped run says that pacemaker starts, whose job ended with that of corosync
-    code: if (unit === corosync) done.requested.delete(pacemaker);
+    code: if (unit === corosync) progress.requested.delete(pacemaker);
     becomes: ''
   queue-time-per-attempt:
     test: test/engine/starting.test.ts
@@ -24,13 +24,13 @@ src/engine/job.ts:
     becomes: ?? Infinity)
   cancelled-job-counts-as-requested:
     means: the report of a stopped run names a service as started whose job was taken back
-    code: done.requested.delete(unit);
+    code: progress.requested.delete(unit);
     becomes: ''
   running-job-not-noticed:
     test: test/engine/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
-    code: board.when(unit, state => !isInactive(state), runs, listening.signal);
-    becomes: board.onChange(unit, state => isInactive(state) || runs(), listening.signal);
+    code: unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
+    becomes: unitStates.onChange(unit, state => isInactive(state) || runs(), listening.signal);
   done-counts-as-active:
     test: test/engine/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
@@ -64,7 +64,7 @@ src/engine/job.ts:
   shutdown-not-asked-for:
     test: test/engine/shutdown.test.ts
     means: the SIGTERM of a shutdown reads as one of an administrator
-    code: if (goesDown && !over.aborted) stop.request('shutdown');
+    code: if (goesDown && !finished.aborted) stop.request('shutdown');
     becomes: ''
   queued-job-fails-the-run:
     test: test/engine/starting.test.ts
@@ -204,7 +204,7 @@ src/engine/gate.ts:
   test: test/engine/gate.test.ts
   queued-jobs-ignored:
     means: what systemd has queued ahead of pacemaker is not seen
-    code: "board.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined)"
+    code: "unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined)"
     becomes: "starting.has(unit) ? { type: 'start' } : undefined"
   own-start-not-counted:
     test: test/engine/gate-requests.test.ts
@@ -229,11 +229,11 @@ src/engine/gate.ts:
   what-stops-is-not-seen:
     test: test/engine/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
-    code: ...[...stops].filter(unit => isBeingStopped(board.get(unit))).map(unit => `${unit}/stop`),
+    code: ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     becomes: ''
 
-src/engine/judge.ts:
-  test: test/engine/judge.test.ts
+src/engine/decide-wait.ts:
+  test: test/engine/decide-wait.test.ts
   stable-off-by-one:
     means: what has been met for exactly `stable` does not hold yet
     code: now >= stableAt
@@ -295,17 +295,17 @@ src/engine/stop-in-order.ts:
   working-stack-stopped:
     test: test/engine/corosync-that-stays.test.ts
     means: corosync is stopped below a pacemaker that had worked and systemd will start again
-    code: '|| done.ready.has(pacemaker) ||'
+    code: '|| progress.ready.has(pacemaker) ||'
     becomes: '||'
   found-corosync-stopped:
     test: test/engine/found-up.test.ts
     means: muster stops a corosync that somebody else started
-    code: if (!inOrder || !done.requested.has(corosync) ||
+    code: if (!inOrder || !progress.requested.has(corosync) ||
     becomes: if (!inOrder ||
   stop-amid-shutdown:
     means: a request of ours comes between systemd and its shutdown
-    code: done.ready.has(pacemaker) || stop.shuttingDown
-    becomes: done.ready.has(pacemaker)
+    code: progress.ready.has(pacemaker) || stop.shuttingDown
+    becomes: progress.ready.has(pacemaker)
   restart-not-awaited:
     test: test/engine/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
@@ -349,7 +349,7 @@ src/engine/verify.ts:
   ready-though-down:
     test: test/engine/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
-    code: status === 'met' && isUp(board.get(unit))
+    code: status === 'met' && isUp(unitStates.get(unit))
     becomes: status === 'met'
   looks-on-after-fall:
     test: test/engine/lone-corosync.test.ts
@@ -363,7 +363,7 @@ src/engine/verify.ts:
     becomes: ''
   proof-outlives-restart:
     means: a run ends ready although pacemaker was killed meanwhile, and has not joined again
-    code: isReady(check) && check.wentDown && !hasFallen(board.get(check.unit))
+    code: isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit))
     becomes: 'false'
   fall-not-told:
     means: a service that systemd starts again is told as ready all the while
@@ -392,7 +392,7 @@ src/engine/verify.ts:
     test: test/engine/verifying.test.ts
     means: looks at the daemons go on after the verdict
     code: this.#abandoned = abandoned;
-    becomes: this.#abandoned = context.over;
+    becomes: this.#abandoned = context.finished;
 
 src/engine/run.ts:
   test: test/engine/outlast-stops.test.ts
@@ -408,7 +408,7 @@ src/engine/run.ts:
   run-not-over:
     test: test/engine/shutdown.test.ts
     means: watches of units outlive the run
-    code: over.abort(new Error('the run is over'));
+    code: finished.abort(new Error('the run is over'));
     becomes: ''
   findings-not-awaited:
     test: test/engine/ending.test.ts
@@ -442,7 +442,7 @@ src/engine/start-service.ts:
   own-stop-overridden:
     test: test/engine/own-stop.test.ts
     means: what an administrator stops while the run starts it comes up again
-    code: if (done.started.has(other))
+    code: if (progress.started.has(other))
     becomes: if (false)
   outlasted-without-end:
     test: test/engine/outlast-stops.test.ts
@@ -462,7 +462,7 @@ src/engine/start-service.ts:
   stack-of-others-stopped:
     test: test/engine/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
-    code: done.attempts.delete(unit); return 'active';
+    code: progress.attempts.delete(unit); return 'active';
     becomes: return 'active';
   retry-not-awaited:
     means: another attempt does not wait for the gate
@@ -498,12 +498,12 @@ src/engine/start-service.ts:
   pacemaker-pulls-corosync-in:
     test: test/engine/hopeless.test.ts
     means: another attempt of pacemaker brings up a corosync that nobody has looked at
-    code: unit !== corosync && !evenIfHeld && done.handled.has(corosync) && !isUp(board.get(corosync))
+    code: unit !== corosync && !evenIfHeld && progress.handled.has(corosync) && !isUp(unitStates.get(corosync))
     becomes: 'false'
   found-active-started:
     test: test/engine/found-up.test.ts
     means: what is up already is asked for, and told as started by this run
-    code: if (isUp(board.get(unit)) && !this.#together?.holds(unit)) {
+    code: if (isUp(unitStates.get(unit)) && !this.#together?.holds(unit)) {
     becomes: if (false) {
   pacemaker-without-corosync:
     test: test/engine/hopeless.test.ts

@@ -1,4 +1,4 @@
-src/systemd/why.ts:
+src/systemd/failures.ts:
   test: test/engine/job-verdict.test.ts
   condition-of-no-start-counts:
     means: a unit that was never tried counts as one with an unmet condition

@@ -3,8 +3,8 @@ import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { apply, initialState } from '../../../src/engine/state.ts';
 import { liveFrame } from '../../../src/report/live/live.ts';
 import { toReport } from '../../../src/report/to-report.ts';
-import { createJournalLines, createProgressLines } from '../../../src/report/words/journal.ts';
-import { describeNow } from '../../../src/report/words/run.ts';
+import { createJournalLines, createProgressLines } from '../../../src/report/phrases/journal.ts';
+import { describeNow } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, prerequisite, stream } from '../support/stream.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../simulation/clock.ts';
 import { openScreen, startLive, type FrameStyle, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
-import { createProgressLines } from '../../../src/report/words/journal.ts';
+import { createProgressLines } from '../../../src/report/phrases/journal.ts';
 import * as runs from '../support/runs.ts';
 import { createScreen } from '../support/screen.ts';
 import { gate, prerequisite, stream } from '../support/stream.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../simulation/clock.ts';
-import { createServiceStatus, statusLine } from '../../../src/report/live/service-status.ts';
-import { createJournalLines } from '../../../src/report/words/journal.ts';
-import { describeNow } from '../../../src/report/words/run.ts';
+import { createStatusNotifier, statusLine } from '../../../src/report/live/service-status.ts';
+import { createJournalLines } from '../../../src/report/phrases/journal.ts';
+import { describeNow } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
 
@@ -97,7 +97,7 @@ function listen({
 }: { longest?: number; answer?: () => Promise<void> } = {}) {
   const clock = createVirtualClock();
   const heard: { at: number; status: string; extends: boolean }[] = [];
-  const status = createServiceStatus({
+  const status = createStatusNotifier({
     clock,
     longest: () => longest,
     notify: ([first = '', second]) => {

@@ -48,7 +48,7 @@ export const diagnosis: Diagnosis = {
   ],
 };
 
-export const todo = 'copy /etc/corosync/authkey from a working node; then: muster up';
+export const remedy = 'copy /etc/corosync/authkey from a working node; then: muster up';
 
 /** corosync does not start, and the cause is known; without `cause` it is not. */
 export function diagnosedBoot(cause: Diagnosis['cause'] = diagnosis.cause): RunEvent[] {
@@ -71,6 +71,6 @@ export function diagnosedBoot(cause: Diagnosis['cause'] = diagnosis.cause): RunE
     .ready(pcsd, 'answers on /run/pcsd.socket')
     .emit(
       { type: 'diagnosis', diagnosis: { ...diagnosis, cause } },
-      { type: 'run-ended', outcome: 'failed', exitCode: 1, reason, advice: todo },
+      { type: 'run-ended', outcome: 'failed', exitCode: 1, reason, advice: remedy },
     ).events;
 }

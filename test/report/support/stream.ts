@@ -1,5 +1,5 @@
 /** Builds streams of events as the engine emits them. */
-import type { ClusterView, PlannedPrerequisite, RunEvent, RunEventBody } from '../../../src/engine/event.ts';
+import type { ClusterView, AnnouncedPrerequisite, RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
 import type { ObservationStatus } from '../../../src/kinds/condition.ts';
 import type { Report } from '../../../src/report/report.ts';
@@ -27,8 +27,8 @@ export function prerequisite(
   name: string,
   kind: string,
   text: string,
-  more: Partial<PlannedPrerequisite> = {},
-): PlannedPrerequisite {
+  more: Partial<AnnouncedPrerequisite> = {},
+): AnnouncedPrerequisite {
   return { name, kind, text, required: true, timeout: undefined, after: [], requiredBy: [], ...more };
 }
 
@@ -42,7 +42,7 @@ const unknownCluster: ClusterView = {
 
 export type Start = Extract<RunEventBody, { type: 'run-started' }>;
 
-export function stream(prerequisites: readonly PlannedPrerequisite[], more: Partial<Start> = {}): Stream {
+export function stream(prerequisites: readonly AnnouncedPrerequisite[], more: Partial<Start> = {}): Stream {
   const events: RunEvent[] = [];
   let now = 0;
   const self: Stream = {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { UnitEvidence } from '../../../src/cluster/evidence.ts';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { renderText } from '../../../src/report/text/report.ts';
-import { headingOf } from '../../../src/report/words/outcome.ts';
+import { headingOf } from '../../../src/report/phrases/outcome.ts';
 import { shownAs } from '../../support/steps.ts';
 import { diagnosis, down } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';

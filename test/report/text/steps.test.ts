@@ -35,14 +35,14 @@ test('a lone command stands beside its label', () => {
 test.each([80, 40])(
   'on %i columns, each command of each cause can be pasted, and only a long word sticks out',
   columns => {
-    for (const { todo } of catalogue) {
-      const lines = wrapSteps(first, todo, columns);
+    for (const { remedy } of catalogue) {
+      const lines = wrapSteps(first, remedy, columns);
       const pasted = lines
         .join('\n')
         .replaceAll(/ \\\n +/g, ' ')
         .split('\n')
         .map(line => line.trim());
-      expect(pasted).toEqual(expect.arrayContaining(stepsOf(todo).flatMap(({ commands }) => commands)));
+      expect(pasted).toEqual(expect.arrayContaining(stepsOf(remedy).flatMap(({ commands }) => commands)));
       const tooLong = lines.filter(line => line.length > columns);
       expect(tooLong.filter(line => shellWords(line.replace(/ \\$/, '')).length > 1)).toEqual([]);
     }

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { noCause } from '../../../src/cluster/evidence.ts';
 import { reportSchema } from '../../../src/report/report.ts';
 import { renderText } from '../../../src/report/text/report.ts';
-import { createJournalLines } from '../../../src/report/words/journal.ts';
-import { factOf } from '../../../src/systemd/why.ts';
+import { createJournalLines } from '../../../src/report/phrases/journal.ts';
+import { factOf } from '../../../src/systemd/failures.ts';
 import { shownAs } from '../../support/steps.ts';
-import { diagnosedBoot, diagnosis, down, todo } from '../support/diagnosis.ts';
+import { diagnosedBoot, diagnosis, down, remedy } from '../support/diagnosis.ts';
 import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';
 
@@ -60,13 +60,13 @@ describe('a diagnosis in the text report', () => {
     const lines = text(diagnosedBoot(), all).split('\n');
     expect(lines.filter(line => line.includes('to do:'))).toHaveLength(1);
     const head = lines.slice(0, lines.indexOf(''));
-    expect(head.join('\n')).toContain(shownAs(todo));
+    expect(head.join('\n')).toContain(shownAs(remedy));
   });
 
   it('has its cause in the head of the report, between why and what to do', () => {
     const [head = ''] = text().split('\n  started:');
     expect(`${head}\n`).toContain(
-      `\n  cause:   the cluster key /etc/corosync/authkey is missing [authkey-missing]\n${shownAs(todo)}`,
+      `\n  cause:   the cluster key /etc/corosync/authkey is missing [authkey-missing]\n${shownAs(remedy)}`,
     );
     expect(text(diagnosedBoot(null)).split('\n  started:')[0]).not.toContain('cause:');
   });

@@ -19,7 +19,7 @@ test('what nobody looked at is not told as unmet, and not counted', () => {
   const held = renderText(reportOf(runs.heldBoot()), plain);
   expect(held).toContain('\nPrerequisites: none of 1 checked\n  unseen          0  ring0  not checked\n');
   const [lane] = timelineOf(reportOf(runs.heldBoot())).prerequisites.lanes;
-  expect([lane?.verdict, lane?.note]).toEqual(['none', 'not checked']);
+  expect([lane?.tone, lane?.note]).toEqual(['none', 'not checked']);
 });
 
 describe('the moment from which all held', () => {

@@ -64,7 +64,7 @@ describe('the rows', () => {
   });
 
   it('stand in the order in which they were met, what never was comes last', () => {
-    expect(timeline(runs.lateBoot()).prerequisites.lanes.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([
+    expect(timeline(runs.lateBoot()).prerequisites.lanes.map(({ name, tone }) => `${name} ${tone}`)).toEqual([
       'ring0 good',
       'clock doubtful',
       'data bad',
@@ -86,7 +86,7 @@ describe('the rows', () => {
   it('tell what nobody looked at from what was not met', () => {
     const rows = (events: RunEvent[]) => {
       const { lanes, words } = timeline(events).prerequisites;
-      return [...lanes.map(({ name, note, verdict }) => `${name}: ${note}, ${verdict}`), words];
+      return [...lanes.map(({ name, note, tone }) => `${name}: ${note}, ${tone}`), words];
     };
     const ring = 'ring0: not met in 10min, bad';
     expect(rows(neverReached())).toEqual(['lun-0: not checked, none', 'lun-1: not checked, none', ring, '']);

@@ -20,6 +20,6 @@ export const unknownNode: StatusView = {
   finished: [],
   optional: [],
   obstacles: [],
-  again: [],
+  rechecks: [],
   cluster: undefined,
 };

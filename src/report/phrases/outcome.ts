@@ -1,12 +1,12 @@
 /** How a run ended, when and how it began, and what to do now. */
 import { corosync, pacemaker } from '../../cluster/units.ts';
-import { goesOnStatus, toSkip } from '../../engine/ending.ts';
+import { restartStatus, toSkip } from '../../engine/ending.ts';
 import { wayOut, type Attempt, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { formatMoment } from '../../lib/iso-time.ts';
-import { clauses, count, joinNames, mostNamed } from '../../lib/words.ts';
+import { clauses, count, joinNames, mostNamed } from '../../lib/text.ts';
 import type { Report, ReportedCluster } from '../report.ts';
-import { present, type Paint, type Verdict } from '../text/layout.ts';
+import { present, type Paint, type Tone } from '../text/layout.ts';
 
 /** What an outcome means, after its own name. */
 export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
@@ -41,13 +41,13 @@ export function withCode({ message, code }: { readonly message: string; readonly
 }
 
 /** Of the findings that are obstacles; empty if none is. */
-export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'why' | 'remedy', string>> {
+export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
   const shown = obstacles.slice(0, mostNamed);
   const more = obstacles.length - shown.length;
   return {
     effect: clauses(...shown.map(({ effect }) => effect), more > 0 ? `and ${count(more, 'more obstacle')}` : ''),
-    why: shown.map(withCode).join('; '),
+    reason: shown.map(withCode).join('; '),
     remedy: shown.map(({ remedy }) => remedy).join('; '),
   };
 }
@@ -82,19 +82,19 @@ export function endedWell({ outcome }: Report): boolean {
 }
 
 export function paintOutcome(outcome: Outcome | null): Paint {
-  return outcome === null ? 'doubtful' : verdictOf(outcome);
+  return outcome === null ? 'doubtful' : toneOf(outcome);
 }
 
-export function verdictOf(outcome: Outcome | null): Verdict {
+export function toneOf(outcome: Outcome | null): Tone {
   if (outcome === null) return 'none';
   if (outcome === 'ready') return 'good';
   return outcome === 'degraded' || outcome === 'held' || outcome === 'interrupted' ? 'doubtful' : 'bad';
 }
 
-export const severityVerdicts = { error: 'bad', warning: 'doubtful', note: 'none' } as const;
+export const severityTones = { error: 'bad', warning: 'doubtful', note: 'none' } as const;
 
 export function bySeverity(findings: Report['findings']): [severity: string, findings: Report['findings']][] {
-  return Object.keys(severityVerdicts).map(severity => [severity, findings.filter(one => one.severity === severity)]);
+  return Object.keys(severityTones).map(severity => [severity, findings.filter(one => one.severity === severity)]);
 }
 
 export const stopMeaning: Readonly<Record<StopCause, string>> = {
@@ -124,7 +124,7 @@ export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Mi
 export interface Heading {
   /** `READY`. */
   readonly word: string;
-  readonly verdict: Verdict;
+  readonly tone: Tone;
   /** `after 8.2s on alpha: every service works`. */
   readonly sentence: string;
   /** When, and how it was begun. */
@@ -141,7 +141,7 @@ export function isAdvice(label: string): boolean {
 /** `more`: further lines, by their labels. */
 export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
   const { outcome, host, diagnosis, reason, advice, durationMs } = report;
-  const obstacles = obstacleWords(report.findings).why;
+  const obstacles = obstacleWords(report.findings).reason;
   const lines = {
     Why: obstacles || reason,
     Without: obstacles && missingIn(report),
@@ -152,7 +152,7 @@ export function headingOf(report: Report, more: Readonly<Record<string, string>>
   const time = `${formatDuration(durationMs)} on ${host}`;
   return {
     word: outcome?.toUpperCase() ?? 'IN PROGRESS',
-    verdict: verdictOf(outcome),
+    tone: toneOf(outcome),
     sentence: outcome ? `after ${time}${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}` : `for ${time}`,
     begun: describeStart(report) + describeExit(report),
     lines: Object.entries({ ...lines, ...more }).filter(([, text]) => text !== ''),
@@ -169,7 +169,7 @@ export function adviceWhileWaiting({ prerequisites, findings }: Report): string 
 
 function describeExit({ exitCode, trigger }: Report): string {
   if (exitCode === null) return '';
-  const isRepeated = trigger === 'boot' && exitCode === goesOnStatus;
+  const isRepeated = trigger === 'boot' && exitCode === restartStatus;
   return `, exit code ${exitCode}${isRepeated ? ', so systemd starts muster again' : ''}`;
 }
 

@@ -1,10 +1,10 @@
 /** What a run is doing at this moment, and how its wait ended. */
 import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { joinNames, mostNamed } from '../../lib/words.ts';
+import { joinNames, mostNamed } from '../../lib/text.ts';
 import { gateWait, type Settled } from '../key-times.ts';
 import { prefixed } from '../text/layout.ts';
-import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, stages } from './stage.ts';
+import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, phases } from './phase.ts';
 
 /**
  * One line: what the run waits for, and what was seen of it last. With `now` (on the events' clock) also for how long; without,
@@ -26,7 +26,7 @@ export function describeNow(state: RunState, now?: Milliseconds): string {
   const busy = services.find(({ waitsFor }) => waitsFor.length > 0) ?? services.find(isBusy);
   const service = busy && describeService(busy, state, now);
   if (service) return service.doing + prefixed(': ', service.seen);
-  if (state.settlesAt !== undefined) return `${stages.settle}${remaining(state.settlesAt, now)}`;
+  if (state.settlesAt !== undefined) return `${phases.settle}${remaining(state.settlesAt, now)}`;
   return services.every(({ status }) => status === 'pending') ? 'preparing' : 'finishing';
 }
 
@@ -63,8 +63,8 @@ export function holdUpWords(
   { at, pausedUntil = 0, staggeredUntil, gateBlockedBy }: RunState,
   now?: Milliseconds,
 ): string {
-  if ((now ?? at) < pausedUntil) return `${stages.pause}${remaining(pausedUntil, now)}`;
-  if (staggeredUntil !== undefined) return `${stages.stagger}${remaining(staggeredUntil, now)}`;
+  if ((now ?? at) < pausedUntil) return `${phases.pause}${remaining(pausedUntil, now)}`;
+  if (staggeredUntil !== undefined) return `${phases.stagger}${remaining(staggeredUntil, now)}`;
   return gateBlockedBy.length > 0 ? queueWords(gateBlockedBy) : '';
 }
 

@@ -5,7 +5,7 @@
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
 import { isUp, type JobEnd, type Refusal } from './systemd.ts';
-import { typed } from './unit-name.ts';
+import { shellQuote } from './unit-name.ts';
 
 export interface WhyDown<Code = DownCode> {
   readonly code: Code;
@@ -110,7 +110,7 @@ export interface UnitEnd {
 }
 
 /** What to do about a failed unit whose cause is not known. */
-export function lookAt(unit: string): string {
+export function inspectUnitRemedy(unit: string): string {
   return down('unit-failed', unit).remedy;
 }
 
@@ -292,7 +292,11 @@ function written({ type, triggering, negated, parameter }: UnitCondition): strin
 
 function down<Code extends DownCode>(code: Code, unit: string, detail = ''): WhyDown<Code> {
   const { fact, remedy } = downs[code];
-  return { code, fact: detail === '' ? fact : `${fact} (${detail})`, remedy: remedy.replaceAll('{unit}', typed(unit)) };
+  return {
+    code,
+    fact: detail === '' ? fact : `${fact} (${detail})`,
+    remedy: remedy.replaceAll('{unit}', shellQuote(unit)),
+  };
 }
 
 /** Adds what systemd itself says. */

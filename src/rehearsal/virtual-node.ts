@@ -9,7 +9,7 @@ import { createVirtualClock, type VirtualClock } from './virtual/clock.ts';
 import { createVirtualSystemd, type VirtualSystemd } from './virtual/systemd.ts';
 import type { StartScript, VirtualUnit } from './virtual/unit.ts';
 
-export interface Stage {
+export interface VirtualNode {
   readonly config: Config;
   readonly scenario: Scenario;
   readonly clock: VirtualClock;
@@ -18,14 +18,14 @@ export interface Stage {
 }
 
 /** What plays the rest of the node for a run. */
-export type Cast = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
+export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
 
 /** Makes something met or not met. `fails`: its units fail and do not just stop. */
 export type Switch = (met: boolean, fails?: boolean) => void;
 
 type UnitSettings = Extract<ConditionSpec, { kind: 'unit' }>['settings'];
 
-export function createStage(config: Config, scenario: Scenario, startedAt: Date): Stage {
+export function createStage(config: Config, scenario: Scenario, startedAt: Date): VirtualNode {
   const clock = createVirtualClock(startedAt);
   const units = [
     ...clusterTargets,
@@ -104,7 +104,7 @@ function startOf([first]: Course): StartScript {
   return first === undefined ? { ends: 'never' } : { takes: first.at };
 }
 
-export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<Stage, 'systemd'>): Switch {
+export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<VirtualNode, 'systemd'>): Switch {
   let untouched = start === true;
   return (met, fails = false) => {
     // Its first start is muster's to ask for.
@@ -119,7 +119,7 @@ export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pi
 }
 
 /** Sets the switches of all prerequisites and of each `ready:` at the times of the scenario. */
-export function playCourses(stage: Stage, switchOf: (spec: ConditionSpec) => Switch): void {
+export function playCourses(stage: VirtualNode, switchOf: (spec: ConditionSpec) => Switch): void {
   const { config, scenario, clock } = stage;
   for (const { name, spec } of config.prerequisites) {
     const set = switchOf(spec);
@@ -136,7 +136,7 @@ export function playCourses(stage: Stage, switchOf: (spec: ConditionSpec) => Swi
 }
 
 /** Met from `delay` after the unit has become active, until it goes down. */
-export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: Stage): void {
+export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: VirtualNode): void {
   let cancel: (() => void) | undefined;
   const follow = (isActive: boolean) => {
     if (!isActive) {

@@ -1,11 +1,11 @@
 /** The words for the stage that a run, a prerequisite or a service is in: live, in reports and in pictures. */
 import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { joinNames, times } from '../../lib/words.ts';
+import { joinNames, times } from '../../lib/text.ts';
 import type { ReportedAttempt, ReportedPrerequisite, ReportedService } from '../report.ts';
-import { prefixed, present, timed, type Verdict } from '../text/layout.ts';
+import { prefixed, present, timed, type Tone } from '../text/layout.ts';
 
-export const stages = {
+export const phases = {
   prepare: 'before the first check',
   prerequisite: 'not met',
   stable: 'met, not stable yet',
@@ -25,14 +25,14 @@ export const stages = {
   finish: 'after the last step',
 };
 
-export type Stage = keyof typeof stages;
+export type Phase = keyof typeof phases;
 
 export function queueWords(jobs: readonly string[]): string {
-  return `${stages.queue}: ${joinNames(jobs, 3)}`;
+  return `${phases.queue}: ${joinNames(jobs, 3)}`;
 }
 
 /** Who is in that stage. */
-export function stageName({ name, kind }: { readonly name: string; readonly kind: Stage }): string {
+export function phaseName({ name, kind }: { readonly name: string; readonly kind: Phase }): string {
   if (name !== '') return name;
   return kind === 'queue' ? 'systemd' : ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
 }
@@ -73,7 +73,7 @@ export function timeWords(row: PrerequisiteState, state: RunState, now: Millisec
 export function lastSeen(row: PrerequisiteState): string {
   const { observation } = row;
   if (!observation) return notChecked(row);
-  return observation.status === 'met' ? `${stages.stable}: ${observation.reason}` : observation.reason;
+  return observation.status === 'met' ? `${phases.stable}: ${observation.reason}` : observation.reason;
 }
 
 /** Why nothing was seen of it. `after`: what it still waits for. */
@@ -101,7 +101,7 @@ export function stateWord(row: ReportedPrerequisite): string {
   return isUnseen(row) ? 'unseen' : row.state;
 }
 
-export function verdictOfPrerequisite(row: ReportedPrerequisite): Verdict {
+export function toneOfPrerequisite(row: ReportedPrerequisite): Tone {
   if (isUnseen(row) || row.state === 'skipped') return 'none';
   if (row.state === 'met') return 'good';
   return row.required ? 'bad' : 'doubtful';
@@ -146,7 +146,7 @@ export function describeService(
     const next = now === undefined || retryAt === undefined ? '' : `, ${nextAttempt(retryAt - now)}`;
     return { doing: `${unit}: start failed${next}`, seen: detail };
   }
-  const stage = status === 'active' ? stages.readiness : stages[status === 'stopping' ? 'stop' : 'start'];
+  const stage = status === 'active' ? phases.readiness : phases[status === 'stopping' ? 'stop' : 'start'];
   const limit = status === 'active' ? timed(' of ', readyLimit) : '';
   const time = now === undefined || now - since < 1000 ? '' : ` (${formatDuration(now - since)}${limit})`;
   return { doing: `${unit}: ${stage}${time}`, seen: status === 'starting' ? '' : detail };
@@ -160,7 +160,7 @@ export function waitingWords({ attempts }: ServiceState, names: readonly string[
   return `waiting for ${joinNames(names, 3)}${attempts.length > 0 ? ' before the next attempt' : ''}`;
 }
 
-export const serviceVerdicts = {
+export const serviceTones = {
   ready: 'good',
   active: 'doubtful',
   failed: 'bad',
@@ -172,7 +172,7 @@ export const serviceVerdicts = {
 export function serviceNote({ state, readyMs, attempts, foundActive }: ReportedService, takenBack: boolean): string {
   const words = {
     ready: foundActive ? 'ready, was up' : `ready after ${formatDuration(readyMs ?? 0)}`,
-    active: stages.readiness,
+    active: phases.readiness,
     failed: takenBack ? 'stopped' : 'failed',
     skipped: 'not started',
     pending: 'not up',

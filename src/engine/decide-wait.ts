@@ -3,7 +3,7 @@ import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 /** What is known of one prerequisite at a moment. Times are on the engine's clock. */
-export interface Standing {
+export interface PrerequisiteSnapshot {
   readonly name: string;
   readonly required: boolean;
   readonly after: readonly string[];
@@ -26,48 +26,48 @@ export interface Standing {
   readonly isCutShort?: boolean;
 }
 
-export type Standpoint =
+export type WaitStatus =
   /** `pending`: what it comes after has not been met. `skipped`: it is left out, and delays nothing. */
   | { readonly is: 'pending' | 'holds' | 'broken' | 'skipped' }
   /** `settling`: it is met, but not yet for as long as `stable` asks. */
   | { readonly is: 'waiting' | 'settling'; readonly until: Milliseconds }
   | { readonly is: 'late'; readonly limit: 'timeout' | 'deadline' | 'peers' };
 
-export type Standpoints = ReadonlyMap<string, Standpoint>;
+export type WaitStatuses = ReadonlyMap<string, WaitStatus>;
 
 export type Unmet = { readonly is: 'broken' | 'late'; readonly names: readonly string[] };
 
-export interface Judgement {
+export interface WaitDecision {
   /** `holds`: all required ones are met, and no optional one is open. `wakeAt`: when time alone changes the verdict. */
   readonly verdict: { readonly is: 'holds' } | { readonly is: 'waiting'; readonly wakeAt: Milliseconds } | Unmet;
-  readonly standpoints: Standpoints;
+  readonly statuses: WaitStatuses;
 }
 
 /** Required prerequisites get this long for their first check, so that all broken ones are reported together. */
 const firstLooksWithin: Milliseconds = 2000;
 
-export const isOpen = (is?: Standpoint['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
-export const isGivenUp = (is?: Standpoint['is']): boolean => is === 'broken' || is === 'late';
-export const isUnmet = (verdict: Judgement['verdict']): verdict is Unmet => isGivenUp(verdict.is);
+export const isOpen = (is?: WaitStatus['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
+export const isGivenUp = (is?: WaitStatus['is']): boolean => is === 'broken' || is === 'late';
+export const isUnmet = (verdict: WaitDecision['verdict']): verdict is Unmet => isGivenUp(verdict.is);
 
 /**
  * Prerequisites that are not awaited have no deadline and decide nothing. With `onUnmet: first`, the first required one
  * that is broken or late decides. With `all`, the run waits for the others first.
  */
-export function judge(
-  all: readonly Standing[],
+export function decideWait(
+  all: readonly PrerequisiteSnapshot[],
   now: Milliseconds,
   deadlineAt: Milliseconds,
   onUnmet: 'first' | 'all',
-): Judgement {
+): WaitDecision {
   const names = countedNames(all);
-  const limitOf = ({ name }: Standing) => (names.has(name) ? deadlineAt : Infinity);
-  const standpoints = new Map(all.map(one => [one.name, standpointOf(one, now, limitOf(one))]));
-  const at = ({ name }: Standing) => standpoints.get(name)?.is;
+  const limitOf = ({ name }: PrerequisiteSnapshot) => (names.has(name) ? deadlineAt : Infinity);
+  const statuses = new Map(all.map(one => [one.name, waitStatusOf(one, now, limitOf(one))]));
+  const at = ({ name }: PrerequisiteSnapshot) => statuses.get(name)?.is;
   const counted = all.filter(({ name }) => names.has(name));
   const required = counted.filter(standing => standing.required);
   const lost = required.filter(one => isGivenUp(at(one)));
-  const stuck = withoutTurn(all, lost, standpoints);
+  const stuck = withoutTurn(all, lost, statuses);
   const anyOpen = counted.some(one => isOpen(at(one)) && !stuck.has(one.name));
 
   const broken = lost.filter(one => at(one) === 'broken');
@@ -77,16 +77,16 @@ export function judge(
     // A prerequisite that never got its turn is blamed only if no other is.
     const late = lost.filter(({ watchedAt }) => watchedAt !== undefined);
     const culprits = ([broken, late].find(list => list.length > 0) ?? lost).map(({ name }) => name);
-    return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names: culprits }, standpoints };
+    return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names: culprits }, statuses };
   }
-  if (!anyOpen) return { verdict: { is: 'holds' }, standpoints };
-  const limits = Array.from(standpoints.values(), point => ('until' in point ? point.until : Infinity));
+  if (!anyOpen) return { verdict: { is: 'holds' }, statuses };
+  const limits = Array.from(statuses.values(), point => ('until' in point ? point.until : Infinity));
   const wakeAt = Math.min(deadlineAt, firstLooksUntil > now ? firstLooksUntil : Infinity, ...limits);
-  return { verdict: { is: 'waiting', wakeAt }, standpoints };
+  return { verdict: { is: 'waiting', wakeAt }, statuses };
 }
 
 /** The awaited ones and all that they come after, directly or not. Once one is watched, its `after` is irrelevant. */
-function countedNames(all: readonly Standing[]): ReadonlySet<string> {
+function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
   const unwatched = all.filter(({ watchedAt, leftOut }) => watchedAt === undefined && !leftOut);
   const earlierOf = new Map(unwatched.map(({ name, after }) => [name, after]));
   const names = new Set(all.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
@@ -96,7 +96,11 @@ function countedNames(all: readonly Standing[]): ReadonlySet<string> {
 }
 
 /** The names that can never get their turn: the lost ones, and every pending one that follows them, directly or not. */
-function withoutTurn(all: readonly Standing[], lost: readonly Standing[], points: Standpoints): ReadonlySet<string> {
+function withoutTurn(
+  all: readonly PrerequisiteSnapshot[],
+  lost: readonly PrerequisiteSnapshot[],
+  points: WaitStatuses,
+): ReadonlySet<string> {
   const pending = all.filter(({ name }) => points.get(name)?.is === 'pending');
   const pairs = pending.flatMap(({ name, after }) => after.map(earlier => ({ earlier, name })));
   const followers = Map.groupBy(pairs, ({ earlier }) => earlier);
@@ -106,11 +110,14 @@ function withoutTurn(all: readonly Standing[], lost: readonly Standing[], points
 }
 
 /** True if a prerequisite no longer delays those after it: it holds, is left out, or is optional and given up. */
-export function isSettled(one: Pick<Standing, 'required'> | undefined, point: Standpoint | undefined): boolean {
+export function isSettled(
+  one: Pick<PrerequisiteSnapshot, 'required'> | undefined,
+  point: WaitStatus | undefined,
+): boolean {
   return point?.is === 'holds' || point?.is === 'skipped' || (!one?.required && isGivenUp(point?.is));
 }
 
-export function standpointOf(standing: Standing, now: Milliseconds, deadlineAt: Milliseconds): Standpoint {
+export function waitStatusOf(standing: PrerequisiteSnapshot, now: Milliseconds, deadlineAt: Milliseconds): WaitStatus {
   if (standing.leftOut === true) return { is: 'skipped' };
   if (standing.status === 'broken') return { is: 'broken' };
   const { metSince = Infinity } = standing;

@@ -1,14 +1,14 @@
 /** The reason for a state, as a code. Decisions use it and never the text beside it, so that text is free to change. */
-export type Why = NetworkWhy | ClusterWhy | UnitWhy;
+export type ReasonCode = NetworkReasonCode | ClusterReasonCode | UnitReasonCode;
 
-type UnitWhy =
+type UnitReasonCode =
   /** A mount point has neither a line in /etc/fstab nor a unit. */
   | 'no-mount-unit'
   /** The unit has failed, and muster starts it again. */
   | 'started-again';
 
 /** Why there is no connection, no echo, or no answer to a question for a name. */
-export type NetworkWhy =
+export type NetworkReasonCode =
   /** The other side answers: nobody listens there. */
   | 'refused'
   | 'silent'
@@ -23,7 +23,7 @@ export type NetworkWhy =
   | 'name-server-failed';
 
 /** Why a node is no working member of its cluster. */
-export type ClusterWhy =
+export type ClusterReasonCode =
   /** None of its ring addresses is on an interface. */
   | 'no-ring-address'
   /** Its ring name resolves to a loopback address. */
@@ -45,6 +45,6 @@ export type ClusterWhy =
   | 'ended-for-good';
 
 /** This node could not even ask: that says nothing of the other side. */
-export function isBlind(why: Why | undefined): boolean {
+export function isBlind(why: ReasonCode | undefined): boolean {
   return why === 'unreachable' || why === 'network-down' || why === 'no-local-address' || why === 'name-server-silent';
 }

@@ -14,11 +14,11 @@ import {
 import { withinDeadline } from '../../engine/wait.ts';
 import { hasCommand } from '../../lib/advice.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
-import { count, joinNames, mostNamed, times } from '../../lib/words.ts';
-import { factOf } from '../../systemd/why.ts';
+import { count, joinNames, mostNamed, times } from '../../lib/text.ts';
+import { factOf } from '../../systemd/failures.ts';
 import { clean, prefixed, present, safeLine, timed } from '../text/layout.ts';
 import { logSteps } from '../text/steps.ts';
-import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, verdictOf, withCode } from './outcome.ts';
+import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, toneOf, withCode } from './outcome.ts';
 import { forCorosync, gateWords, isAtTheGate } from './run.ts';
 import {
   described,
@@ -29,9 +29,9 @@ import {
   notChecked,
   queueWords,
   settledWords,
-  stages,
+  phases,
   waitingWords,
-} from './stage.ts';
+} from './phase.ts';
 
 export interface Line {
   readonly level: 'info' | 'warning' | 'error';
@@ -107,7 +107,7 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
       const isSame = was.observation?.status === status && was.observation.reason === reason;
       if (isSame || isToldByAnother(was, status) || row.told.untold > 0) return [];
       const untold = was.told.untold > 0 ? ` (and ${count(was.told.untold, 'change')} since the last such line)` : '';
-      const stage = status === 'unknown' ? status : stages.prerequisite;
+      const stage = status === 'unknown' ? status : phases.prerequisite;
       return sayWithAdvice('info', `${name}: ${stage}: ${reason}${untold}`, hint);
     }
     case 'prerequisite-met': {
@@ -176,8 +176,8 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
       return say('info', `${unit}: active at ${at}, started in ${took}`);
     case 'service-observed':
       if (event.status === 'met' || (was.observed === event.status && was.detail === event.reason)) return [];
-      if (was.status === 'ready') return say('warning', `${unit}: ${stages.lost}: ${event.reason}`);
-      return say('info', `${unit}: ${row.status === 'active' ? `${stages.readiness}: ` : ''}${event.reason}`);
+      if (was.status === 'ready') return say('warning', `${unit}: ${phases.lost}: ${event.reason}`);
+      return say('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${event.reason}`);
     case 'service-ready':
       return say('info', `${unit}: ready at ${at}${prefixed(': ', event.detail)}`);
     case 'service-failed': {
@@ -185,7 +185,7 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
       return say('error', `${unit}: failed${what}`, ...(last?.log.join('\n') === event.log.join('\n') ? [] : log));
     }
     case 'service-stopping':
-      return say('warning', `${unit}: ${stages.stop}${timed(', which may take ', event.limit)}`);
+      return say('warning', `${unit}: ${phases.stop}${timed(', which may take ', event.limit)}`);
     case 'service-stopped':
       return say('info', `${unit}: stopped at ${at}`);
     case 'service-skipped':
@@ -219,11 +219,11 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
     case 'gate-passed':
       return [{ level: 'info', text: gatePassedWords(after) }];
     case 'stack-paused':
-      return say('info', `${stages.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
+      return say('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
     case 'stack-staggered':
-      return say('info', `all prerequisites are met; ${stages.stagger}: ${formatDuration(event.delay)}`);
+      return say('info', `all prerequisites are met; ${phases.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':
-      return say('info', `${stages.settle}: ${formatDuration(event.duration)}`);
+      return say('info', `${phases.settle}: ${formatDuration(event.duration)}`);
     case 'stack-retry':
       return say('warning', `starting the stack again, attempt ${event.attempt} of ${event.of}: ${event.reason}`);
     case 'cluster-observed':
@@ -233,7 +233,7 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
       if (event.state === 'left') return say('warning', `${corosync}: left running without pacemaker: ${event.detail}`);
       return say(
         'warning',
-        `${corosync}: ${event.state === 'stopped' ? 'stopped' : `${stages.stop}: ${event.detail}`}`,
+        `${corosync}: ${event.state === 'stopped' ? 'stopped' : `${phases.stop}: ${event.detail}`}`,
       );
     case 'stop-requested':
       return say('warning', stopMeaning[event.cause]);
@@ -249,7 +249,7 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
     case 'run-ended': {
       const { at, outcome, reason, advice } = event;
       const took = formatDuration(at - (before.run?.at ?? 0));
-      const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[verdictOf(outcome)];
+      const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[toneOf(outcome)];
       return say(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, ...logSteps(advice));
     }
   }

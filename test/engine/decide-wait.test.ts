@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { mostPrerequisites } from '../../src/config/fields.ts';
-import { judge, type Standing } from '../../src/engine/judge.ts';
+import { decideWait, type PrerequisiteSnapshot } from '../../src/engine/decide-wait.ts';
 import type { ObservationStatus } from '../../src/kinds/condition.ts';
 
 const deadline = 100;
 
-function standing(name: string, more: Partial<Standing> = {}): Standing {
+function standing(name: string, more: Partial<PrerequisiteSnapshot> = {}): PrerequisiteSnapshot {
   const status = more.status ?? 'unmet';
   return {
     name,
@@ -23,14 +23,14 @@ function standing(name: string, more: Partial<Standing> = {}): Standing {
 }
 
 const pending = { watchedAt: undefined, status: 'unknown' } as const;
-const verdictOf = (standings: readonly Standing[], now: number, onUnmet: 'first' | 'all' = 'first') =>
-  judge(standings, now, deadline, onUnmet).verdict;
+const verdictOf = (standings: readonly PrerequisiteSnapshot[], now: number, onUnmet: 'first' | 'all' = 'first') =>
+  decideWait(standings, now, deadline, onUnmet).verdict;
 
 describe('broken while others were never looked at', () => {
   const unseen = { status: 'unknown', looked: false } as const;
   const later = 1000;
-  const verdict = (others: readonly Standing[], now: number, onUnmet: 'first' | 'all' = 'first') =>
-    judge([standing('bad', { status: 'broken' }), ...others], now, 60_000, onUnmet).verdict;
+  const verdict = (others: readonly PrerequisiteSnapshot[], now: number, onUnmet: 'first' | 'all' = 'first') =>
+    decideWait([standing('bad', { status: 'broken' }), ...others], now, 60_000, onUnmet).verdict;
 
   test('is told with what the first looks at the others say, or after 2 s without', () => {
     expect(verdict([standing('a', unseen)], later)).toEqual({ is: 'waiting', wakeAt: 2000 });
@@ -40,7 +40,7 @@ describe('broken while others were never looked at', () => {
     expect(verdict([looked], later)).toEqual({ is: 'broken', names: ['bad', 'a'] });
   });
 
-  test.each<[string, Partial<Standing>]>([
+  test.each<[string, Partial<PrerequisiteSnapshot>]>([
     ['one whose turn has not come', { watchedAt: undefined, after: ['bad'], status: 'unknown', looked: false }],
     ['an optional one', { ...unseen, required: false }],
     ['one that is left out', { ...unseen, leftOut: true }],
@@ -51,7 +51,7 @@ describe('broken while others were never looked at', () => {
 });
 
 describe('one prerequisite', () => {
-  type Row = [ObservationStatus, Partial<Standing>, number, object];
+  type Row = [ObservationStatus, Partial<PrerequisiteSnapshot>, number, object];
   test.each<Row>([
     // status, what differs, now, standpoint
     ['met', {}, 10, { is: 'holds' }],
@@ -85,8 +85,8 @@ describe('one prerequisite', () => {
     ['broken', {}, 100, { is: 'broken' }],
   ])('%s %o at %i: %o', (...[status, more, now, standpoint]) => {
     for (const required of [true, false]) {
-      const { standpoints } = judge([standing('a', { ...more, status, required })], now, deadline, 'first');
-      expect(standpoints.get('a')).toEqual(standpoint);
+      const { statuses } = decideWait([standing('a', { ...more, status, required })], now, deadline, 'first');
+      expect(statuses.get('a')).toEqual(standpoint);
     }
   });
 });
@@ -116,10 +116,10 @@ describe('all together', () => {
   const unmet = standing('unmet');
   const late = standing('late', { timeout: 5 });
   const broken = standing('broken', { status: 'broken' });
-  const optional = (other: Standing) => ({ ...other, required: false });
+  const optional = (other: PrerequisiteSnapshot) => ({ ...other, required: false });
   const settling = standing('settling', { status: 'met', metSince: 8, stable: 30 });
 
-  test.each<[string, Standing[], object, object]>([
+  test.each<[string, PrerequisiteSnapshot[], object, object]>([
     // what, standings, verdict at 10 with onUnmet: first, with onUnmet: all
     ['none', [], { is: 'holds' }, { is: 'holds' }],
     ['met', [met], { is: 'holds' }, { is: 'holds' }],
@@ -176,7 +176,7 @@ describe('all together', () => {
     });
   });
 
-  test.each<[string, Standing, object]>([
+  test.each<[string, PrerequisiteSnapshot, object]>([
     ['broken and required', broken, { is: 'broken', names: ['broken'] }],
     ['late and required', late, { is: 'late', names: ['late'] }],
     ['unmet', unmet, { is: 'waiting', wakeAt: 100 }],
