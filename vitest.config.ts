@@ -7,7 +7,7 @@ const patience = 300_000;
 const besideEachOther = { maxWorkers: 3, sequence: { groupOrder: 1 }, testTimeout: patience, hookTimeout: patience };
 
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
-const needTheMachine = ['test/full-tier/packages.test.ts', 'test/full-tier/same-conf.test.ts'];
+const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/same-conf.test.ts'];
 
 /**
  * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` and `alone` have
@@ -27,7 +27,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/*-tier/**'],
+          exclude: ['test/tiers/**'],
           setupFiles: ['test/support/no-real-time.ts'],
           // To load everything anew for each file would take longer than all of the tests.
           isolate: false,
@@ -39,7 +39,7 @@ export default defineConfig({
       {
         test: {
           name: 'browser',
-          include: ['test/browser-tier/**/*.test.ts'],
+          include: ['test/tiers/browser/**/*.test.ts'],
           testTimeout: patience,
           hookTimeout: patience,
         },
@@ -47,7 +47,7 @@ export default defineConfig({
       {
         test: {
           name: 'systemd',
-          include: ['test/systemd-tier/**/*.test.ts'],
+          include: ['test/tiers/systemd/**/*.test.ts'],
           ...besideEachOther,
         },
       },
@@ -55,22 +55,22 @@ export default defineConfig({
         test: {
           // Real nodes with daemons that do nothing: for what needs systemd, but no cluster.
           name: 'node',
-          include: ['test/node-tier/**/*.test.ts'],
-          setupFiles: ['test/node-tier/support/tell-failures.ts'],
+          include: ['test/tiers/node/**/*.test.ts'],
+          setupFiles: ['test/tiers/node/support/tell-failures.ts'],
           ...besideEachOther,
         },
       },
       {
         test: {
           name: 'lab',
-          include: ['test/lab-tier/**/*.test.ts'],
+          include: ['test/tiers/lab/**/*.test.ts'],
           ...besideEachOther,
         },
       },
       {
         test: {
           name: 'full',
-          include: ['test/full-tier/**/*.test.ts'],
+          include: ['test/tiers/full/**/*.test.ts'],
           exclude: needTheMachine,
           ...besideEachOther,
         },
@@ -78,8 +78,8 @@ export default defineConfig({
       {
         test: {
           name: 'vm',
-          include: ['test/vm-tier/**/*.test.ts'],
-          setupFiles: ['test/vm-tier/support/tell-failures.ts'],
+          include: ['test/tiers/vm/**/*.test.ts'],
+          setupFiles: ['test/tiers/vm/support/tell-failures.ts'],
           // A guest mostly computes, and sometimes waits for minutes.
           maxWorkers: 3,
           sequence: { groupOrder: 3 },

@@ -1,4 +1,4 @@
 // Builds the .deb of each released version that the cache of the lab lacks: node scripts/build-released.ts
-import { buildReleasedPackage, releasedVersions } from '../test/lab-tier/support/released-packages.ts';
+import { buildReleasedPackage, releasedVersions } from '../test/tiers/lab/support/released-packages.ts';
 
 for (const version of releasedVersions) buildReleasedPackage(version);

@@ -1,9 +1,9 @@
 /** Installs muster on a real node, reboots it, and shows the start and the report. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { buildDebianTree, defaultSuite } from '../test/lab/debian-tree.ts';
-import { Lab } from '../test/lab/lab.ts';
-import type { LabNode } from '../test/lab/lab-node.ts';
-import { addLateMount, addLatePort, addSlowOneshot, awaitBootRun } from '../test/lab-tier/support/site.ts';
+import { buildDebianTree, defaultSuite } from '../test/harnesses/lab/debian-tree.ts';
+import { Lab } from '../test/harnesses/lab/lab.ts';
+import type { LabNode } from '../test/harnesses/lab/lab-node.ts';
+import { addLateMount, addLatePort, addSlowOneshot, awaitBootRun } from '../test/tiers/lab/support/site.ts';
 
 const config = `version: 1
 prerequisites:

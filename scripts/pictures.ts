@@ -8,7 +8,7 @@ import { readConfig } from '../src/config/read-config.ts';
 import { renderSvg } from '../src/pictures/svg.ts';
 import { rehearse } from '../src/rehearsal/rehearse.ts';
 import { readScenario } from '../src/rehearsal/scenario-file.ts';
-import { forged } from '../test/simulation/forged.ts';
+import { forged } from '../test/harnesses/simulation/forged.ts';
 
 const file = `version: 1
 implicit: false

@@ -10,9 +10,9 @@
 import { appendFile, readFile } from 'node:fs/promises';
 import { exit } from 'node:process';
 import { parseArgs } from 'node:util';
-import { knownCib } from '../test/lab/cluster-files.ts';
-import { Lab, placeCib } from '../test/lab/lab.ts';
-import { releases, type Suite } from '../test/lab/debian-tree.ts';
+import { knownCib } from '../test/harnesses/lab/cluster-files.ts';
+import { Lab, placeCib } from '../test/harnesses/lab/lab.ts';
+import { releases, type Suite } from '../test/harnesses/lab/debian-tree.ts';
 import { measureColdStart, type ColdStart } from './scale/cold-start.ts';
 import { scaleTable } from './scale/table.ts';
 import { ways, type Way } from './scale/ways.ts';

@@ -1,10 +1,10 @@
 /** One cold start of a whole lab: a power cut, a boot of all nodes, and then what they waited for. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lab } from '../../test/lab/lab.ts';
-import type { LabNode } from '../../test/lab/lab-node.ts';
-import { poll } from '../../test/lab/poll.ts';
-import { entries, monotonic } from '../../test/lab-tier/support/story.ts';
+import type { Lab } from '../../test/harnesses/lab/lab.ts';
+import type { LabNode } from '../../test/harnesses/lab/lab-node.ts';
+import { poll } from '../../test/harnesses/lab/poll.ts';
+import { entries, monotonic } from '../../test/tiers/lab/support/story.ts';
 import { readMembershipLog } from './membership-log.ts';
 import type { Way } from './ways.ts';
 

@@ -1,7 +1,7 @@
 /** The ways in which all nodes of a lab are started at the same moment, each from a cold boot. */
-import type { Lab } from '../../test/lab/lab.ts';
-import type { LabNode } from '../../test/lab/lab-node.ts';
-import { deploy } from '../../test/lab-tier/support/site.ts';
+import type { Lab } from '../../test/harnesses/lab/lab.ts';
+import type { LabNode } from '../../test/harnesses/lab/lab-node.ts';
+import { deploy } from '../../test/tiers/lab/support/site.ts';
 
 export interface Way {
   readonly name: string;

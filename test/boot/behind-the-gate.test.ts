@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit } from '../../src/boot/behind-the-gate.ts';
 import { gateUnit } from '../../src/boot/units.ts';
 import { corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type BootOptions } from './support/boot.ts';
 
 const other = 'other.service';

@@ -1,6 +1,6 @@
 /** What is done by hand while the run of muster.service waits, and how that run lets the boot end. */
 import { describe, expect, test } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { bootId, node, type CliNode, type NodeOptions } from './support/node.ts';
 
 const waits: VirtualUnit = { name: 'muster.service', type: 'oneshot', initially: 'starting', starts: [{ takes: 1e9 }] };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Cluster } from '../simulation/cluster.ts';
+import type { Cluster } from '../harnesses/simulation/cluster.ts';
 import { resource } from '../engine/support/crm-elements.ts';
 import { fixture } from '../services/fixtures.ts';
 import { onlyCrmsh } from '../support/only-crmsh.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StartScript } from '../simulation/unit.ts';
+import type { StartScript } from '../harnesses/simulation/unit.ts';
 import { node, type CliNode, type NodeOptions } from './support/node.ts';
 
 const waits = (fields: string) => `version: 1\nprerequisites:\n  data: { ${fields} }\n`;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { example } from '../../src/setup/embedded.ts';
 import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
-import { memoryTree } from '../install/support/memory-tree.ts';
+import { memoryTree } from '../setup/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from './support/node.ts';
 
 /** A node with a ring and a CIB, and what init writes there. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { lastValidPath } from '../../src/config/load-config.ts';
-import { memoryTree } from '../install/support/memory-tree.ts';
+import { memoryTree } from '../setup/support/memory-tree.ts';
 import { configFile, node, oneFile } from './support/node.ts';
 
 const typo = 'version: 1\nprerequisites:\n  ready: { paht: /srv/ready }\n';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../src/config/read-config.ts';
 import { mutant } from '../config/fuzz/mutate.ts';
-import { memoryTree } from '../install/support/memory-tree.ts';
+import { memoryTree } from '../setup/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from './support/node.ts';
 
 const dropIn = '/etc/muster/muster.d/10-db.yaml';

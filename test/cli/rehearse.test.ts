@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
-import { createVirtualHost } from '../simulation/host.ts';
+import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 const file = `version: 1
 implicit: false

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isFull } from '../lab/debian-tree.ts';
+import { isFull } from '../harnesses/lab/debian-tree.ts';
 import { buildBundle, buildExecutable, oldestNode, type Shipped } from './support/shipped.ts';
 
 const project = fileURLToPath(new URL('../../', import.meta.url));
@@ -11,7 +11,7 @@ const file = (prerequisites: string) => `version: 1\nimplicit: false\nprerequisi
 
 const forms = [
   { form: 'one file for a Node', build: () => buildBundle(), name: 'muster.mjs' },
-  // That it starts there is proved by test/build/oldest-node.test.ts.
+  // That it starts there is proved by test/scripts/oldest-node.test.ts.
   ...(isFull
     ? [{ form: 'one file for the oldest Node', build: () => buildBundle(oldestNode), name: 'muster.mjs' }]
     : []),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Resource } from '../../src/cluster/cib.ts';
 import { abandonedLockspace, lockUsersBeside } from '../../src/cluster/dlm.ts';
 import type { Files } from '../../src/ports.ts';
-import { createVirtualFiles } from '../simulation/host.ts';
+import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 
 function nodeWith(texts: Readonly<Record<string, string>>): Files {
   const files = createVirtualFiles();

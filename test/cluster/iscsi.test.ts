@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { automaticTargets } from '../../src/cluster/iscsi.ts';
-import { createVirtualFiles } from '../simulation/host.ts';
+import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 
 it('the automatic targets are those that open-iscsi logs in to, in each form of its records', async () => {
   const files = createVirtualFiles();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isPublic } from '../../src/config/private-file.ts';
-import { createVirtualHost, type VirtualFile } from '../simulation/host.ts';
+import { createVirtualHost, type VirtualFile } from '../harnesses/simulation/host.ts';
 
 const file = '/etc/muster/muster.yaml';
 const link = (target: string): VirtualFile => ({ type: 'symlink', mode: 0o777, target });

@@ -3,7 +3,7 @@ import { usualConf } from '../../src/cluster/corosync-conf.ts';
 import { droppedByDevice, onSampleFile } from '../../src/diagnose/lone-node.ts';
 import type { QuorumAfter } from '../../src/services/corosync.ts';
 import { createWorld, type World } from '../engine/support/world.ts';
-import { corosyncConf } from '../lab/cluster-files.ts';
+import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { viewOf } from './resources/support/cluster.ts';
 
 function worldWith(conf: string): World {

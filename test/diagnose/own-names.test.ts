@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
 import { withOwnNames } from '../../src/diagnose/own-names.ts';
 import { node } from '../cli/support/node.ts';
-import { corosyncConf } from '../lab/cluster-files.ts';
+import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 
 const conf = corosyncConf(3)
   .replace('10.77.0.13', 'ring-n3')

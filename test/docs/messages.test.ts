@@ -29,7 +29,7 @@ test('every message is expected by a test', () => {
 
 test('every finding is expected by a test on a real node', () => {
   const texts = tests
-    .filter(path => /^(lab|node|full|systemd|vm)-tier\/.*\.ts$/.test(path))
+    .filter(path => /^tiers\/(lab|node|full|systemd|vm)\/.*\.ts$/.test(path))
     .map(path => readFileSync(`${root}test/${path}`, 'utf8'))
     .join('\n');
   /** In quotes, alone or before the severity. */

@@ -16,7 +16,7 @@ import {
   type Boot,
   type BootOptions,
 } from '../boot/support/boot.ts';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const site = [follows, wants, needs];
 const siteNames = site.map(({ name }) => name);

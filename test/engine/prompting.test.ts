@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { VirtualClock } from '../simulation/clock.ts';
-import { loginCommand, scanCommand, setIscsiSessions } from '../simulation/iscsi.ts';
-import type { VirtualSystemd } from '../simulation/systemd.ts';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualClock } from '../harnesses/simulation/clock.ts';
+import { loginCommand, scanCommand, setIscsiSessions } from '../harnesses/simulation/iscsi.ts';
+import type { VirtualSystemd } from '../harnesses/simulation/systemd.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { event, type Need } from './support/needs.ts';
 import { play, schedules, type Schedule } from './support/schedule.ts';

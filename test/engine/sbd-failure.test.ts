@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { play } from './support/schedule.ts';
 import type { World } from './support/world.ts';
 

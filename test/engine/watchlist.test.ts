@@ -3,7 +3,7 @@ import { Progress, Stop, type RunContext } from '../../src/engine/context.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
 import { Watchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
-import { createVirtualClock } from '../simulation/clock.ts';
+import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { event, prerequisiteOf, type NeedOptions } from './support/needs.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };

@@ -2,9 +2,9 @@
 import type { CliContext, System } from '../../src/cli/context.ts';
 import { runCli } from '../../src/cli/program.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
-import { createVirtualHost } from '../simulation/host.ts';
+import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { bootId, configFile, node, type CliNode, type Ended, type NodeOptions } from '../cli/support/node.ts';
-import { machine } from '../install/support/machine.ts';
+import { machine } from '../setup/support/machine.ts';
 
 export interface Played extends Ended {
   /** The command line, and what it met. */

@@ -4,8 +4,8 @@ import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../src/config/read-config.ts';
 import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { nodeOf010, nodeOf020 } from '../install/support/earlier.ts';
-import { memoryTree } from '../install/support/memory-tree.ts';
+import { nodeOf010, nodeOf020 } from '../setup/support/earlier.ts';
+import { memoryTree } from '../setup/support/memory-tree.ts';
 
 const folder = `${import.meta.dirname}/stored`;
 const read = (path: string): string => readFileSync(`${folder}/${path}`, 'utf8');

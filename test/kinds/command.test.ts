@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { conditionOf, kinds } from '../../src/kinds/spec.ts';
-import type { ScriptedAnswer } from '../simulation/commands.ts';
+import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { commands } from './explanations/commands.ts';
 import { specOf, testExplanations } from './support/explain.ts';

@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { conditionOf, kinds } from '../../src/kinds/spec.ts';
-import { loginCommand, sanTarget, scanCommand, setIscsiSessions, type VirtualSession } from '../simulation/iscsi.ts';
-import type { ScriptedAnswer } from '../simulation/commands.ts';
+import {
+  loginCommand,
+  sanTarget,
+  scanCommand,
+  setIscsiSessions,
+  type VirtualSession,
+} from '../harnesses/simulation/iscsi.ts';
+import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, type World } from './support/world.ts';

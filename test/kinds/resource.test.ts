@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../src/config/read-config.ts';
 import { conditionOf, kinds } from '../../src/kinds/spec.ts';
-import type { ScriptedAnswer } from '../simulation/commands.ts';
+import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { fixture, pacemakers } from '../services/fixtures.ts';
 import { testContract } from './contract.ts';
 import { monOf, primitive, resources } from './explanations/resource.ts';

@@ -7,7 +7,7 @@ import { explore } from '../../src/rehearsal/explore.ts';
 import { rehearse, type Rehearsal, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { defectsOf } from '../engine/support/defects.ts';
-import { forged } from '../simulation/forged.ts';
+import { forged } from '../harnesses/simulation/forged.ts';
 
 const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;

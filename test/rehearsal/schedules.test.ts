@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { rehearse } from '../../src/rehearsal/rehearse.ts';
 import { scripted } from '../../src/rehearsal/script.ts';
-import { forged } from '../simulation/forged.ts';
+import { forged } from '../harnesses/simulation/forged.ts';
 import { laws } from './schedules/laws.ts';
 import { configOf, schedule } from './schedules/schedule.ts';
 

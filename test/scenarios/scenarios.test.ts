@@ -7,7 +7,7 @@ import { rehearse, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts
 import { scenarioSchema } from '../../scripts/json-schema.ts';
 import { readScenario } from '../../src/rehearsal/scenario-file.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from '../../src/report/report.ts';
-import { forged } from '../simulation/forged.ts';
+import { forged } from '../harnesses/simulation/forged.ts';
 import { defectsOf } from '../engine/support/defects.ts';
 
 /** What a real case comes to: see README.md beside this file. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Ports } from '../../src/ports.ts';
-import { createVirtualFiles } from '../simulation/host.ts';
+import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 import { pacemakerRemoteReadiness } from '../../src/services/pacemaker-remote.ts';
 
 /** As Linux 6 prints them. */

@@ -7,8 +7,8 @@ import { dropInsOf, hasDropIns } from '../../src/setup/drop-ins.ts';
 import { cib, primitive } from '../findings/support/cib.ts';
 import { fakeSystemd, type FakeUnit } from '../findings/support/fake-systemd.ts';
 import { config, files, node } from '../findings/support/node.ts';
-import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from '../install/support/earlier.ts';
-import { distribution, killedEverywhere, machine, unitFolder } from '../install/support/machine.ts';
+import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from './support/earlier.ts';
+import { distribution, killedEverywhere, machine, unitFolder } from './support/machine.ts';
 
 const usual: FakeUnit = { after: ['basic.target'] };
 const storage = config('prerequisites: { store: { unit: store } }');

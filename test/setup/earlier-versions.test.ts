@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { onlyStartsDaemon } from '../../src/setup/earlier-versions.ts';
-import { earlierStopOrder, nodeOf020, siteFile } from '../install/support/earlier.ts';
-import { unitFolder } from '../install/support/machine.ts';
-import { memoryTree } from '../install/support/memory-tree.ts';
+import { earlierStopOrder, nodeOf020, siteFile } from './support/earlier.ts';
+import { unitFolder } from './support/machine.ts';
+import { memoryTree } from './support/memory-tree.ts';
 
 const vendor = '/usr/lib/systemd/system';
 const ofPacemaker = '[Timer]\nUnit=pacemaker.service\n';

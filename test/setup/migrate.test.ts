@@ -1,9 +1,9 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
 import { writtenStopOrder } from '../../src/findings/stop-order.ts';
-import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, siteFile } from '../install/support/earlier.ts';
-import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from '../install/support/machine.ts';
-import { nextBoot } from '../install/support/next-boot.ts';
+import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, siteFile } from './support/earlier.ts';
+import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
+import { nextBoot } from './support/next-boot.ts';
 
 test.each([
   ['0.1.0', nodeOf010, ['storage.service']],

@@ -11,7 +11,7 @@ import {
   startsFolder,
   tracesOfMuster,
   type Form,
-} from '../install/support/earlier.ts';
+} from './support/earlier.ts';
 import {
   distribution,
   installed,
@@ -20,8 +20,8 @@ import {
   stack,
   unitFolder,
   type Machine,
-} from '../install/support/machine.ts';
-import { nextBoot, withoutMuster } from '../install/support/next-boot.ts';
+} from './support/machine.ts';
+import { nextBoot, withoutMuster } from './support/next-boot.ts';
 
 const qdevice = 'corosync-qdevice.service';
 const device = { [qdevice]: { unitFileState: 'disabled', requires: ['corosync.service'] } };

@@ -1,4 +1,4 @@
-import type { VirtualCommands } from '../simulation/commands.ts';
+import type { VirtualCommands } from '../harnesses/simulation/commands.ts';
 
 /** As on Debian 13. */
 const versions = {

@@ -1,4 +1,4 @@
-import type { VirtualFiles } from '../simulation/host.ts';
+import type { VirtualFiles } from '../harnesses/simulation/host.ts';
 
 /** As on SLES. */
 export function onlyCrmsh(files: VirtualFiles): void {

@@ -1,6 +1,6 @@
 /** Jobs that wait behind a start that never ends, and the requests that take them off the queue and bring them back. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { jobOf, watch } from './steps.ts';
 import type { World } from './world.ts';
 

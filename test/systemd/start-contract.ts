@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import type { Refusal } from '../../src/systemd/systemd.ts';
 import { ends, expectEnd, oneshot } from './start-ends.ts';
 import { ended, jobOf } from './steps.ts';

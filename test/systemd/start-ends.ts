@@ -1,6 +1,6 @@
 /** How a start ends, by what the unit does. */
 import { expect } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import type { JobEnd, UnitDetails } from '../../src/systemd/systemd.ts';
 import { ended } from './steps.ts';
 import type { World } from './world.ts';

@@ -1,6 +1,6 @@
 /** Two units tied as pacemaker.service is to corosync.service, asked for by one start of the upper one. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import type { Job } from '../../src/systemd/systemd.ts';
 import { jobOf, watch } from './steps.ts';
 import type { World } from './world.ts';

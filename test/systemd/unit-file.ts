@@ -1,4 +1,4 @@
-import type { StartScript, VirtualUnit } from '../simulation/unit.ts';
+import type { StartScript, VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 /** The unit file that makes a real systemd behave as the virtual one does with the same script. Empty when masked. */
 export function unitFile(unit: VirtualUnit): string {

@@ -1,4 +1,4 @@
-import type { VirtualUnit } from '../simulation/unit.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import type { Systemd } from '../../src/systemd/systemd.ts';
 
 /** A systemd with units of the test's choice, virtual or real, and what happens to it from outside. */

@@ -1,4 +1,4 @@
-/** As much of systemd as a rehearsal needs. test/simulation adds what only tests need. */
+/** As much of systemd as a rehearsal needs. test/harnesses/simulation adds what only tests need. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
 import {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
-import { Lab } from '../../lab/lab.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
-import type { UnitFacts } from '../../lab/unit-facts.ts';
-import { poll } from '../../lab/poll.ts';
-import { addUnit, cluster } from '../../lab-tier/support/site.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
+import { poll } from '../../harnesses/lab/poll.ts';
+import { addUnit, cluster } from '../../tiers/lab/support/site.ts';
 import { addStorage, installMuster } from '../support/cluster-node.ts';
 
 const config = 'version: 1\nprerequisites: { storage: { unit: storage.service } }\n';

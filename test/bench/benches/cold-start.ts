@@ -1,8 +1,8 @@
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
-import { Lab } from '../../lab/lab.ts';
-import type { UnitFacts } from '../../lab/unit-facts.ts';
-import { cluster, stopStack } from '../../lab-tier/support/site.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
+import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
+import { cluster, stopStack } from '../../tiers/lab/support/site.ts';
 import { addStorage, installMuster, runOn } from '../support/cluster-node.ts';
 
 const sequence = 'systemctl start corosync && systemctl start pacemaker && systemctl start pcsd';

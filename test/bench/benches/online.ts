@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench, Scale } from '../bench.ts';
 import { medianOf, type Series } from '../figures.ts';
-import { Lab } from '../../lab/lab.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
-import { stopStack } from '../../lab-tier/support/site.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { stopStack } from '../../tiers/lab/support/site.ts';
 import { installMuster, runOn } from '../support/cluster-node.ts';
 import { childOf, costDuring } from '../support/process-cost.ts';
 import { program } from '../support/programs.ts';

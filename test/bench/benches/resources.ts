@@ -1,7 +1,7 @@
 import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
 import { stoppedOf, wholeResources } from '../../../src/diagnose/resources/resource-list.ts';
-import { Lab } from '../../lab/lab.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
 import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';

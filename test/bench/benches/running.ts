@@ -1,6 +1,6 @@
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
-import { Lab } from '../../lab/lab.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
 import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';
 import { programs } from '../support/programs.ts';
 

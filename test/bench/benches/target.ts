@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTurn, type Bench, type Measured, type Scale } from '../bench.ts';
 import { pairedDifference } from '../figures.ts';
-import { Lab } from '../../lab/lab.ts';
-import type { LabNode } from '../../lab/lab-node.ts';
-import type { UnitFacts } from '../../lab/unit-facts.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
 import { addStorage, site } from '../support/cluster-node.ts';
 import { program } from '../support/programs.ts';
 

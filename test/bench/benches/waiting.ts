@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bench } from '../bench.ts';
-import { Lab } from '../../lab/lab.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
 import { installMuster, runOn } from '../support/cluster-node.ts';
 import { childOf, costDuring } from '../support/process-cost.ts';
 import { program } from '../support/programs.ts';

@@ -1,5 +1,5 @@
-import type { LabNode } from '../../lab/lab-node.ts';
-import { deploy, enable } from '../../lab-tier/support/site.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { deploy, enable } from '../../tiers/lab/support/site.ts';
 import { program } from './programs.ts';
 import { TimedRun } from './timed-run.ts';
 

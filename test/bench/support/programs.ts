@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { productFolder } from '../../lab/lab.ts';
+import { productFolder } from '../../harnesses/lab/lab.ts';
 
 const project = join(import.meta.dirname, '../../..');
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PrivateManager } from '../../systemd-tier/support/private-manager.ts';
+import { PrivateManager } from '../../tiers/systemd/support/private-manager.ts';
 import { TimedRun } from './timed-run.ts';
 
 /** A private systemd with `muster --user` beside it: no daemon of a cluster, no kernel that boots, nothing but the two. */

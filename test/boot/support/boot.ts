@@ -9,7 +9,7 @@ import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 import { seconds } from '../../engine/support/times.ts';
-import type { VirtualUnit } from '../../simulation/unit.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 
 export const multiUser = 'multi-user.target';
 export const sbdUnit = 'sbd.service';

@@ -2,9 +2,9 @@
 import type { CliContext, System } from '../../../src/cli/context.ts';
 import { runCli } from '../../../src/cli/program.ts';
 import type { Files, Ports } from '../../../src/ports.ts';
-import type { VirtualRequest } from '../../simulation/systemd.ts';
+import type { VirtualRequest } from '../../harnesses/simulation/systemd.ts';
 import { createWorld, type World, type WorldOptions } from '../../engine/support/world.ts';
-import { memoryTree, type MemoryTree } from '../../install/support/memory-tree.ts';
+import { memoryTree, type MemoryTree } from '../../setup/support/memory-tree.ts';
 import { sayVersions } from '../../support/new-enough.ts';
 import { impatient } from './impatient.ts';
 import { memoryStores, type MemoryStores } from './memory-stores.ts';

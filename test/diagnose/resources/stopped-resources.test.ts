@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
 import { stoppedResources } from '../../../src/diagnose/resources/stopped-resources.ts';
 import type { Ports } from '../../../src/ports.ts';
-import { createVirtualHost } from '../../simulation/host.ts';
+import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { service } from '../../support/cib-configuration.ts';
 import { cibOf, crmMonOf, failures, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
 

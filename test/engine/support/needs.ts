@@ -2,9 +2,9 @@
 import type { Prerequisite } from '../../../src/config/config.ts';
 import type { ConditionSpec } from '../../../src/kinds/spec.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
-import type { VirtualHost } from '../../simulation/host.ts';
-import type { VirtualSystemd } from '../../simulation/systemd.ts';
-import type { VirtualUnit } from '../../simulation/unit.ts';
+import type { VirtualHost } from '../../harnesses/simulation/host.ts';
+import type { VirtualSystemd } from '../../harnesses/simulation/systemd.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { ms } from './times.ts';
 
 type Step = (name: string, host: VirtualHost, systemd: VirtualSystemd) => void;

@@ -3,10 +3,10 @@ import type { Orders, Stop } from '../../../src/engine/context.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
-import { answerForCluster, healthy, type Cluster } from '../../simulation/cluster.ts';
-import { createVirtualHost, type VirtualHost } from '../../simulation/host.ts';
-import { createVirtualSystemd, type VirtualSystemd } from '../../simulation/systemd.ts';
-import type { VirtualUnit } from '../../simulation/unit.ts';
+import { answerForCluster, healthy, type Cluster } from '../../harnesses/simulation/cluster.ts';
+import { createVirtualHost, type VirtualHost } from '../../harnesses/simulation/host.ts';
+import { createVirtualSystemd, type VirtualSystemd } from '../../harnesses/simulation/systemd.ts';
+import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import type { Need } from './needs.ts';
 
 export interface WorldOptions {

@@ -1,5 +1,5 @@
 /** Findings about corosync.conf and what works with corosync. */
-import { corosyncConf } from '../../lab/cluster-files.ts';
+import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import { memberLists, multicast, twoRings, unicast, withDevice } from '../../support/corosync-2.ts';
 import type { Case } from './case.ts';
 import { cib } from './cib.ts';

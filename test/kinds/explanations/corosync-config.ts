@@ -1,4 +1,4 @@
-import type { ScriptedAnswer } from '../../simulation/commands.ts';
+import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const file = '/etc/corosync/corosync.conf';

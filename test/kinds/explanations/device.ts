@@ -1,4 +1,4 @@
-import type { VirtualFile } from '../../simulation/host.ts';
+import type { VirtualFile } from '../../harnesses/simulation/host.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 

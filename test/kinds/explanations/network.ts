@@ -1,5 +1,5 @@
 import type { CommandResult, Connection } from '../../../src/ports.ts';
-import type { VirtualLink } from '../../simulation/commands.ts';
+import type { VirtualLink } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 

@@ -1,5 +1,5 @@
 import type { Connection } from '../../../src/ports.ts';
-import type { ScriptedAnswer } from '../../simulation/commands.ts';
+import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 import { pingOf } from './ping.ts';

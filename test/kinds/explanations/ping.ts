@@ -1,4 +1,4 @@
-import type { ScriptedAnswer } from '../../simulation/commands.ts';
+import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 
 type Row = Omit<Explanation, 'spec' | 'world'> & { readonly answer: ScriptedAnswer };

@@ -1,4 +1,4 @@
-import type { ScriptedName } from '../../simulation/host.ts';
+import type { ScriptedName } from '../../harnesses/simulation/host.ts';
 import { specOf, type Explanation, type SettingsOf } from '../support/explain.ts';
 
 const name = 'nas.example.com';

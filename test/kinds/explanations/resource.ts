@@ -1,4 +1,4 @@
-import type { ScriptedAnswer } from '../../simulation/commands.ts';
+import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 
 const crmMon = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'];

@@ -1,4 +1,4 @@
-import type { VirtualRoute } from '../../simulation/commands.ts';
+import type { VirtualRoute } from '../../harnesses/simulation/commands.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 

@@ -1,4 +1,4 @@
-import type { ScriptedConnection } from '../../simulation/host.ts';
+import type { ScriptedConnection } from '../../harnesses/simulation/host.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 

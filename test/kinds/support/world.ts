@@ -1,6 +1,6 @@
 /** Virtual ports with a fake systemd, and a recorder for what a condition tells. */
 import type { Condition, Observation, Polling } from '../../../src/kinds/condition.ts';
-import { createVirtualHost, type VirtualHost } from '../../simulation/host.ts';
+import { createVirtualHost, type VirtualHost } from '../../harnesses/simulation/host.ts';
 import { createFakeSystemd, type FakeSystemd } from './fake-systemd.ts';
 
 export interface World extends VirtualHost {

@@ -1,5 +1,5 @@
 src/engine/job.ts:
-  test: test/engine/stopping.test.ts
+  test: test/engine/run/stopping.test.ts
   queued-pacemaker-cancelled:
     means: an order to stop takes back the pacemaker that was requested, and corosync votes alone
     code: if (unit !== pacemaker) await cancelQueued
@@ -13,12 +13,12 @@ src/engine/job.ts:
     code: if (unit === corosync) progress.requested.delete(pacemaker);
     becomes: ''
   queue-time-per-attempt:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: each attempt may be queued for the whole deadline, so the run outlasts it by as many times
     code: start.queueTime -= waited;
     becomes: ''
   no-start-grace:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
     code: ?? Infinity) + startGrace
     becomes: ?? Infinity)
@@ -27,53 +27,53 @@ src/engine/job.ts:
     code: progress.requested.delete(unit);
     becomes: ''
   running-job-not-noticed:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
     code: unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
     becomes: unitStates.onChange(unit, state => isInactive(state) || runs(), listening.signal);
   done-counts-as-active:
-    test: test/engine/job-verdict.test.ts
+    test: test/engine/job/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
     code: (end.result === 'done' && activeState === 'inactive' && hasRun)
     becomes: end.result === 'done'
   cancelled-is-tried-again:
-    test: test/engine/job-verdict.test.ts
+    test: test/engine/job/job-verdict.test.ts
     means: muster starts again what an administrator has just stopped
     code: "'start-cancelled',"
     becomes: ''
   fatal-exit-is-tried-again:
-    test: test/engine/job-verdict.test.ts
+    test: test/engine/job/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
     code: ", 'ended-for-good']"
     becomes: ']'
   rival-outlasted:
-    test: test/engine/hopeless.test.ts
+    test: test/engine/start-service/hopeless.test.ts
     means: muster waits until somebody's other service is up, to stop it for ours
     code: "return job?.type === 'stop' ? job.unit : undefined;"
     becomes: return job?.unit;
   no-stop-check:
-    test: test/engine/request-start.test.ts
+    test: test/engine/job/request-start.test.ts
     means: a daemon is started after the order to stop
     code: stop.signal.throwIfAborted(); return ports.systemd.start
     becomes: return ports.systemd.start
   shutdown-missed:
-    test: test/engine/shutdown.test.ts
+    test: test/engine/run/shutdown.test.ts
     means: a run by hand goes on starting services while the system goes down
     code: if (activeState === 'inactive' && job) stop.request('shutdown');
     becomes: ''
   shutdown-not-asked-for:
-    test: test/engine/shutdown.test.ts
+    test: test/engine/run/shutdown.test.ts
     means: the SIGTERM of a shutdown reads as one of an administrator
     code: if (goesDown && !finished.aborted) stop.request('shutdown');
     becomes: ''
   queued-job-fails-the-run:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
     code: hopeless(detail, 'late')
     becomes: hopeless(detail, 'failed')
 
 src/engine/wait.ts:
-  test: test/engine/waiting.test.ts
+  test: test/engine/wait/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
     code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
@@ -83,17 +83,17 @@ src/engine/wait.ts:
     code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
     becomes: (await this.watchlist.refresh(wokenAt, awaited), true) &&
   blocked-beyond-deadline:
-    test: test/engine/gate.test.ts
+    test: test/engine/gate/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
     code: if (isDeadline) return blockedEnding(context, jobs);
     becomes: ''
   gate-ignored:
-    test: test/engine/gate.test.ts
+    test: test/engine/gate/gate.test.ts
     means: corosync is started while pacemaker's job would still be queued, and votes alone meanwhile
     code: if (jobs.length > 0) {
     becomes: if (false) {
   stack-found-up-ignored:
-    test: test/engine/found-up.test.ts
+    test: test/engine/bring-up/found-up.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
     code: if (stack !== 'down') return stack;
     becomes: ''
@@ -107,22 +107,22 @@ src/engine/wait.ts:
     code: verdict.is === 'waiting' ? verdict.wakeAt
     becomes: verdict.is === 'waiting' ? deadlineAt
   own-wait-skipped:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
     code: if (!this.waitsFor(service)) return undefined;
     becomes: return undefined;
   own-wait-without-fresh-look:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: a service is started on the word of an old poll
     code: (await this.watchlist.refresh(wokenAt, awaited)) ||
     becomes: ''
   waits-on-after-failure:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
     code: if (await earlier.hasFailed())
     becomes: if (false)
   deadline-per-wait:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: each wait before another attempt of corosync has the whole deadline anew
     code: this.#spent += ports.clock.now() - began;
     becomes: ''
@@ -131,88 +131,88 @@ src/engine/wait.ts:
     code: this.watchlist.hush(all);
     becomes: ''
   half-a-file:
-    test: test/engine/reload.test.ts
+    test: test/engine/wait/reload.test.ts
     means: a reload takes over the prerequisites of a file whose services it cannot take over
     code: if (keys.length > 0) {
     becomes: if (false) {
 
 src/engine/context.ts:
-  test: test/engine/ending.test.ts
+  test: test/engine/ending/ending.test.ts
   throwing-sink-ends-run:
     means: a full disk under the state file ends the run
     code: live.delete(sink);
     becomes: throw new Error('sink');
   order-kept-for-later:
-    test: test/engine/reload.test.ts
+    test: test/engine/wait/reload.test.ts
     means: an order that came too late takes effect in another wait, of which nobody spoke
     code: if (this.#accepted.includes(order.is)) {
     becomes: if (true) {
   order-wakes-nobody:
-    test: test/engine/reload.test.ts
+    test: test/engine/wait/reload.test.ts
     means: muster skip is obeyed when something else happens
     code: this.#run.wakeup.poke();
     becomes: ''
   changes-not-told:
-    test: test/engine/proved-again.test.ts
+    test: test/engine/verify/proved-again.test.ts
     means: a fall is noticed at the next look instead of at once
     code: for (const [listener, its] of listeners) if (its === unit) listener(state);
     becomes: ''
   known-before-state:
-    test: test/engine/unit-board.test.ts
+    test: test/engine/context/unit-board.test.ts
     means: a unit counts as known before its first state has come
     code: known.set(unit, promise);
     becomes: known.set(unit, promise); resolve({} as UnitState);
   change-lost:
-    test: test/engine/waits.test.ts
+    test: test/engine/context/waits.test.ts
     means: what changes while the judge works is not seen until something else changes
     code: if (!this.#changed) await
     becomes: await
   wakeup-timer-not-cleared:
-    test: test/engine/waits.test.ts
+    test: test/engine/context/waits.test.ts
     means: each wait leaves a timer behind
     code: using sleeping = scope();
     becomes: const sleeping = scope();
   corosync-alone-missed:
-    test: test/engine/found-stack.test.ts
+    test: test/engine/context/found-stack.test.ts
     means: a corosync that votes alone is let wait for prerequisites
     code: "return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';"
     becomes: return 'down';
   queued-pacemaker-missed:
-    test: test/engine/found-stack.test.ts
+    test: test/engine/context/found-stack.test.ts
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
     code: if (isQueued ||
     becomes: if (false ||
   second-cause-wins:
-    test: test/engine/stop.test.ts
+    test: test/engine/context/stop.test.ts
     means: the exit status is that of an order that changed nothing
     code: this.#cause ??= cause;
     becomes: this.#cause = cause;
   shutdown-unknown:
-    test: test/engine/stop.test.ts
+    test: test/engine/context/stop.test.ts
     means: a shutdown that follows another order to stop reads as that of an administrator
     code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
     becomes: ''
 
 src/engine/ending.ts:
-  test: test/engine/waits.test.ts
+  test: test/engine/context/waits.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
     code: 'held: 3, broken: 4,'
     becomes: 'held: 4, broken: 3,'
 
 src/engine/gate.ts:
-  test: test/engine/gate.test.ts
+  test: test/engine/gate/gate.test.ts
   queued-jobs-ignored:
     means: what systemd has queued ahead of pacemaker is not seen
     code: "unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined)"
     becomes: "starting.has(unit) ? { type: 'start' } : undefined"
   own-start-not-counted:
-    test: test/engine/gate-requests.test.ts
+    test: test/engine/gate/gate-requests.test.ts
     means: the gate opens between the request for a target and systemd's word of its job
     code: starting.add(target);
     becomes: ''
   gate-not-woken:
-    test: test/engine/gate-requests.test.ts
+    test: test/engine/gate/gate-requests.test.ts
     means: the end of a target's job is noticed only when something else happens
     code: |-
       starting.delete(target);
@@ -227,7 +227,7 @@ src/engine/gate.ts:
     code: if (dryRun || isUp(state)
     becomes: if (isUp(state)
   what-stops-is-not-seen:
-    test: test/engine/outlast-stops.test.ts
+    test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
     code: ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     becomes: ''
@@ -263,12 +263,12 @@ src/engine/decide-wait.ts:
     code: (!anyOpen || (onUnmet === 'first' && firstLooksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
-    test: test/engine/waiting.test.ts
+    test: test/engine/wait/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
     code: '|| (!one?.required && isGivenUp(point?.is))'
     becomes: ''
   left-out-holds-back:
-    test: test/engine/left-out.test.ts
+    test: test/engine/wait/left-out.test.ts
     means: what an administrator left out is waited for all the same
     code: "if (standing.leftOut === true) return { is: 'skipped' };"
     becomes: ''
@@ -281,24 +281,24 @@ src/engine/decide-wait.ts:
     code: "is: broken.length > 0 ? 'broken' : 'late', names"
     becomes: "is: 'late', names"
   unawaited-decide:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: what only pcsd requires holds up corosync
     code: all.filter(({ awaited }) => awaited !== false)
     becomes: all
 
 src/engine/stop-in-order.ts:
-  test: test/engine/lone-corosync.test.ts
+  test: test/engine/stop-in-order/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
     code: '? other && (await leftOf(other, ports))'
     becomes: '? undefined'
   working-stack-stopped:
-    test: test/engine/corosync-that-stays.test.ts
+    test: test/engine/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped below a pacemaker that had worked and systemd will start again
     code: '|| progress.ready.has(pacemaker) ||'
     becomes: '||'
   found-corosync-stopped:
-    test: test/engine/found-up.test.ts
+    test: test/engine/bring-up/found-up.test.ts
     means: muster stops a corosync that somebody else started
     code: if (!inOrder || !progress.requested.has(corosync) ||
     becomes: if (!inOrder ||
@@ -307,25 +307,25 @@ src/engine/stop-in-order.ts:
     code: progress.ready.has(pacemaker) || stop.shuttingDown
     becomes: progress.ready.has(pacemaker)
   restart-not-awaited:
-    test: test/engine/corosync-that-stays.test.ts
+    test: test/engine/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
     code: const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
     becomes: const onItsWay = false;
   own-start-not-cancelled:
-    test: test/engine/stopping.test.ts
+    test: test/engine/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
     code: if (job?.type === 'start') await ports.systemd.cancel(job.id);
     becomes: ''
   setting-ignored:
-    test: test/engine/verifying.test.ts
+    test: test/engine/verify/verifying.test.ts
     means: '`stopLoneCorosync: false` is not heard'
     code: const leftAlone = config.stack.stopLoneCorosync
     becomes: const leftAlone = true
 
 src/engine/bring-up.ts:
-  test: test/engine/waiting.test.ts
+  test: test/engine/wait/waiting.test.ts
   kernel-condition-not-read:
-    test: test/engine/hopeless.test.ts
+    test: test/engine/start-service/hopeless.test.ts
     means: a node booted with `nocluster` waits half an hour to hear that it may not join
     code: const why = condition && whyKeptByKernel(condition);
     becomes: const why = undefined;
@@ -335,29 +335,29 @@ src/engine/bring-up.ts:
     becomes: ''
 
 src/engine/verify.ts:
-  test: test/engine/proved-again.test.ts
+  test: test/engine/verify/proved-again.test.ts
   restart-counts-as-fall:
-    test: test/engine/fall.test.ts
+    test: test/engine/verify/fall.test.ts
     means: a daemon that systemd is about to start again counts as lost
     code: if (state === undefined || restartIsDue(state)) return false;
     becomes: if (state === undefined) return false;
   queued-start-counts-as-fall:
-    test: test/engine/fall.test.ts
+    test: test/engine/verify/fall.test.ts
     means: a daemon between its end and its new start counts as lost
     code: state.activeState === 'inactive' && state.job === undefined
     becomes: state.activeState === 'inactive'
   ready-though-down:
-    test: test/engine/verify-service.test.ts
+    test: test/engine/verify/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
     code: status === 'met' && isUp(unitStates.get(unit))
     becomes: status === 'met'
   looks-on-after-fall:
-    test: test/engine/lone-corosync.test.ts
+    test: test/engine/stop-in-order/lone-corosync.test.ts
     means: a daemon that went down is looked at until its time is up
     code: if (hasFallen(details)) return describeFall(details);
     becomes: ''
   ready-timeout-ignored:
-    test: test/engine/diagnosing.test.ts
+    test: test/engine/ending/diagnosing.test.ts
     means: a pacemaker that never joins is waited for without end
     code: if (clock.now() >= giveUpAt) break;
     becomes: ''
@@ -374,61 +374,61 @@ src/engine/verify.ts:
     code: while (checks.some(restarts))
     becomes: if (checks.some(restarts))
   optional-ends-waits:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
     code: check.required && check.result !== undefined
     becomes: check.result !== undefined
   fall-after-ready-ignored:
-    test: test/engine/lone-corosync.test.ts
+    test: test/engine/stop-in-order/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
     code: const fall = isReady(check) && (await this.#fallOf(check));
     becomes: const fall = false;
   lost-corosync-unheard:
-    test: test/engine/lone-corosync.test.ts
+    test: test/engine/stop-in-order/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
     code: 'unit === pacemaker ? [lost.signal] : []'
     becomes: '[]'
   verification-not-abandoned:
-    test: test/engine/verifying.test.ts
+    test: test/engine/verify/verifying.test.ts
     means: looks at the daemons go on after the verdict
     code: this.#abandoned = abandoned;
     becomes: this.#abandoned = context.finished;
 
 src/engine/run.ts:
-  test: test/engine/outlast-stops.test.ts
+  test: test/engine/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
     code: await startEvenIfHeld(context).catch(expected);
     becomes: ''
   lone-corosync-forgotten:
-    test: test/engine/lone-corosync.test.ts
+    test: test/engine/stop-in-order/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
     code: await stopLoneCorosync(context).catch(expected);
     becomes: ''
   run-not-over:
-    test: test/engine/shutdown.test.ts
+    test: test/engine/run/shutdown.test.ts
     means: watches of units outlive the run
     code: finished.abort(new Error('the run is over'));
     becomes: ''
   findings-not-awaited:
-    test: test/engine/ending.test.ts
+    test: test/engine/ending/ending.test.ts
     means: the report comes without its findings
     code: Promise.all([inquiry.findings(),
     becomes: Promise.all([[],
 
 src/engine/start-in-order.ts:
-  test: test/engine/lone-corosync.test.ts
+  test: test/engine/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
     code: else failure = result.ending; if (failure) break;
     becomes: else failure = result.ending;
   retry-without-gate:
-    test: test/engine/starting.test.ts
+    test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
     code: new Start(context, service, waits, together)
     becomes: new Start(context, service, undefined, together)
   last-service-not-verified:
-    test: test/engine/verifying.test.ts
+    test: test/engine/verify/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
     code: return failure; verifyPrevious();
     becomes: return failure;
@@ -438,29 +438,29 @@ src/engine/start-in-order.ts:
     becomes: ''
 
 src/engine/start-service.ts:
-  test: test/engine/starting.test.ts
+  test: test/engine/start-service/starting.test.ts
   own-stop-overridden:
-    test: test/engine/own-stop.test.ts
+    test: test/engine/start-service/own-stop.test.ts
     means: what an administrator stops while the run starts it comes up again
     code: if (progress.started.has(other))
     becomes: if (false)
   outlasted-without-end:
-    test: test/engine/outlast-stops.test.ts
+    test: test/engine/start-service/outlast-stops.test.ts
     means: systemd's refusal is waited for without a limit
     code: this.queueTime -= ports.clock.now() - began;
     becomes: this.queueTime += 3_600_000;
   asked-again-unseen:
-    test: test/engine/outlast-stops.test.ts
+    test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is asked for again though a prerequisite was lost while something stopped
     code: const why = await this.#whyNotAgain();
     becomes: const why = undefined as string | undefined;
   asked-for-apart:
-    test: test/engine/start-together.test.ts
+    test: test/engine/start-service/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
     code: both?.request() ?? requestStart(
     becomes: requestStart(
   stack-of-others-stopped:
-    test: test/engine/whole-stack.test.ts
+    test: test/engine/bring-up/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
     code: progress.attempts.delete(unit); return 'active';
     becomes: return 'active';
@@ -473,12 +473,12 @@ src/engine/start-service.ts:
     code: await ports.systemd.resetFailed(unit);
     becomes: ''
   backoff-off-by-one:
-    test: test/engine/waits.test.ts
+    test: test/engine/context/waits.test.ts
     means: the first pause is as long as the second one should be
     code: (attempt - 1)
     becomes: attempt
   backoff-without-maximum:
-    test: test/engine/waits.test.ts
+    test: test/engine/context/waits.test.ts
     means: pauses grow beyond all bounds
     code: Math.min(backoff.max, backoff.initial * backoff.factor ** (attempt - 1))
     becomes: backoff.initial * backoff.factor ** (attempt - 1)
@@ -491,33 +491,33 @@ src/engine/start-service.ts:
     code: 'retries: attempts - 1'
     becomes: 'retries: attempts'
   hopeless-tried-again:
-    test: test/engine/hopeless.test.ts
+    test: test/engine/start-service/hopeless.test.ts
     means: a masked unit is asked for again and again
     code: new AbortError(new AttemptFailed(failure))
     becomes: new AttemptFailed(failure)
   pacemaker-pulls-corosync-in:
-    test: test/engine/hopeless.test.ts
+    test: test/engine/start-service/hopeless.test.ts
     means: another attempt of pacemaker brings up a corosync that nobody has looked at
     code: unit !== corosync && !evenIfHeld && progress.handled.has(corosync) && !isUp(unitStates.get(corosync))
     becomes: 'false'
   found-active-started:
-    test: test/engine/found-up.test.ts
+    test: test/engine/bring-up/found-up.test.ts
     means: what is up already is asked for, and told as started by this run
     code: if (isUp(unitStates.get(unit)) && !this.#together?.holds(unit)) {
     becomes: if (false) {
   pacemaker-without-corosync:
-    test: test/engine/hopeless.test.ts
+    test: test/engine/start-service/hopeless.test.ts
     means: pacemaker runs above a corosync that systemd skipped
     code: if (ended === timedOut || !isUp(ended.unit)) return undefined;
     becomes: return undefined;
   condition-of-the-site-ignored:
-    test: test/engine/start-together.test.ts
+    test: test/engine/start-service/start-together.test.ts
     means: pacemaker is started though a condition may skip corosync
     code: '&& isNeverSkipped'
     becomes: ''
 
 src/engine/state.ts:
-  test: test/engine/state.test.ts
+  test: test/engine/state/state.test.ts
   stop-cause-overwritten:
     means: the report names the last order to stop instead of the one that stopped it
     code: 'stop: state.stop ?? event'
@@ -542,12 +542,12 @@ src/engine/state.ts:
 src/engine/watch.ts:
   test: test/engine/watchlist.test.ts
   late-news-believed:
-    test: test/engine/gate.test.ts
+    test: test/engine/gate/gate.test.ts
     means: corosync starts although a mount has just hidden what was waited for
     code: if (catchUp) await untilAborted(catchUp(), stop.signal);
     becomes: ''
   looks-for-ever:
-    test: test/engine/gate.test.ts
+    test: test/engine/gate/gate.test.ts
     means: two slow looks make each other old, and the start never comes
     code: '&& this.#seen.at < since'
     becomes: ''
@@ -556,7 +556,7 @@ src/engine/watch.ts:
     code: this.#metSince = undefined;
     becomes: ''
   stable-begins-anew:
-    test: test/engine/waiting.test.ts
+    test: test/engine/wait/waiting.test.ts
     means: each poll that finds it met starts `stable` again, so that it never holds
     code: this.#metSince ??=
     becomes: this.#metSince =
@@ -580,7 +580,7 @@ src/engine/watchlist.ts:
     code: '&& one.prerequisite.after.every(isPast)'
     becomes: ''
   watched-for-ever:
-    test: test/engine/requires.test.ts
+    test: test/engine/wait/requires.test.ts
     means: prerequisites that nobody waits for are polled until the run ends
     code: Watch.end(others); const reason
     becomes: const reason

@@ -1,5 +1,5 @@
 src/services/corosync.ts:
-  test: test/services/quorum.test.ts
+  test: test/services/corosync/quorum.test.ts
   ready-without-membership:
     means: pacemaker is started on a corosync that has not joined any membership
     code: if (!/\(local\)\s*$/m.test(stdout))
@@ -13,18 +13,18 @@ src/services/corosync.ts:
     code: "requireQuorum ? 'unmet' : 'met'"
     becomes: "'met'"
   disconnected-device-votes:
-    test: test/services/qdevice.test.ts
+    test: test/services/corosync/qdevice.test.ts
     means: a quorum device without its server counts as working, and its vote is missing when a node dies
     code: if (!/^Connected\b/.test(state))
     becomes: if (false)
   loss-of-quorum-not-told:
-    test: test/services/quorum-after.test.ts
+    test: test/services/corosync/quorum-after.test.ts
     means: muster down stops a node without a word though all others lose their quorum and stop their resources
     code: remainingVotes >= quorum) return false;
     becomes: remainingVotes > 0) return false;
 
 src/services/pacemaker.ts:
-  test: test/services/pacemaker.test.ts
+  test: test/services/pacemaker/pacemaker.test.ts
   pending-is-online:
     means: the run ends ready with a pacemaker that is still joining, and may never join
     code: if (node.pending && !node.unclean) return
@@ -43,7 +43,7 @@ src/services/pacemaker.ts:
     becomes: nodes[0]
 
 src/services/known-services.ts:
-  test: test/services/pcsd.test.ts
+  test: test/services/known-services.test.ts
   error-is-an-answer:
     means: a pcsd that answers each request with an error counts as working
     code: if (answer.status >= 500)

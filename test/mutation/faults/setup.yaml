@@ -1,5 +1,5 @@
 src/setup/install.ts:
-  test: test/install/install.test.ts
+  test: test/setup/install/install.test.ts
   broken-program-enabled:
     means: a program that does not run becomes the only way in which the node starts
     code: if (exitCode !== 0) throw new Error(`the installed program
@@ -8,10 +8,10 @@ src/setup/install.ts:
     means: a boot unit that systemd refuses takes the place of the autostart, and the node starts nothing
     code: if (loadState === 'loaded') continue;
     becomes: continue;
-    test: test/install/refused.test.ts
+    test: test/setup/install/refused.test.ts
 
 src/setup/steps.ts:
-  test: test/install/install.test.ts
+  test: test/setup/install/install.test.ts
   file-of-others-lost:
     means: a file that an administrator had is overwritten, and cannot be put back
     code: if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
@@ -20,10 +20,10 @@ src/setup/steps.ts:
     means: muster uninstall removes what an administrator has changed
     code: 'if (there && isEdited(known, there)) return { path, intent: known, kept: true };'
     becomes: ''
-    test: test/install/uninstall.test.ts
+    test: test/setup/uninstall.test.ts
 
 src/setup/takeover.ts:
-  test: test/install/install.test.ts
+  test: test/setup/install/install.test.ts
   disabled-is-enabled-again:
     means: a second muster install enables the cluster again that an administrator has disabled with pcs cluster disable
     code: if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
@@ -43,7 +43,7 @@ src/setup/takeover.ts:
     test: test/setup/takeover.test.ts
 
 src/setup/drop-ins.ts:
-  test: test/install/install.test.ts
+  test: test/setup/install/install.test.ts
   drop-in-not-written:
     means: the gate does not stand before the other services of the file, which start before their prerequisites hold
     code: inSection('Unit', 'Before', gated)
@@ -54,7 +54,7 @@ src/setup/drop-ins.ts:
     becomes: inSection('Unit', 'Before', stopLater)
 
 src/setup/uninstall.ts:
-  test: test/install/uninstall.test.ts
+  test: test/setup/uninstall.test.ts
   daemons-left-disabled:
     means: after muster uninstall, the units that muster has disabled stay disabled
     code: "...toEnable.map(unit => unitStep('enable', unit, unitFiles)),"

@@ -1,12 +1,12 @@
 src/systemd/failures.ts:
-  test: test/engine/job-verdict.test.ts
+  test: test/engine/job/job-verdict.test.ts
   condition-of-no-start-counts:
     means: a unit that was never tried counts as one with an unmet condition
     code: "activeState === 'inactive' && unit.conditionAt > 0"
     becomes: "activeState === 'inactive'"
 
 src/systemd/jobs.ts:
-  test: test/systemd/lost-answers.test.ts
+  test: test/systemd/jobs/lost-answers.test.ts
   lost-end-counts-as-done:
     means: a start that ended while the bus was away is taken for one that succeeded
     code: jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');

@@ -10,9 +10,9 @@ import { fakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.
 import { config as configOf } from '../../findings/support/node.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
-import type { ScriptedAnswer, VirtualLink, VirtualRoute } from '../../simulation/commands.ts';
-import { createVirtualHost } from '../../simulation/host.ts';
-import { createVirtualSystemd } from '../../simulation/systemd.ts';
+import type { ScriptedAnswer, VirtualLink, VirtualRoute } from '../../harnesses/simulation/commands.ts';
+import { createVirtualHost } from '../../harnesses/simulation/host.ts';
+import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 
 export interface Setup {
   /** The fields of the prerequisite `it`, or else the rest of a whole file. */

@@ -4,7 +4,7 @@ import { planRun } from '../../../src/config/plan.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import type { Rehearsal } from '../../../src/rehearsal/rehearse.ts';
 import { metAtOnce, type Course, type Scenario } from '../../../src/rehearsal/scenario.ts';
-import type { VirtualRequest } from '../../simulation/systemd.ts';
+import type { VirtualRequest } from '../../harnesses/simulation/systemd.ts';
 import { criticalChain } from '../../../src/report/critical-chain.ts';
 import { defectsOf } from '../../engine/support/defects.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loginMessagePath } from '../../../src/boot/pointers.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
-import { memoryTree } from '../../install/support/memory-tree.ts';
+import { memoryTree } from '../../setup/support/memory-tree.ts';
 
 const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data } }\n';
 const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });

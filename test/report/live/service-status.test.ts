@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import { createVirtualClock } from '../../simulation/clock.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createStatusNotifier, statusLine } from '../../../src/report/live/service-status.ts';
 import { createJournalLines } from '../../../src/report/phrases/journal.ts';
 import { describeNow } from '../../../src/report/phrases/run.ts';

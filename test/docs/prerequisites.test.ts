@@ -1,0 +1,56 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import Ajv from 'ajv';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { fileSchema } from '../../scripts/json-schema.ts';
+import { readConfig } from '../../src/config/read-config.ts';
+import { kinds } from '../../src/kinds/spec.ts';
+import { blocks, section } from './support/pages.ts';
+import type { Explanation } from '../kinds/support/explain.ts';
+
+const page = readFileSync(`${import.meta.dirname}/../../docs/prerequisites.md`, 'utf8');
+const validate = new Ajv({ allErrors: true }).compile(fileSchema());
+const setUps = section(page, 'Common set-ups')
+  .split(/^### /m)
+  .slice(1)
+  .map(text => [text.split('\n')[0] ?? '', blocks(text)[0]?.text ?? ''] as const);
+
+describe('docs/prerequisites.md', () => {
+  it('says of every kind when to use it', () => {
+    const words = section(page, 'Which kind');
+    expect(Object.keys(kinds).filter(key => !words.includes(`\`${key}\``))).toEqual([]);
+  });
+
+  it.each(setUps)('%s: the entries are valid', (title, text) => {
+    const file = fileOf(text);
+    expect(readConfig([{ file: title, text: file }]).diagnostics).toBeUndefined();
+    expect([validate(parse(file)), validate.errors]).toEqual([true, null]);
+  });
+
+  it('uses each name once, so that the set-ups can be combined', () => {
+    const all = setUps.map(([, text]) => text).join('');
+    expect(readConfig([{ file: 'docs', text: fileOf(all) }]).diagnostics).toBeUndefined();
+  });
+
+  it('lists the kinds that can be broken', async () => {
+    const explanations = await allExplanations();
+    const broken = explanations.filter(({ status }) => status === 'broken').map(({ spec }) => spec.kind);
+    const firstCells = Array.from(section(page, 'What is broken').matchAll(/^\| (`.*?) \|/gm), ([, cell = '']) => cell);
+    const listed = firstCells.flatMap(cell => cell.replaceAll('`', '').split(', '));
+    expect([...new Set(listed)].toSorted()).toEqual([...new Set(broken)].toSorted());
+  });
+});
+
+async function allExplanations(): Promise<readonly Explanation[]> {
+  const folder = `${import.meta.dirname}/../kinds/explanations`;
+  const modules = await Promise.all(
+    readdirSync(folder).map(
+      async name => (await import(`${folder}/${name}`)) as Record<string, readonly Explanation[]>,
+    ),
+  );
+  return modules.flatMap(module => Object.values(module).flat());
+}
+
+function fileOf(prerequisites: string): string {
+  return `version: 1\nprerequisites:\n${prerequisites.replace(/^(?=.)/gm, '  ')}`;
+}

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { stackOf, type RunContext, type StackState } from '../../../src/engine/context.ts';
+import type { UnitState } from '../../../src/systemd/systemd.ts';
+import { plainUnit } from '../../support/unit-details.ts';
+
+const up: Partial<UnitState> = { activeState: 'active', subState: 'running' };
+
+test.each<[StackState, string, Partial<UnitState>, Partial<UnitState>]>([
+  ['down', 'nothing runs', {}, {}],
+  ['corosync-alone', 'nobody starts pacemaker', up, {}],
+  ['starting', 'pacemaker is queued behind an sbd that sleeps', up, { job: { id: 7, type: 'start' } }],
+  ['running', 'pacemaker is up', up, up],
+])('the stack is %s where %s', (stack, _, corosync, pacemaker) => {
+  const states = new Map(
+    Object.entries({ 'corosync.service': corosync, 'pacemaker.service': pacemaker }).map(([unit, state]) => [
+      unit,
+      { ...plainUnit(unit), ...state },
+    ]),
+  );
+  const config = { services: [...states.keys()].map(unit => ({ unit })) };
+  expect(stackOf({ config, unitStates: states } as unknown as RunContext)).toBe(stack);
+});

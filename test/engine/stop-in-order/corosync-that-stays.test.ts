@@ -1,0 +1,54 @@
+/** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
+import { expect, test } from 'vitest';
+import { Stop, Wakeup, type RunContext } from '../../../src/engine/context.ts';
+import { stopLoneCorosync } from '../../../src/engine/stop-in-order.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
+import type { UnitState } from '../../../src/systemd/systemd.ts';
+import { plainUnit } from '../../support/unit-details.ts';
+
+const corosync = { ...plainUnit('corosync.service'), activeState: 'active' };
+const failed: Partial<UnitState> = { activeState: 'failed', subState: 'failed' };
+const startsAgain: Partial<UnitState> = { activeState: 'activating', subState: 'start' };
+
+/** `pacemaker`: its state each time that systemd is asked. Returns what was stopped. */
+async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: readonly string[] = []): Promise<string[]> {
+  const clock = createVirtualClock();
+  const states = [...pacemaker];
+  const stopped: string[] = [];
+  const systemd = {
+    list: () => Promise.resolve([corosync, { ...plainUnit('pacemaker.service'), ...states.shift() }]),
+    settings: () => Promise.resolve(undefined),
+    stop: (unit: string) => {
+      stopped.push(unit);
+      return Promise.resolve({ job: { id: 7, ended: Promise.resolve({ result: 'done', unit: plainUnit(unit) }) } });
+    },
+  };
+  const context = {
+    config: {
+      services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }],
+      stack: { stopLoneCorosync: true },
+    },
+    progress: { requested: new Set(['corosync.service']), ready: new Set(ready), stopped: new Set() },
+    ports: { systemd, clock, files: createVirtualFiles() },
+    stop: new Stop(),
+    wakeup: new Wakeup(),
+    finished: new AbortController().signal,
+    emit: () => undefined,
+  } as unknown as RunContext;
+  await clock.run(stopLoneCorosync(context));
+  return stopped;
+}
+
+test('it is stopped below a pacemaker that has failed', async () => {
+  expect(await stoppedWith([failed])).toEqual(['corosync.service']);
+});
+
+test('it stays below one that has worked: systemd starts that again, and it may have left resources', async () => {
+  expect(await stoppedWith([failed], ['pacemaker.service'])).toEqual([]);
+});
+
+test('it stays below one that systemd starts once more, until that has failed, too', async () => {
+  expect(await stoppedWith([startsAgain, { activeState: 'active' }])).toEqual([]);
+  expect(await stoppedWith([startsAgain, failed])).toEqual(['corosync.service']);
+});

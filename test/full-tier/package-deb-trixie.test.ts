@@ -1,4 +1,0 @@
-import { dpkg } from '../lab-tier/support/package-manager.ts';
-import { tellPackageStory } from '../lab-tier/support/package-story.ts';
-
-tellPackageStory('trixie', dpkg);

@@ -1,4 +1,0 @@
-import { rpm } from '../lab-tier/support/package-manager.ts';
-import { tellPackageStory } from '../lab-tier/support/package-story.ts';
-
-tellPackageStory('bookworm', rpm);

@@ -1,0 +1,209 @@
+/** The virtual systemd of rehearsals, with what only tests need: unit files, all dependencies and a slow bus. */
+import type { Milliseconds } from '../../../src/lib/duration.ts';
+import type { VirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+import {
+  VirtualManager,
+  type JobType,
+  type Transaction,
+  type VirtualJob,
+} from '../../../src/rehearsal/virtual/jobs.ts';
+import * as plain from '../../../src/rehearsal/virtual/systemd.ts';
+import type { Death, LiveUnit } from '../../../src/rehearsal/virtual/unit.ts';
+import { SystemdError, type JobRequest, type Refusal } from '../../../src/systemd/systemd.ts';
+import { FullUnit, type VirtualUnit } from './unit.ts';
+
+export type VirtualRequest = plain.VirtualRequest;
+
+export interface VirtualSystemd extends plain.VirtualSystemd {
+  /** Puts a unit file in place: in force with the next daemonReload(). */
+  write(unit: VirtualUnit): void;
+  erase(unit: string): void;
+  daemonReload(): void;
+  kill(unit: string, death: Death): void;
+  /** `systemctl try-restart`, which leaves a unit that is down alone, and all that is part of it. */
+  tryRestart(unit: string): void;
+  /** The bus starts the owner of an activatable name for whoever calls it. */
+  readonly names: plain.VirtualSystemd['names'] & { makeActivatable(name: string): void };
+  delaySignals(delay: Milliseconds): void;
+  /** Of `start` and `stop`: the signals of a job may come before the answer that names it. */
+  delayAnswers(delay: Milliseconds): void;
+}
+
+export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnit[] = []): VirtualSystemd {
+  const files = new Map(units.map(unit => [unit.name, unit]));
+  const activatable = new Set<string>();
+  const manager = new FullManager(clock);
+  const bus = new SlowBus(clock);
+  const systemd = plain.serve(manager, bus);
+  daemonReload();
+  for (const unit of manager.units.values()) {
+    if (unit.file.initially === 'starting') manager.request('start', unit);
+    if (unit.file.initially === 'stopping') manager.request('stop', unit);
+  }
+
+  function daemonReload(): void {
+    for (const [name, unit] of manager.units) {
+      if (!files.has(name) && unit.activeState === 'inactive') manager.units.delete(name);
+      else unit.load(files.get(name) ?? { ...unit.file, loadState: 'not-found' });
+    }
+    for (const [name, file] of files) if (!manager.units.has(name)) manager.units.set(name, manager.create(file));
+    systemd.readUnitsAgain();
+  }
+
+  async function change(method: 'enable' | 'disable', names: readonly string[]): Promise<void> {
+    await bus.ready(method);
+    systemd.requests.push({ at: clock.now(), method, subject: names.join(' ') });
+    for (const name of names) {
+      const unit = manager.find(name);
+      if (!unit || unit.script.loadState === 'not-found') {
+        throw new SystemdError('systemd-refused', {
+          purpose: `change ${name}`,
+          reason: `Unit file ${name} does not exist.`,
+        });
+      }
+      if (unit.unitFileState === 'enabled' || unit.unitFileState === 'disabled') unit.unitFileState = `${method}d`;
+    }
+  }
+
+  return {
+    ...systemd,
+    name: async name => ({ ...(await systemd.name(name)), activatable: activatable.has(name) }),
+    async unitFiles() {
+      await bus.ready('unitFiles');
+      return [...manager.units.values()]
+        .filter(({ script }) => script.loadState !== 'not-found')
+        .map(({ script: { name }, unitFileState }) => ({
+          name,
+          path: `/usr/lib/systemd/system/${name}`,
+          state: unitFileState,
+        }));
+    },
+    enable: names => change('enable', names),
+    disable: names => change('disable', names),
+    async reload() {
+      await bus.ready('reload');
+      systemd.requests.push({ at: clock.now(), method: 'reload', subject: '' });
+      daemonReload();
+    },
+    write: unit => void files.set(unit.name, unit),
+    erase: name => void files.delete(name),
+    daemonReload,
+    appear(name) {
+      if (!manager.find(name)) manager.units.set(name, manager.create({ name, loadState: 'not-found' }));
+      systemd.appear(name);
+    },
+    kill: (name, death) => manager.known(name).die(death),
+    tryRestart(name) {
+      if (!manager.known(name).isDown) throw new Error('the virtual systemd cannot restart a running unit');
+    },
+    names: { ...systemd.names, makeActivatable: name => void activatable.add(name) },
+    loseBus() {
+      bus.losses += 1;
+      systemd.loseBus();
+    },
+    delaySignals: delay => void (bus.signalDelay = delay),
+    delayAnswers: delay => void (bus.answerDelay = delay),
+  };
+}
+
+class SlowBus extends plain.VirtualBus {
+  signalDelay = 0;
+  answerDelay = 0;
+  losses = 0;
+
+  /** A signal is lost if the bus is away at any time on its way. */
+  override deliver(signal: () => void): void {
+    const { losses } = this;
+    if (!this.isUp || this.signalDelay === 0) super.deliver(signal);
+    else this.clock.schedule(this.signalDelay, () => losses === this.losses && signal());
+  }
+
+  override answer(answer: JobRequest): Promise<JobRequest> {
+    if (this.answerDelay === 0) return super.answer(answer);
+    return new Promise(resolve => this.clock.schedule(this.answerDelay, () => resolve(answer)));
+  }
+}
+
+type FullJob = VirtualJob & { readonly unit: FullUnit; cancelTimeout?: () => void };
+
+class FullManager extends VirtualManager {
+  declare readonly units: Map<string, FullUnit>;
+
+  override create(file: VirtualUnit): FullUnit {
+    return new FullUnit(this, file);
+  }
+
+  override find(name: string): FullUnit | undefined {
+    return this.units.get(name) ?? [...this.units.values()].find(({ file }) => file.aliases?.includes(name));
+  }
+
+  override systemState(): string {
+    const state = super.systemState();
+    const isBooting = [...this.units.values()].some(({ file, job }) => file.initially === 'starting' && job);
+    return isBooting && state !== 'stopping' ? 'starting' : state;
+  }
+
+  override finish(job: FullJob, result: string): void {
+    job.cancelTimeout?.();
+    super.finish(job, result);
+  }
+
+  override requestAlone(type: JobType, unit: FullUnit): Refusal | undefined {
+    const refused = refusalByHand(type, unit) ?? (type === 'start' ? unit.loadProblem : undefined);
+    return refused ?? super.requestAlone(type, unit);
+  }
+
+  protected override plan(transaction: Transaction & { readonly anchor: FullUnit }): Refusal | undefined {
+    const refused = refusalByHand(transaction.type, transaction.anchor) ?? super.plan(transaction);
+    return refused ?? (isCyclic([...transaction.jobs.keys()]) ? cyclic : undefined);
+  }
+
+  protected override addStart(unit: FullUnit, transaction: Transaction): Refusal | undefined {
+    const refused = unit.loadProblem ?? super.addStart(unit, transaction);
+    for (const name of unit.file.conflicts ?? []) {
+      const other = this.find(name);
+      if (other && (other.job || !other.isDown)) transaction.jobs.set(other, 'stop');
+    }
+    return refused;
+  }
+
+  protected override enqueue(job: FullJob): void {
+    const { jobTimeout } = job.unit.file;
+    if (jobTimeout !== undefined)
+      job.cancelTimeout = this.clock.schedule(jobTimeout, () => this.finish(job, 'timeout'));
+    super.enqueue(job);
+  }
+
+  protected override begin(job: FullJob): void {
+    const { requisite = [], bindsTo = [], after = [] } = job.unit.file;
+    const needed = job.type === 'start' ? [...requisite, ...bindsTo.filter(name => after.includes(name))] : [];
+    if (needed.some(name => this.find(name)?.activeState !== 'active')) this.finish(job, 'dependency');
+    else super.begin(job);
+  }
+}
+
+function refusalByHand(type: JobType, { file }: FullUnit): Refusal | undefined {
+  const message = `Operation refused, unit ${file.name} may be requested by dependency only (it is configured to refuse manual start/stop).`;
+  const refuses = type === 'start' ? file.refuseManualStart : file.refuseManualStop;
+  return refuses ? { error: 'OnlyByDependency', message } : undefined;
+}
+
+const cyclic: Refusal = {
+  error: 'TransactionOrderIsCyclic',
+  message: 'Transaction order is cyclic. See system logs for details.',
+};
+
+function isCyclic(units: readonly LiveUnit[]): boolean {
+  const done = new Set<LiveUnit>();
+  const path = new Set<LiveUnit>();
+  const visit = (unit: LiveUnit): boolean => {
+    if (path.has(unit)) return true;
+    if (done.has(unit)) return false;
+    path.add(unit);
+    const found = units.some(other => other !== unit && unit.isAfter(other) && visit(other));
+    path.delete(unit);
+    done.add(unit);
+    return found;
+  };
+  return units.some(visit);
+}

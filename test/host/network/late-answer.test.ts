@@ -1,0 +1,42 @@
+import { lookup } from 'node:dns/promises';
+import { afterAll, afterEach, expect, test, vi } from 'vitest';
+
+vi.mock(import('node:dns/promises'), async original => ({ ...(await original()), lookup: vi.fn() as never }));
+
+// Files share what they have loaded: this one needs its own, and leaves none of it to others.
+vi.resetModules();
+const { lookUp } = await import('../../../src/host/network.ts');
+afterAll(() => {
+  vi.doUnmock('node:dns/promises');
+  vi.resetModules();
+});
+afterEach(() => vi.useRealTimers());
+
+test('an answer that takes longer than anybody waits serves the next looks, while a new one is asked for', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  const calls: PromiseWithResolvers<{ address: string; family: number }[]>[] = [];
+  vi.mocked(lookup as unknown as () => Promise<unknown>).mockImplementation(() => {
+    const call = Promise.withResolvers<{ address: string; family: number }[]>();
+    calls.push(call);
+    return call.promise;
+  });
+  const ask = (signal = new AbortController().signal) => lookUp('nas.example.com', 0, signal);
+  const answer = async (address: string) => {
+    calls.at(-1)?.resolve([{ address, family: 4 }]);
+    await new Promise(setImmediate);
+  };
+  expect(await ask(AbortSignal.abort())).toMatchObject({ reasonCode: 'name-server-silent' });
+  vi.advanceTimersByTime(5010);
+  await answer('10.9.0.5');
+  for (let look = 0; look < 3; look += 1) expect(await ask()).toEqual({ answers: ['10.9.0.5'] });
+  expect(calls).toHaveLength(1);
+  vi.advanceTimersByTime(31_000);
+  expect(await ask()).toEqual({ answers: ['10.9.0.5'] });
+  expect(calls).toHaveLength(2);
+  // The name server is back.
+  await answer('10.9.0.6');
+  const next = ask();
+  expect(calls).toHaveLength(3);
+  await answer('10.9.0.7');
+  expect(await next).toEqual({ answers: ['10.9.0.7'] });
+});

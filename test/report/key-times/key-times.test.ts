@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import { longestWait, queueWait } from '../../../src/report/key-times.ts';
+import * as runs from '../support/runs.ts';
+import { prerequisite, reportOf, stream } from '../support/stream.ts';
+
+describe('the longest wait', () => {
+  it('of a run that was late is for what was late, not for what was unmet as long', () => {
+    const report = reportOf(runs.lateBoot());
+    expect(longestWait(report)).toMatchObject({ name: 'san', state: 'late' });
+    expect(longestWait({ ...report, prerequisites: report.prerequisites.toReversed() })?.name).toBe('san');
+  });
+
+  it('of a run that ended at once for something broken is none', () => {
+    const report = reportOf(runs.brokenBoot());
+    const waited = report.prerequisites.map(one => (one.state === 'unmet' ? { ...one, waitedMs: 500 } : one));
+    expect(longestWait({ ...report, prerequisites: waited })).toBeUndefined();
+  });
+
+  it("is no prerequisite if systemd's jobs took longer", () => {
+    const { events } = stream([prerequisite('a', 'tcp', 'tcp a:1')])
+      .emit({ type: 'prerequisite-watched', name: 'a' })
+      .at(400)
+      .meet('a', 'open')
+      .emit({ type: 'gate-blocked', jobs: ['network-online.target/start'] })
+      .at(20_000)
+      .emit({ type: 'gate-passed' });
+    expect([longestWait(reportOf(events)), queueWait(reportOf(events))]).toEqual([undefined, 19_600]);
+  });
+
+  it('of a run that went on is the longest of all', () => {
+    expect(longestWait(reportOf(runs.goodBoot()))?.name).toBe('san');
+  });
+});

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { openScreen } from '../../../../src/report/live/live.ts';
+import { createScreen } from '../../support/screen.ts';
+
+const long = (second: number) => `${second}s in progress on a node with a very long name`;
+
+test('a line that is wider than the terminal takes nothing of what is above when it is drawn again', async () => {
+  const terminal = createScreen(20);
+  terminal.write('$ muster status\n');
+  const screen = await openScreen(terminal.write);
+  for (const second of [1, 2, 3]) screen.draw([], [long(second), 'ready'], 20);
+  expect(terminal.text()).toBe(
+    ['', '$ muster status', '3s in progress on a ', 'node with a very lon', 'g name', 'ready', ''].join('\n'),
+  );
+});
+
+test('nor does it when the terminal has become narrower, and wider again', async () => {
+  const terminal = createScreen(20);
+  terminal.write('above\n');
+  const screen = await openScreen(terminal.write);
+  screen.draw([], [long(1), 'ready'], 20);
+  terminal.resize(15);
+  screen.draw([], [long(2), 'ready'], 15);
+  terminal.resize(30);
+  screen.draw([], [long(3), 'ready'], 30);
+  expect(terminal.text()).toMatch(/^\nabove\n(?:[^\n]{1,30}\n){2}ready\n$/);
+});
+
+test('what is above the frame for good is not broken, and a frame that has not changed is not written', async () => {
+  const terminal = createScreen(20);
+  const screen = await openScreen(terminal.write);
+  screen.draw([long(1)], ['frame'], 20);
+  const writes = terminal.writes();
+  screen.draw([], ['frame'], 20);
+  expect(terminal.writes()).toBe(writes);
+  expect(terminal.raw()).toContain(`${long(1)}\n`);
+});

@@ -1,9 +1,0 @@
-import { contractSuites } from '../lab/debian-tree.ts';
-import { describeSystemd } from '../systemd/contract.ts';
-import { openRealWorld } from '../systemd/real-world.ts';
-
-for (const suite of contractSuites) {
-  describeSystemd(`the systemd of ${suite} over D-Bus`, () => openRealWorld(suite));
-  if (suite === 'bookworm-backports')
-    describeSystemd(`the systemd of ${suite} over dbus-broker`, () => openRealWorld(suite, 'dbus-broker'));
-}

@@ -1,0 +1,91 @@
+/** Before version 251 systemd spins for ever once somebody has two references of one unit: here it is asked as that one would be. */
+import { EventEmitter } from 'node:events';
+import { expect, test } from 'vitest';
+import type { BusCall, CallEnd } from '../../../src/systemd/dbus-connection.ts';
+import { Jobs } from '../../../src/systemd/jobs.ts';
+import type { ManagerClient } from '../../../src/systemd/manager.ts';
+
+/** One connection at a time. Jobs run until they are ended. */
+function createManager() {
+  const referenced = new Set<string>();
+  let lastId = 0;
+  const answers: Readonly<Record<string, (unit: string) => readonly unknown[]>> = {
+    StartUnit: () => [`/org/freedesktop/systemd1/job/${(lastId += 1)}`],
+    Get: () => [{ value: [lastId, ''] }],
+    RefUnit(unit) {
+      if (referenced.has(unit)) throw new Error(`a second reference of ${unit}: systemd 249 would spin for ever`);
+      referenced.add(unit);
+      return [];
+    },
+    UnrefUnit(unit) {
+      if (!referenced.delete(unit)) throw new Error(`${unit} is not referenced`);
+      return [];
+    },
+  };
+  const manager = {
+    isConnected: true,
+    events: new EventEmitter(),
+    batch: <T>(work: () => T) => work(),
+    addMatch: () => undefined,
+    removeMatch: () => undefined,
+    send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
+      settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
+    },
+    readUnit: () => Promise.resolve([{}, {}]),
+  };
+  const jobs = new Jobs(manager as unknown as ManagerClient);
+  return {
+    jobs,
+    referenced,
+    start: async (unit: string) => {
+      const request = await jobs.request('StartUnit', unit);
+      if (!('job' in request)) throw new Error('refused');
+      const { id, ended } = request.job;
+      return async () => {
+        manager.events.emit('jobRemoved', id, 'done');
+        await ended;
+        // The reference goes right after.
+        await new Promise(resolve => process.nextTick(resolve));
+      };
+    },
+    loseConnection: () => {
+      manager.isConnected = false;
+      referenced.clear();
+    },
+    connect: () => {
+      manager.isConnected = true;
+      manager.events.emit('renewed', true);
+    },
+  };
+}
+
+test('two requests for one unit have one reference, until both have ended', async () => {
+  const { referenced, start } = createManager();
+  const endFirst = await start('store.service');
+  const endSecond = await start('store.service');
+  await endFirst();
+  expect([...referenced]).toEqual(['store.service']);
+  await endSecond();
+  expect([...referenced]).toEqual([]);
+});
+
+test('a unit that is expected while a request for it is under way stays referenced', async () => {
+  const { jobs, referenced, start } = createManager();
+  const end = await start('store.service');
+  jobs.expect(['store.service']);
+  jobs.expect(['store.service']);
+  await end();
+  expect([...referenced]).toEqual(['store.service']);
+});
+
+test('one that was asked for, or ended, while the bus was away is referenced once, or not', async () => {
+  const { referenced, start, loseConnection, connect } = createManager();
+  const endFirst = await start('store.service');
+  loseConnection();
+  await endFirst();
+  const endSecond = await start('app.service');
+  connect();
+  expect([...referenced]).toEqual(['app.service']);
+  await endSecond();
+  expect([...referenced]).toEqual([]);
+});

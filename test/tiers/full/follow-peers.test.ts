@@ -1,0 +1,82 @@
+/** Three nodes boot, and the storage comes on only two of them. */
+import { describe, expect, it } from 'vitest';
+import { knownCib } from '../../harnesses/lab/cluster-files.ts';
+import { suites, type Suite } from '../../harnesses/lab/debian-tree.ts';
+import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { poll } from '../../harnesses/lab/poll.ts';
+import { fenceDevice, installFenceAgent, timesAsked } from '../lab/support/fence-agent.ts';
+import { awaitBootRun, clusterWasNeverStarted, deploy } from '../lab/support/site.ts';
+
+const cib = knownCib(3)
+  .replace('name="stonith-enabled" value="false"', 'name="stonith-enabled" value="true"')
+  .replace('<resources/>', `<resources>${fenceDevice('n3')}</resources>`);
+
+/** `clock` never comes, so the way in which it ends shows how long the node was ready to wait. */
+const file = (followPeers: boolean, clockTimeout: string) => `version: 1
+stack: { followPeers: ${followPeers} }
+services: [corosync, pacemaker]
+prerequisites:
+  san: { path: /run/san, timeout: 5min, required: false }
+  clock: { path: /run/never, timeout: ${clockTimeout}, required: false }
+`;
+
+async function threeNodes(suite: Suite, config: string): Promise<Lab> {
+  const lab = await Lab.create({ nodes: 3, suite, quick: false, daemons: 'dummy-pcsd' });
+  for (const node of lab.nodes) {
+    await placeCib(node, cib);
+    await installFenceAgent(node);
+    await deploy(node, { config });
+  }
+  return lab;
+}
+
+async function withoutStorageOnN3(suite: Suite, followPeers: boolean): Promise<Lab> {
+  const lab = await threeNodes(suite, file(followPeers, '15s'));
+  await Promise.all(lab.nodes.map(node => node.boot()));
+
+  for (const node of lab.nodes) await awaitJournal(node, 'clock: late');
+  for (const node of lab.nodes) expect(await clusterWasNeverStarted(node)).toBe(true);
+  for (const name of ['n1', 'n2']) await lab.node(name).write('/run/san', '');
+  return lab;
+}
+
+async function awaitJournal(node: LabNode, text: string): Promise<void> {
+  await poll(`"${text}" on ${node.name}`, 120_000, async () => (await node.journal()).includes(text), 1000);
+}
+
+async function fencings({ nodes }: Lab): Promise<number> {
+  const counts = await Promise.all(nodes.map(timesAsked));
+  return counts.reduce((sum, count) => sum + count);
+}
+
+describe.each(suites)('the third node of %s', suite => {
+  it('joins in time with followPeers', async () => {
+    await using lab = await withoutStorageOnN3(suite, true);
+    for (const node of lab.nodes) expect(await awaitBootRun(node)).toBe('active');
+
+    const n3 = lab.node('n3');
+    expect(await n3.journal()).toMatch(/san: late.*had to follow its peers/);
+    expect(await n3.execChecked(['crm_mon', '--one-shot'])).toContain('Online: [ n1 n2 n3 ]');
+    expect(await fencings(lab)).toBe(0);
+  });
+
+  it('does not wait if it boots after its peers', async () => {
+    await using lab = await threeNodes(suite, file(true, '8s'));
+    const peers = [lab.node('n1'), lab.node('n2')];
+    await Promise.all(peers.map(node => node.boot()));
+    for (const node of peers) await node.write('/run/san', '');
+    for (const node of peers) await awaitJournal(node, ': ready at');
+
+    const n3 = lab.node('n3');
+    await n3.boot();
+    await awaitJournal(n3, 'clock: late');
+    expect(await n3.journal()).toMatch(/clock: late.*had to follow its peers/);
+  });
+
+  it('is fenced without it', async () => {
+    await using lab = await withoutStorageOnN3(suite, false);
+    await poll('a peer fences', 120_000, async () => (await fencings(lab)) > 0, 500);
+    expect(await clusterWasNeverStarted(lab.node('n3'))).toBe(true);
+  });
+});

@@ -1,0 +1,121 @@
+/** Lets the same events happen to two nodes, one set up with `systemctl enable` and one with `muster install`: muster's may not end worse. */
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, beforeAll, describe, it } from 'vitest';
+import { contractSuites, defaultSuite, isFull } from '../../../../harnesses/lab/debian-tree.ts';
+import { Lab } from '../../../../harnesses/lab/lab.ts';
+import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
+import { poll } from '../../../../harnesses/lab/poll.ts';
+import { cluster, killPcsdSoon } from '../site.ts';
+import { story } from '../story.ts';
+import { defaultConfig, sanReturns, take, type Event, type Life, type Way } from './life.ts';
+import { expectLoudFallback, expectNoFallback } from './loudness.ts';
+import { clusterOf, faultsOf, stateOf, type NodeState } from './node-state.ts';
+
+/** For what hangs. A node that has come to rest is judged at once. */
+const patience = 120_000;
+
+export function compareBesideEnable(lives: readonly Life[]): void {
+  const rows = lives
+    .map(life => ({ ...life, events: life.events.filter(({ quick }) => isFull || quick) }))
+    .filter(({ events }) => events.length > 0)
+    .flatMap(life =>
+      (life.suites ?? [defaultSuite])
+        .filter(suite => contractSuites.includes(suite))
+        .map(suite => ({ ...life, suite })),
+    );
+  describe.each(rows)('muster beside systemctl enable, $title, $suite', life => {
+    const labs: Lab[] = [];
+    let plain: LabNode;
+    let muster: LabNode;
+
+    beforeAll(async () => {
+      const options = { ...life.lab, suite: life.suite };
+      labs.push(await Lab.create(options), await Lab.create(options));
+      [plain, muster] = labs.map(lab => lab.node('n1')) as [LabNode, LabNode];
+      await Promise.all([setUp(plain, life, 'enable'), setUp(muster, life, 'muster')]);
+    }, 2 * patience);
+    afterAll(() => Promise.all(labs.map(lab => lab.down())));
+
+    it.each(life.events)(
+      '$title',
+      async event => {
+        const [beside, end] = await both(happen(plain, life, event, 'enable'), happen(muster, life, event, 'muster'));
+        if (clusterOf(beside) !== (event.plain ?? event.wanted))
+          throw new Error(`with systemctl enable: ${await tell(plain, beside)}`);
+        const faults = faultsOf(end, beside, event.wanted);
+        if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
+        await withStory(muster, async () => {
+          for (const check of event.checks ?? []) await check(muster, plain);
+          await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
+        });
+      },
+      2 * patience,
+    );
+  });
+}
+
+/** Waits for both even if one fails, because the next event must not begin on a node that is still in this one. */
+async function both<Result>(one: Promise<Result>, other: Promise<Result>): Promise<[Result, Result]> {
+  await Promise.allSettled([one, other]);
+  return [await one, await other];
+}
+
+async function withStory(node: LabNode, action: () => Promise<void>): Promise<void> {
+  try {
+    await action();
+  } catch (error) {
+    if (error instanceof Error) error.message += `\n${await story(node)}`;
+    throw error;
+  }
+}
+
+async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
+  const { units = cluster, site = {}, files = {}, arrange = 'true', config = defaultConfig, install } = life;
+  await killPcsdSoon(node);
+  // One that hangs as it starts, as now and then on a busy machine, is not what is compared here. After `pcs cluster disable` only systemd starts it.
+  await node.write(
+    '/etc/systemd/system/pcsd.service.d/40-start.conf',
+    '[Service]\nTimeoutStartSec=30s\nRestart=on-failure\n',
+  );
+  await node.write('/etc/muster/muster.yaml', config);
+  for (const [path, text] of Object.entries(files)) await node.write(path, text);
+  for (const [unit, text] of Object.entries(site)) await node.write(`/etc/systemd/system/${unit}`, text);
+  await node.boot();
+  const enabled = [...units, ...Object.keys(site)];
+  await node.execChecked(['sh', '-ec', `${sanReturns}\n${arrange}\nsystemctl enable ${enabled.join(' ')}`], {
+    timeout: patience,
+  });
+  if (way === 'muster') {
+    const { exitCode, stderr } = await (install === undefined
+      ? node.installMuster()
+      : node.exec(['sh', '-ec', install], { timeout: patience }));
+    if (exitCode !== 0) throw new Error(`muster is not installed: ${stderr}`);
+  }
+  await node.waitForBoot();
+}
+
+/** Resolves with what has become of the node once nothing is on its way any more. */
+async function happen(node: LabNode, life: Life, event: Event, way: Way): Promise<NodeState> {
+  await withStory(node, async () => {
+    for (const step of event.steps) await take(step, node, way);
+  });
+  return await rest(node, life, event);
+}
+
+async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState> {
+  let state: NodeState | undefined;
+  // The units are read one after the other, so a whole start may fit into one look.
+  const isAtRest = async () => {
+    const before = state;
+    state = await stateOf(node, life, event);
+    return state.pending.length === 0 && isDeepStrictEqual(state, before) && state;
+  };
+  return await poll('it is at rest', patience, isAtRest, 200).catch(async (error: unknown) => {
+    throw new Error(`${String(error)}\n${state ? await tell(node, state) : ''}`, { cause: error });
+  });
+}
+
+async function tell(node: LabNode, { active, pending }: NodeState): Promise<string> {
+  const report = (await node.exec(['sh', '-c', 'command -v muster && muster report'])).stdout;
+  return `active: ${active.join(' ')}\npending: ${pending.join(', ')}\n${report}\n${await story(node)}`;
+}

@@ -1,0 +1,74 @@
+/**
+ * Installs muster on a node that may be off, with the steps of `muster install` itself. A node has no systemd then, so
+ * every service counts as an ordinary one without an order of its own. test/tiers/node/deploy.test.ts compares the two.
+ */
+import { join } from 'node:path';
+import type { Config } from '../../../../src/config/config.ts';
+import { surroundings } from '../../../../src/config/load-config.ts';
+import { readConfig } from '../../../../src/config/read-config.ts';
+import { look, type NodeFactsPorts } from '../../../../src/findings/node-facts.ts';
+import { hostFiles } from '../../../../src/host/files.ts';
+import type { Commands, Files } from '../../../../src/ports.ts';
+import { dropInsOf } from '../../../../src/setup/drop-ins.ts';
+import { units, unitScripts } from '../../../../src/setup/embedded.ts';
+import { byHand, configPath, filled, scriptPath } from '../../../../src/setup/layout.ts';
+import { emptyRecord, recordSteps, runSteps } from '../../../../src/setup/steps.ts';
+import { planTakeover } from '../../../../src/setup/takeover.ts';
+import { unitFilesOffline } from '../../../../src/setup/unit-files.ts';
+import { decodeUnit } from '../../../../src/systemd/properties.ts';
+import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { run } from '../../../harnesses/lab/run.ts';
+
+const launcher = '#!/bin/sh\nexec /opt/muster-src/bin/node /opt/muster-src/dist/muster.mjs "$@"\n';
+
+/** As a package leaves a node: the program and its units are there, and nothing is enabled. */
+export async function unpack(node: LabNode): Promise<void> {
+  await node.write(byHand.command, launcher, 0o755);
+  for (const [name, text] of Object.entries(unitScripts)) await node.write(scriptPath(name), text, 0o755);
+  for (const [name, text] of Object.entries(units))
+    await node.write(`${byHand.unitFolder}/${name}`, filled(text, byHand));
+}
+
+/** The rest of `muster install`, for the file that the node has now. It counts from the next boot on. */
+export async function installAtBoot(node: LabNode): Promise<void> {
+  const context = { files: filesOf(node), commands: systemctlOf(node), say: () => undefined, dryRun: false };
+  const config = await configOf(node, context.files);
+  const dropIns = await dropInsOf(look(config, { files: context.files, systemd: ordinaryUnits }));
+  const options = { record: emptyRecord, dropIns, unitFiles: unitFilesOffline(context) };
+  const { steps, changes } = await planTakeover(config, options, context);
+  const [, end] = recordSteps(context.files, emptyRecord, changes);
+  await runSteps([...steps, end], context);
+}
+
+/** A test may boot an invalid file, which an administrator would have written after the installation. */
+async function configOf(node: LabNode, files: Files): Promise<Config> {
+  const around = await surroundings(files);
+  const read = (text: string) => readConfig([{ file: configPath, text }], undefined, around).config;
+  return read(await node.read(configPath)) ?? read('version: 1\n')!;
+}
+
+const ordinaryUnits: NodeFactsPorts['systemd'] = {
+  unit: name => Promise.resolve(decodeUnit(name, { LoadState: 'loaded', After: ['basic.target'] })),
+  list: names => Promise.resolve(names.map(name => decodeUnit(name, { LoadState: 'loaded' }))),
+  settings: () => Promise.resolve(undefined),
+  order: () => Promise.resolve([]),
+};
+
+function filesOf({ root }: LabNode): Files {
+  const onDisk = Object.entries(hostFiles).map(([name, method]) => [
+    name,
+    (path: string, ...rest: unknown[]) => (method as (...all: unknown[]) => unknown)(join(root, path), ...rest),
+  ]);
+  return Object.fromEntries(onDisk) as Files;
+}
+
+function systemctlOf({ box, name }: LabNode): Commands {
+  return {
+    async run(argv) {
+      const onDisk = argv.map(word => (word === '--root=/' ? `--root=${nodeFolder(name)}/root` : word));
+      const { exitCode, stdout, stderr } = await run(box.argv(onDisk));
+      return { exitCode, stdout, stderr, signal: undefined, timedOut: false, spawnError: undefined };
+    },
+    follow: () => Promise.reject(new Error('an installation follows no command')),
+  };
+}

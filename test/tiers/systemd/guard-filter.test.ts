@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import { guardFolder, guardUnit } from '../../../src/engine/guard.ts';
+import { units, unitScripts } from '../../../src/setup/embedded.ts';
+import { filled, packaged } from '../../../src/setup/layout.ts';
+import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
+import { PrivateManager } from './support/private-manager.ts';
+
+/** What Linux got after the filter sets of systemd 239 were written. glibc falls back to older calls only after ENOSYS. */
+const newCalls = 'rseq pidfd_open clone3 close_range openat2 faccessat2 epoll_pwait2 futex_waitv fchmodat2';
+const folder = '/etc/systemd/system';
+const oldFilter = `[Service]\nSystemCallFilter=~${newCalls}\n`;
+const daemon = '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n';
+
+describe.each(contractSuites)('with a filter that knows no new system calls, on %s', suite => {
+  it('the guard tells an orderly stop of corosync from a failed one', async () => {
+    await using manager = await PrivateManager.start({
+      suite,
+      scope: 'system',
+      units: {
+        'muster-guard': unitScripts['muster-guard']!,
+        [guardUnit]: filled(units[guardUnit]!, { ...packaged, folder }),
+        [`${guardUnit}.d/old.conf`]: oldFilter,
+        'corosync.service': `[Unit]\nWants=${guardUnit}\n${daemon}ExecStop=/bin/sh -c "test ! -e /run/fault"\n`,
+        'pacemaker.service': `[Unit]\nRequires=corosync.service\nAfter=corosync.service\n${daemon}`,
+      },
+    });
+    const marks = async () => (await manager.exec(['ls', guardFolder])).stdout.trim();
+    for (const [prepare, mark] of [
+      ['true', 'clean'],
+      ['touch /run/fault', 'running'],
+    ] as const) {
+      await manager.systemctlChecked('start', 'pacemaker.service');
+      expect(await marks(), await manager.log()).toBe('running');
+      await manager.exec(['sh', '-c', prepare]);
+      await manager.systemctlChecked('stop', 'corosync.service', guardUnit);
+      expect(await marks(), await manager.log()).toBe(mark);
+    }
+  });
+
+  it('muster can run systemctl at boot', async () => {
+    const filter = [...units['muster.service']!.matchAll(/^SystemCall.*$/gm)].join('\n');
+    const asks = '[Service]\nType=oneshot\nExecStart=/bin/sh -c "systemctl show --property=Version"\n';
+    await using manager = await PrivateManager.start({
+      suite,
+      scope: 'system',
+      units: { 'asks.service': `${asks}${filter}\n`, 'asks.service.d/old.conf': oldFilter },
+    });
+    const { exitCode, stderr } = await manager.systemctl('start', 'asks.service');
+    expect([exitCode, stderr], await manager.log()).toEqual([0, '']);
+  });
+});
