@@ -7,6 +7,7 @@ export const pages = [
   'README.md',
   'CHANGELOG.md',
   'SECURITY.md',
+  'CONTRIBUTING.md',
   ...readdirSync(`${root}docs`).map(name => `docs/${name}`),
 ];
 
