@@ -1,7 +1,8 @@
 // Writes the tables of options and exit statuses into docs/commands.md: node scripts/command-tables.ts
 // A test fails if you forget to run it.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { commonOptions, exitStatuses, verbs, visibleOptions, type VerbDefinition } from '../src/cli/verbs.ts';
+import { commonOptions, verbs, visibleOptions, type VerbDefinition } from '../src/cli/verbs.ts';
+import { exitStatusMeanings } from '../src/messages/exit-status.ts';
 
 const page = new URL('../docs/commands.md', import.meta.url);
 const table = /<!-- ([\w ]+): written by scripts\/command-tables\.ts -->\n.*?<!-- end -->/gs;
@@ -18,7 +19,7 @@ export function withTables(text: string): string {
 }
 
 function rowsOf(title: string): readonly (readonly [string, string])[] {
-  if (title === 'exit statuses') return exitStatuses;
+  if (title === 'exit statuses') return exitStatusMeanings;
   const all: readonly VerbDefinition[] = verbs;
   const [first] = verbs;
   const common = new Set(commonOptions(first).map(({ flags }) => flags)).add('-h, --help');

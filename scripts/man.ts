@@ -1,15 +1,9 @@
 /** Makes the man pages. The program carries only the finished texts (src/setup/embedded.ts). */
 import { readFileSync } from 'node:fs';
-import {
-  commonOptions,
-  exitStatuses,
-  flagParts,
-  verbs,
-  type OptionDefinition,
-  type VerbDefinition,
-} from '../src/cli/verbs.ts';
+import { commonOptions, flagParts, verbs, type OptionDefinition, type VerbDefinition } from '../src/cli/verbs.ts';
 import { kinds } from '../src/kinds/spec.ts';
 import { durationPattern } from '../src/lib/duration.ts';
+import { exitStatusMeanings } from '../src/messages/exit-status.ts';
 import { fileSchema, isFlag, type JsonSchema } from './json-schema.ts';
 
 // Makes muster(8) from the definitions of the verbs.
@@ -83,7 +77,7 @@ export function musterPage(version: string, date: string): string {
       ...optionLines(commonOptions(first)),
       item(`${bold('-h')}, ${bold('--help')}`, prose('show the help of the verb')),
     ),
-    ...section('EXIT STATUS', ...exitStatuses.map(([status, meaning]) => item(bold(status), prose(meaning)))),
+    ...section('EXIT STATUS', ...exitStatusMeanings.map(([status, meaning]) => item(bold(status), prose(meaning)))),
     ...section('ENVIRONMENT', ...environment.map(([name, what]) => item(bold(name), prose(what)))),
     ...section('FILES', ...files.map(([path, what]) => item(italic(path), prose(what)))),
     ...section(

@@ -4,7 +4,8 @@ import { inBothTools } from '../cluster/remedies.ts';
 import { catalogue } from '../diagnose/diagnosis.ts';
 import type { Outcome } from '../engine/event.ts';
 import { messages } from '../messages/catalogue.ts';
-import { interrupted, invalid, type Explanation } from '../messages/entry.ts';
+import type { Explanation } from '../messages/entry.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import { findings } from '../messages/findings.ts';
 import { problems } from '../messages/problems.ts';
 import { clean } from '../report/text/layout.ts';
@@ -141,7 +142,7 @@ export function codeGroups(): readonly CodeGroup[] {
     },
     {
       title: 'Problems of the file',
-      intro: `Printed as \`FILE:LINE:COLUMN: CODE: …\`, with the line and what is allowed there. Exit status ${invalid}.`,
+      intro: `Printed as \`FILE:LINE:COLUMN: CODE: …\`, with the line and what is allowed there. Exit status ${exitStatus.invalidFile}.`,
       entries: entriesOf(problems, () => 'problem of the file'),
     },
   ];
@@ -165,7 +166,7 @@ const byCode = (one: { code: string }, other: { code: string }): number => (one.
 
 function statusOf(exit: number | null): string {
   if (exit === null) return 'muster continues';
-  return `exit status ${exit === interrupted ? '130 or 143' : exit}`;
+  return `exit status ${exit === exitStatus.sigterm ? '130 or 143' : exit}`;
 }
 
 /** `{unit}` stands for a fact and is shown as UNIT. */

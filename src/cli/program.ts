@@ -2,13 +2,13 @@
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { messageOf } from '../lib/text.ts';
 import { labelled, messages, UserError } from '../messages/catalogue.ts';
-import { usage } from '../messages/entry.ts';
+import { exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
 import { problems } from '../messages/problems.ts';
 import { wrap } from '../report/text/wrap.ts';
 import { Call, complain, withConsole, type CliContext, type CommonOptions } from './context.ts';
 import { expectTwoDashes, explainUsage } from './did-you-mean.ts';
 import type { OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
-import { commonOptions, exitStatuses, forTools, helpOption, verbs } from './verbs.ts';
+import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
 /** Returns the exit status. */
 type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
@@ -80,7 +80,7 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     // Help, or a typing error whose message says it all.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? usage);
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? exitStatus.usage);
     if (!(error instanceof UserError)) throw error;
     complain(context, `muster: ${error.code}: ${error.message}`);
     exitCode = refused ?? error.exitCode;
@@ -157,7 +157,7 @@ function afterHelp(columns: number): string {
     'muster install': 'let muster start the cluster from the next boot on',
     'muster up': 'start the node now; running services are left alone',
   });
-  const statuses = exitStatuses.flatMap(([status, meaning]) => wrap(`  ${status.padEnd(8)}  `, meaning, columns));
+  const statuses = exitStatusMeanings.flatMap(([status, meaning]) => wrap(`  ${status.padEnd(8)}  `, meaning, columns));
   return `\nFirst steps:\n${firstSteps}\n\nExit status:\n${statuses.join('\n')}`;
 }
 

@@ -306,22 +306,3 @@ export function visibleOptions(verb: VerbDefinition): VisibleOption[] {
     .filter(({ hidden }) => !hidden)
     .map(option => ({ ...option, ...flagParts(option.flags) }));
 }
-
-/** What each exit status means. `muster --help`, the man page and docs/commands.md show this table. */
-export const exitStatuses: readonly (readonly [status: string, meaning: string])[] = [
-  [
-    '0',
-    'the services work; a missing prerequisite was optional, skipped, or found missing while the cluster was already running',
-  ],
-  [
-    '1',
-    'a service does not work; check: a required prerequisite is unmet, or a name has a *, which muster does not expand; plan: an error was found',
-  ],
-  ['2', 'wrong usage'],
-  ['3', 'held: the node may not join (rejoin guard, or nocluster on the kernel command line)'],
-  ['4', 'a required prerequisite or a service is broken and needs a repair'],
-  ['75', 'another run is in progress'],
-  ['78', 'the prerequisites file is invalid'],
-  ['124', 'a deadline passed; at boot also a broken prerequisite, so that systemd starts muster again'],
-  ['130, 143', 'interrupted by SIGINT or SIGTERM'],
-];

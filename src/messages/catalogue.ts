@@ -1,6 +1,7 @@
 /** All messages by code. A released code keeps its meaning. */
 import { changeMessages } from './changes.ts';
-import { exitsWith, failure, late, misuse, notice } from './entry.ts';
+import { exitsWith, failure, misuse, notice } from './entry.ts';
+import { exitStatus } from './exit-status.ts';
 
 export type MessageCode = keyof typeof messages;
 
@@ -182,7 +183,7 @@ export const messages = {
     'The message ends with the words of systemd and the name of its error.',
     'Follow them, and see `systemctl status UNIT`.',
   ),
-  'systemd-late': exitsWith(late)(
+  'systemd-late': exitsWith(exitStatus.late)(
     'systemd did not report the state of the units within the deadline; see: systemctl status dbus.socket dbus.service',
     'muster could not read the state of the cluster services within `deadline:`.',
     'See `systemctl status dbus.socket dbus.service`.',

@@ -1,9 +1,10 @@
 /** The messages of commands that change this node. */
-import { exitsWith, failure, inProgress, interrupted, invalid, notice } from './entry.ts';
+import { exitsWith, failure, notice } from './entry.ts';
+import { exitStatus } from './exit-status.ts';
 
 export const changeMessages = {
   // Runs, and commands that change the cluster on this node.
-  'file-invalid': exitsWith(invalid)(
+  'file-invalid': exitsWith(exitStatus.invalidFile)(
     '{problems} in the prerequisites file: nothing was done',
     'The prerequisites file has errors. Each one is printed above the message with file, line and column. muster never uses part of an invalid file.',
     'Fix them all, then check with `muster plan`. `muster explain` also knows the code that stands behind each place.',
@@ -33,12 +34,12 @@ export const changeMessages = {
     '`muster down` has found that the next boot would wait for a prerequisite, hold this node, or start nothing.',
     'Follow the lines under the message before you reboot. `muster plan` checks it again.',
   ),
-  'scenario-invalid': exitsWith(invalid)(
+  'scenario-invalid': exitsWith(exitStatus.invalidFile)(
     '{problems} in the scenario: nothing was rehearsed',
     'The scenario has errors, or names something that is not in the prerequisites file. Each problem is printed above the message.',
     'Fix them. `muster schema scenario` prints a schema for your editor.',
   ),
-  'run-in-progress': exitsWith(inProgress)(
+  'run-in-progress': exitsWith(exitStatus.inProgress)(
     'nothing was done, because another run is in progress ({holder}); see: muster status',
     'Only one run at a time may start or stop the cluster. The lock ends with the process in the message.',
     '`muster status` shows what the run waits for, and `muster skip NAME` ends the wait for one prerequisite. `systemctl stop muster` ends the wait of a boot and stops no cluster.',
@@ -143,7 +144,7 @@ export const changeMessages = {
     "systemd refused the stop, the stop failed, or it took longer than the unit's `TimeoutStopSec=`. muster kills nothing, and never stops corosync under a running pacemaker.",
     'See `systemctl status UNIT` and `journalctl -b -u UNIT`. pacemaker waits for its resources to stop: `crm_mon -1`.',
   ),
-  'stop-interrupted': exitsWith(interrupted)(
+  'stop-interrupted': exitsWith(exitStatus.sigterm)(
     'muster was interrupted, but the stop already requested continues; to stop the rest: {command}',
     'Ctrl-C or SIGTERM ended muster. systemd still carries out the stop that was requested.',
     '`systemctl list-jobs` shows that stop. The command in the message stops the rest.',
@@ -180,7 +181,7 @@ export const changeMessages = {
   ),
 
   // `muster install` and `muster uninstall`. They never start or stop a service.
-  'install-in-progress': exitsWith(inProgress)(
+  'install-in-progress': exitsWith(exitStatus.inProgress)(
     'nothing was done, because another muster install or uninstall is in progress; try again when it has finished',
     'Two installations at once could lose the list of units that were enabled before.',
     'Wait until it has finished, then repeat the command.',

@@ -1,3 +1,6 @@
+/** The parts of an entry in the catalogue of codes. */
+import { exitStatus } from './exit-status.ts';
+
 /** What `muster explain CODE` and docs/messages.md say about a code. Sentences in plain text, with backticks around code. */
 export interface Explanation {
   readonly cause: string;
@@ -17,23 +20,12 @@ interface Entry<Words extends string> extends Explanation {
   readonly words: Words;
 }
 
-/** Wrong usage. */
-export const usage = 2;
-/** EX_TEMPFAIL. */
-export const inProgress = 75;
-/** A deadline passed. */
-export const late = 124;
-/** EX_CONFIG. */
-export const invalid = 78;
-/** 128 and the number of SIGTERM. After SIGINT it is 130. */
-export const interrupted = 143;
-
 type MakeEntry = <Words extends string>(words: Words, cause: string, remedy: string) => Entry<Words>;
 
 export function exitsWith(exit: number | null): MakeEntry {
   return (words, cause, remedy) => ({ exit, words, cause, remedy });
 }
 
-export const failure = exitsWith(1);
-export const misuse = exitsWith(usage);
+export const failure = exitsWith(exitStatus.failure);
+export const misuse = exitsWith(exitStatus.usage);
 export const notice = exitsWith(null);

@@ -4,6 +4,7 @@
  */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { joinNames, shortList } from '../lib/text.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import type { Report } from '../report/report.ts';
 import { prefixed, present, type Tone } from '../report/text/layout.ts';
 import {
@@ -62,7 +63,6 @@ const attentionStates = { stranded: 'stranded', gap: 'in-between', 'no-corosync'
 const outOfDate = '; that was at the end of the last run, and the current state is unknown';
 const keepsTrying = 'muster.service keeps trying by itself until it works';
 const asRoot = 'as root: muster status';
-const invalidFile = 78;
 
 /** Of a node on which no run is in progress. */
 export function headlineOf(view: StatusView): Headline {
@@ -216,7 +216,7 @@ function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: Boot
 
 function whyWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
   const failure = bootUnit?.failure;
-  if (failure && failure.exitStatus !== invalidFile) return { remedy: 'see its messages: journalctl -b -u muster' };
+  if (failure && failure.exitStatus !== exitStatus.invalidFile) return { remedy: 'see its messages: journalctl -b -u muster' };
   if (file.is === 'missing') return { reason: `there is no file yet (${file.path})`, remedy: 'muster init' };
   if (file.is === 'invalid') return { reason: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
   if (failure)

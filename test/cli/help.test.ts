@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { CliContext } from '../../src/cli/context.ts';
 import { createProgram } from '../../src/cli/program.ts';
-import { verbs as allVerbs, commonOptions, exitStatuses, type VerbDefinition } from '../../src/cli/verbs.ts';
+import { verbs as allVerbs, commonOptions, type VerbDefinition } from '../../src/cli/verbs.ts';
+import { exitStatusMeanings } from '../../src/messages/exit-status.ts';
 import { node } from './support/node.ts';
 
 const verbs = allVerbs.map(({ name }) => name);
@@ -12,7 +13,7 @@ describe('--help', () => {
     expect([code, err]).toEqual([0, '']);
     for (const verb of verbs) expect(out).toMatch(new RegExp(`^  ${verb} .*[A-Z]`, 'm'));
     const words = out.replaceAll(/\s+/g, ' ');
-    for (const [status, meaning] of exitStatuses) expect(words).toContain(` ${status} ${meaning}`);
+    for (const [status, meaning] of exitStatusMeanings) expect(words).toContain(` ${status} ${meaning}`);
   });
 
   test('groups the verbs, each in one group', async () => {

@@ -1,0 +1,44 @@
+/** Every exit status of muster, and what it means. */
+
+export const exitStatus = {
+  success: 0,
+  failure: 1,
+  /** The command line is wrong. */
+  usage: 2,
+  /** The rejoin guard or `nocluster` keeps the node out of the cluster. */
+  held: 3,
+  /** A required prerequisite or a service needs a repair. */
+  broken: 4,
+  /** Another run is in progress. sysexits.h calls this EX_TEMPFAIL. */
+  inProgress: 75,
+  /** The prerequisites file is invalid. sysexits.h calls this EX_CONFIG. */
+  invalidFile: 78,
+  /** A deadline passed. timeout(1) uses the same status. */
+  late: 124,
+  /** A shell reports SIGINT as 128 plus its number. */
+  sigint: 130,
+  /** A shell reports SIGTERM as 128 plus its number. muster uses this for every interruption except SIGINT. */
+  sigterm: 143,
+} as const;
+
+/** `muster status --check` exits with these statuses instead, as Nagios plugins do. */
+export const checkStatus = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 } as const;
+
+/** The meaning of each exit status. `muster --help`, the man page and docs/commands.md show this table. */
+export const exitStatusMeanings: readonly (readonly [status: string, meaning: string])[] = [
+  [
+    '0',
+    'the services work; a missing prerequisite was optional, skipped, or found missing while the cluster was already running',
+  ],
+  [
+    '1',
+    'a service does not work; check: a required prerequisite is unmet, or a name has a *, which muster does not expand; plan: an error was found',
+  ],
+  ['2', 'wrong usage'],
+  ['3', 'held: the node may not join (rejoin guard, or nocluster on the kernel command line)'],
+  ['4', 'a required prerequisite or a service is broken and needs a repair'],
+  ['75', 'another run is in progress'],
+  ['78', 'the prerequisites file is invalid'],
+  ['124', 'a deadline passed; at boot also a broken prerequisite, so that systemd starts muster again'],
+  ['130, 143', 'interrupted by SIGINT or SIGTERM'],
+];
