@@ -6,7 +6,7 @@ import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
-import { loadOrExplain } from './load.ts';
+import { loadOrExplain } from '../control/load.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
 export function check(call: Call, asked: readonly string[]): Promise<number> {

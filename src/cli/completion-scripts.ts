@@ -1,9 +1,10 @@
 /** `muster completion`: the script of each shell, and the names that the scripts ask for. */
 import { timedOut } from '../lib/async.ts';
 import { UserError } from '../messages/catalogue.ts';
-import { numberBoots, readBoots } from '../report/history.ts';
+import { readBoots } from '../report/history.ts';
+import { numberBoots } from '../report/kept-runs.ts';
 import type { Call } from './context.ts';
-import { load } from './load.ts';
+import { load } from '../control/load.ts';
 import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
 
 /** Somebody waits with a finger on the key. */

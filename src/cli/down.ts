@@ -19,9 +19,9 @@ import { wrapSteps } from '../report/text/steps.ts';
 import { objectionsToStop, resourcesWithoutOtherNode, type Objection } from '../services/stop-objections.ts';
 import type { UnitState } from '../systemd/systemd.ts';
 import { complain, type Call } from './context.ts';
-import { load } from './load.ts';
-import { askNextBoot } from './next-boot.ts';
-import { endBootRun, takeLock } from './take-lock.ts';
+import { load } from '../control/load.ts';
+import { askNextBoot } from '../status/next-boot.ts';
+import { endBootRun, takeLock } from '../control/take-lock.ts';
 
 /** The services of a usual cluster node. Services that do not exist count as down. */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];

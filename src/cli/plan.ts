@@ -2,12 +2,13 @@ import { planRun } from '../config/plan.ts';
 import { unitTimeouts } from '../findings/delays.ts';
 import { findingsByHand, withReasons } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
-import { planDocument, planDot, renderPlan } from '../report/plan.ts';
+import { planDocument, renderPlan } from '../report/plan.ts';
+import { planDot } from '../report/plan-dot.ts';
 import { fixStopOrder } from '../setup/install.ts';
 import { inPastTense } from './change-log.ts';
 import type { Call } from './context.ts';
-import { loadOrExplain } from './load.ts';
-import { askNextBoot } from './next-boot.ts';
+import { loadOrExplain } from '../control/load.ts';
+import { askNextBoot } from '../status/next-boot.ts';
 import { expectRoot, installContext, throwInWords } from './setup.ts';
 
 /**

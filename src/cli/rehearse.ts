@@ -17,7 +17,7 @@ import { wrap } from '../report/text/wrap.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { Call, complain, misplaced, wrongValue, type CallStyle } from './context.ts';
 import { expectNames, unknownNames } from './did-you-mean.ts';
-import { loadOrExplain } from './load.ts';
+import { loadOrExplain } from '../control/load.ts';
 import { startProgress } from './progress.ts';
 
 interface RehearseOptions {

@@ -8,9 +8,9 @@ import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { misplaced, type Call } from './context.ts';
-import { guardOf, loadOrExplain } from './load.ts';
-import { refuseWithAbandonedLockspace } from './recover.ts';
-import { takeLock } from './take-lock.ts';
+import { guardOf, loadOrExplain } from '../control/load.ts';
+import { refuseWithAbandonedLockspace } from '../control/recover.ts';
+import { takeLock } from '../control/take-lock.ts';
 
 /** How long systemd may take to stop muster.service, which has no process then. */
 const stopLimit: Milliseconds = 10_000;

@@ -4,37 +4,20 @@ import { count, joinNames, messageOf } from '../lib/text.ts';
 import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
-import {
-  describeBoot,
-  findBoots,
-  mostRuns,
-  numberBoots,
-  readBootName,
-  readBoots,
-  runsOf,
-  type BootRecord,
-  type KeptBoot,
-  type KeptRun,
-} from '../report/history.ts';
+import { mostRuns, readBoots, type BootRecord } from '../report/history.ts';
+import { describeBoot, findBoots, numberBoots, readBootName, runsOf, type KeptBoot, type KeptRun } from '../report/kept-runs.ts';
 import { renderJunit } from '../report/junit.ts';
 import { startedSomething } from '../report/key-times.ts';
 import { renderPrometheus } from '../report/prometheus.ts';
 import { renderJson, type Report } from '../report/report.ts';
-import {
-  compare,
-  comparisonDocument,
-  isLike,
-  renderComparison,
-  renderRuns,
-  runsDocument,
-  standsFor,
-  type Comparison,
-} from '../report/runs.ts';
+import { renderRuns, runsDocument } from '../report/runs.ts';
+import { comparisonDocument, renderComparison } from '../report/render-comparison.ts';
+import { compare, isLike, standsFor, type Comparison } from '../report/compare.ts';
 import { renderText } from '../report/text/report.ts';
 import { foldLine } from '../report/text/steps.ts';
 import { describeTrigger, endedWell } from '../report/phrases/outcome.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
-import { readLiveRun, type LiveRun } from './live-run.ts';
+import { readLiveRun, type LiveRun } from '../control/skip.ts';
 
 /** The newest first. */
 type Boots = readonly KeptBoot[];

@@ -21,9 +21,9 @@ import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
 import { ChangeLog, inPastTense } from './change-log.ts';
 import { misplaced, type Call } from './context.ts';
-import { diskLimit, load, loadOrExplain } from './load.ts';
-import { askNextBoot } from './next-boot.ts';
-import { tryLock } from './take-lock.ts';
+import { diskLimit, load, loadOrExplain } from '../control/load.ts';
+import { askNextBoot } from '../status/next-boot.ts';
+import { tryLock } from '../control/take-lock.ts';
 
 /** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
 export async function init(

@@ -10,7 +10,7 @@ import { withSteps } from '../lib/advice.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
-import { openScreen } from '../report/live/live.ts';
+import { openScreen } from '../report/live/screen.ts';
 import { checkLine, healthOf, levels } from '../status/health.ts';
 import { renderStatusMetrics, statusDocument, withoutTime } from '../status/for-programs.ts';
 import { renderCluster } from '../status/cluster-table.ts';
@@ -19,9 +19,9 @@ import type { FileView, StatusView } from '../status/view.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import { Call, misplaced, withConsole } from './context.ts';
-import { readLiveRun, statePath } from './live-run.ts';
-import { load } from './load.ts';
-import { recheck, lookAtFall, lookAtNextBoot, lookAtUnits, readFallbackNote } from './look-at-node.ts';
+import { readLiveRun, statePath } from '../control/skip.ts';
+import { load } from '../control/load.ts';
+import { recheck, lookAtFall, lookAtNextBoot, lookAtUnits, readFallbackNote } from '../status/inspect-units.ts';
 
 /** How long a daemon may take to answer. A person waits at a console, but a busy node must not wake anybody. */
 const patienceOfPeople: Milliseconds = 2000;

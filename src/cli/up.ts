@@ -27,16 +27,16 @@ import { createStateFile } from '../report/state-file.ts';
 import { renderText } from '../report/text/report.ts';
 import { logSteps } from '../report/text/steps.ts';
 import { toReport } from '../report/to-report.ts';
-import { endIfDisabled, giveLastSign, signsOfLife } from './boot-run.ts';
+import { endIfDisabled, giveLastSign, signsOfLife } from '../control/boot-run.ts';
 import { Call, complain, misplaced, withConsole } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
-import { FileFollower } from './follow-file.ts';
-import { followSkips, readState, skipPath, whoAsks } from './live-run.ts';
-import { diskLimit, guardOf, load, loadToRun, type FileToRun } from './load.ts';
+import { FileFollower } from '../control/follow-file.ts';
+import { followSkips, readState, skipPath, whoAsks } from '../control/skip.ts';
+import { diskLimit, guardOf, load, loadToRun, type FileToRun } from '../control/load.ts';
 import { startProgress } from './progress.ts';
-import { holdHalfWay, recover, refuseWithAbandonedLockspace, type UpCall } from './recover.ts';
+import { holdHalfWay, recover, refuseWithAbandonedLockspace, type UpCall } from '../control/recover.ts';
 import { refreshAfterRun } from './setup.ts';
-import { endBootRun, letBootEnd, takeLockToStart } from './take-lock.ts';
+import { endBootRun, letBootEnd, takeLockToStart } from '../control/take-lock.ts';
 
 type EarlierRun = Awaited<ReturnType<typeof readState>>;
 

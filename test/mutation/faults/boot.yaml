@@ -39,7 +39,7 @@ src/boot/signs-of-life.ts:
     code: await clock.sleep(firstAfter, signal);
     becomes: ''
 
-src/cli/boot-run.ts:
+src/control/boot-run.ts:
   test: test/cli/boot-run.test.ts
   lost-bus-counts-as-ended:
     means: the cluster stays down on a node without D-Bus, which starts it without muster

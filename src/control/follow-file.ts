@@ -7,7 +7,7 @@ import type { Orders } from '../engine/context.ts';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
-import { complain, type Call } from './context.ts';
+import { complain, type Call } from '../cli/context.ts';
 import { load } from './load.ts';
 
 /** An editor or a copy may write the file in steps, and half of it may be valid too. */

@@ -20,14 +20,14 @@ import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { BootUnit, LiveDaemon, Recheck, StatusView } from '../status/view.ts';
+import type { BootUnit, LiveDaemon, Recheck, StatusView } from './view.ts';
 import { missedPrerequisites } from '../report/phrases/outcome.ts';
 import { readinessOf } from '../services/known-services.ts';
 import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { endOf, whyServiceDown } from '../systemd/failures.ts';
-import type { Call } from './context.ts';
-import { guardOf } from './load.ts';
+import type { Call } from '../cli/context.ts';
+import { guardOf } from '../control/load.ts';
 import { askNextBoot } from './next-boot.ts';
 
 // The daemons and the boot unit as they are at this moment.

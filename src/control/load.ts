@@ -10,7 +10,7 @@ import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
-import { complain, type Call } from './context.ts';
+import { complain, type Call } from '../cli/context.ts';
 
 /** A hanging disk must delay neither the boot nor the next run. */
 export const diskLimit: Milliseconds = 20_000;

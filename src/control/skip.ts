@@ -6,10 +6,11 @@ import { printable, printableLines } from '../lib/terminal-text.ts';
 import { joinNames, messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { parseSkips, parseState, skipFileName, stateFileName, writeSkips, type RunKey } from '../report/state-file.ts';
+import { parseState, stateFileName } from '../report/state-file.ts';
+import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/skip-file.ts';
 import type { StatusView } from '../status/view.ts';
-import type { Call } from './context.ts';
-import { expectNames } from './did-you-mean.ts';
+import type { Call } from '../cli/context.ts';
+import { expectNames } from '../cli/did-you-mean.ts';
 
 export interface LiveRun {
   readonly report: Report;

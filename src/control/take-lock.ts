@@ -14,7 +14,7 @@ import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
-import type { Call, Lock } from './context.ts';
+import type { Call, Lock } from '../cli/context.ts';
 
 const holderSchema = z.object({
   pid: z.number(),

@@ -9,7 +9,7 @@ import { restartStatus } from '../engine/ending.ts';
 import type { RunResult } from '../engine/run.ts';
 import { scope } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
-import type { Call } from './context.ts';
+import type { Call } from '../cli/context.ts';
 
 /** For `using`: the fallback hears of this run until the end of the block. */
 export function signsOfLife(call: Call, ports: Ports): Disposable {

@@ -7,8 +7,8 @@ import * as recovery from '../engine/recover.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { labelled, UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
-import { complain, misplaced, type Call } from './context.ts';
-import { endInterrupted, holdSuspend, stopServices, stopSignal, tellObjections } from './down.ts';
+import { complain, misplaced, type Call } from '../cli/context.ts';
+import { endInterrupted, holdSuspend, stopServices, stopSignal, tellObjections } from '../cli/down.ts';
 
 export type UpCall = Call<{ dryRun?: boolean; recover?: boolean; yes?: boolean; without?: readonly string[] }>;
 

@@ -3,7 +3,7 @@ import { createRejoinGuard } from '../engine/guard.ts';
 import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../findings/next-boot.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
-import type { Call } from './context.ts';
+import type { Call } from '../cli/context.ts';
 
 /** Undefined for a user's own systemd manager, which has no boot. */
 export async function askNextBoot(
