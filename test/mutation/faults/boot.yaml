@@ -40,7 +40,7 @@ src/boot/signs-of-life.ts:
     becomes: ''
 
 src/control/boot-run.ts:
-  test: test/cli/boot-run.test.ts
+  test: test/control/boot-run.test.ts
   lost-bus-counts-as-ended:
     means: the cluster stays down on a node without D-Bus, which starts it without muster
     code: if (atBoot && !lostSystemd)

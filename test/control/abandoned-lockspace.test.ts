@@ -1,0 +1,47 @@
+/** A start of the cluster would reset a node with a lockspace that no dlm_controld serves. */
+import { expect, test } from 'vitest';
+import { node, type NodeOptions } from '../cli/support/node.ts';
+
+type Node = ReturnType<typeof node>;
+
+function abandon({ world }: Node): void {
+  for (const path of ['/sys/kernel/dlm/spool/id', '/proc/1/comm']) world.host.files.put(path);
+}
+
+function nodeWithLockspace(options: NodeOptions = {}): Node {
+  const one = node(options);
+  abandon(one);
+  return one;
+}
+
+test.each([[['up']], [['up', '--recover', '--yes']], [['release']]])(
+  'muster %j starts nothing, and says to reboot',
+  async argv => {
+    const one = nodeWithLockspace();
+    const { code, err } = await one.run(...argv);
+    expect([code, one.requests()]).toEqual([1, []]);
+    expect(err).toMatch(/^muster: needs-reboot: .*\(spool\).*systemctl reboot/);
+  },
+);
+
+test.each<[string, NodeOptions]>([
+  ['down', {}],
+  ['left with corosync alone', { daemons: { corosync: { initially: 'active' } } }],
+])('status has no other advice for a node that is %s', async (_, options) => {
+  const one = nodeWithLockspace(options);
+  for (const format of ['text', 'json']) {
+    const { out } = await one.run('status', '--format', format);
+    expect(out).toContain('reboot this node');
+    expect(out).not.toContain('muster up');
+  }
+  expect((await one.run('status', '--check')).code).toBe(2);
+});
+
+test('a run whose failure has left one tries no second attempt of the stack, and says to reboot', async () => {
+  const file = 'version: 1\nstack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, attempts: 1 }]\n';
+  const one = node({ file, daemons: { pacemaker: { starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } } });
+  one.world.host.clock.schedule(1000, () => abandon(one));
+  const report = JSON.parse((await one.run('up', '--format', 'json')).out) as { advice: string };
+  expect(report.advice).toMatch(/^reboot this node.*--force$/);
+  expect(one.requests().filter(request => request.startsWith('start pacemaker'))).toHaveLength(1);
+});

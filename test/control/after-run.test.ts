@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { Call, type CliContext } from '../../src/cli/context.ts';
+import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
+
+async function toldAtBoot(options: NodeOptions) {
+  const lines: string[] = [];
+  const one = node({
+    ...options,
+    system: {
+      tellConsole: line => Promise.resolve(void lines.push(line)),
+      identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 401, version: '0.1.0' }),
+    },
+  });
+  await one.run('up');
+  return lines;
+}
+
+test('a boot that needs somebody is told on the console, with its steps', async () => {
+  const lines = await toldAtBoot({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
+  expect(lines).toEqual([
+    expect.stringMatching(/^muster: failed: corosync\.service/),
+    'to do: see why:',
+    '    systemctl status corosync.service',
+    '    journalctl -b -u corosync.service',
+    'to do: then:',
+    '    muster up',
+  ]);
+});
+
+test.each<[string, NodeOptions]>([
+  ['that is ready', {}],
+  ['that begins again by itself', { file: 'version: 1\ndeadline: 5s\nprerequisites: { gone: { path: /srv/gone } }\n' }],
+])('a boot %s is not', async (_, options) => {
+  expect(await toldAtBoot(options)).toEqual([]);
+});
+
+test('a notice says nothing that a terminal obeys, whatever it quotes', () => {
+  let told = '';
+  const console = { err: (text: string) => void (told += text), errIsJournal: false };
+  const { notice } = new Call({ console, system: {} } as unknown as CliContext, { format: 'text' });
+  notice('nothing-to-skip', { why: 'ring0 is late: \u001b[2J\u001b]0;owned\u0007' });
+  expect(told).toContain('ring0 is late: ');
+  expect(told).not.toMatch(/[\u001b\u0007]/);
+});

@@ -1,0 +1,71 @@
+/** Every verb gives the same answer about the next boot. */
+import { describe, expect, test } from 'vitest';
+import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
+
+const installed = [{ name: 'muster.service', unitFileState: 'enabled', timeoutStart: 3 * 3_600_000 }];
+
+/** Its required file has been deleted since the start. */
+async function changedNode(options: NodeOptions = {}): Promise<CliNode> {
+  const one = node({ units: installed, ...options });
+  await one.run('up');
+  await one.world.host.files.remove('/srv/ready');
+  return one;
+}
+
+const answer =
+  /^After a reboot this node would wait for ready\n {2}why: +ready: \/srv\/ready does not exist.*\[unmet-now\]\n {2}to do: /ms;
+
+describe('on a node that would not come back', () => {
+  test('plan begins with the answer, and fails only with --strict', async () => {
+    const one = await changedNode();
+    const { code, out } = await one.run('plan');
+    expect([code, out.search(answer)]).toEqual([0, 0]);
+    expect((await one.run('plan', '--strict')).code).toBe(1);
+  });
+
+  test('plan has the reason among its findings in JSON', async () => {
+    const { out } = await (await changedNode()).run('plan', '--format', 'json');
+    const reason = expect.objectContaining({
+      code: 'unmet-now',
+      severity: 'warning',
+      prerequisite: 'ready',
+    }) as unknown;
+    expect(JSON.parse(out)).toMatchObject({
+      ok: true,
+      nextBoot: { outcome: 'waits', reasons: [reason] },
+      findings: expect.arrayContaining([reason]),
+    });
+  });
+
+  test('status shows it, the check warns, and a metric has it', async () => {
+    const one = await changedNode();
+    expect((await one.run('status')).out).toMatch(answer);
+    expect(await one.run('status', '--check')).toMatchObject({
+      code: 1,
+      out: 'MUSTER WARNING - READY: every service works; after a reboot this node would wait for ready; see: muster plan\n',
+    });
+    const { out } = await one.run('status', '--format', 'prometheus');
+    expect(out).toContain('muster_node_next_boot{outcome="waits"} 1\n');
+    expect(out).toContain('muster_node_next_boot{outcome="starts"} 0\n');
+  });
+
+  test('down says so before the first stop, and still stops', async () => {
+    const one = await changedNode();
+    const { code, err } = await one.run('down');
+    expect(err).toMatch(
+      /^muster: would-not-return: .*\nAfter a reboot this node would wait for ready\n.*stopping pcsd/s,
+    );
+    expect([code, one.world.isActive('corosync')]).toEqual([0, false]);
+  });
+});
+
+test('a disabled cluster is no warning of the check', async () => {
+  const one = await changedNode({ units: [] });
+  expect((await one.run('status')).out).toContain('After a reboot nothing would start the cluster');
+  expect((await one.run('status', '--check')).code).toBe(0);
+});
+
+test('without root, plan says that it cannot tell', async () => {
+  const { out } = await node({ units: installed, system: { userId: 1000 } }).run('plan');
+  expect(out).toMatch(/^After a reboot this node may start, but muster cannot tell\n {2}unknown: only root/);
+});
