@@ -1,6 +1,6 @@
 /**
- * What a run does with the jobs that the boot has queued behind muster-gate.service. It lets them through when the
- * prerequisites are met, and parks them if that takes longer.
+ * Handles the jobs that the boot has queued behind muster-gate.service. muster lets them through when the prerequisites
+ * are met, and parks them if the wait takes longer.
  */
 import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../boot/behind-the-gate.ts';
 import { readParked, type ParkedUnit, type Role } from '../boot/parked-list.ts';
@@ -16,36 +16,36 @@ import { isBoot, isGateShut, isRestarted, stackOf, Wakeup, type RunContext } fro
 
 /** Most prerequisites come within this time, and the boot then keeps all its jobs. */
 const parkAfter: Milliseconds = 3000;
-const lookEvery: Milliseconds = 500;
+const checkEvery: Milliseconds = 500;
 
-/** Does nothing in a dry run, or on a node without the gate. */
+/** The boot's jobs behind the gate. The queue does nothing in a dry run, or on a node without the gate. */
 export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
-  /** The site's units that have stood behind the gate or on the list in this run. */
+  /** The site's units that were queued behind the gate or parked in this run. */
   readonly #seen = new Map<string, Role>();
-  /** One change of the queue runs at a time. */
+  /** The latest change of the queue. Each change waits for the one before. */
   #latest: Promise<unknown> = Promise.resolve();
   #isStarting = false;
   #cannotStartAnyway = false;
   #hasStoppedStack = false;
-  /** True if units on the list may have become due. */
+  /** True if parked units may have become due. */
   #mustReview = true;
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** Call this once the state of the gate is known. It looks after the gate until the run is over. */
+  /** Looks after the gate until the run is over. Call this once the state of the gate is known. */
   begin(): void {
     if (!this.#isInUse) return;
     this.#context.unitStates.onChange(gateUnit, () => this.#changes.poke());
     this.#inTurn(async () => this.#remember(await readParked(this.#context.ports))).catch(() => undefined);
-    // It ends only by the order to stop, or with the run.
+    // This loop ends only by the order to stop, or with the run.
     this.#tend().catch(() => undefined);
   }
 
-  /** The units whose jobs wait for the gate. They are not ahead of the cluster, whatever their order says. */
+  /** Returns the units whose jobs wait for the gate. They are not ahead of the cluster, whatever their order says. */
   async unitsHeldBack(): Promise<ReadonlySet<string>> {
     const { ports } = this.#context;
     return new Set(isGateShut(this.#context) ? (await jobsBehindTheGate(ports.systemd)).keys() : []);
@@ -69,8 +69,8 @@ export class BootQueue {
   }
 
   /**
-   * Set while corosync would fail without muster too. systemd would then start the units that do not need it, such as
-   * the web interface of the node, so muster must not keep them parked.
+   * Set this to true while corosync would fail without muster too. systemd would then start the units that do not
+   * need it, such as the web interface of the node. So muster must not keep them parked.
    */
   set cannotStartAnyway(cannot: boolean) {
     if (cannot && !this.#cannotStartAnyway) this.#review();
@@ -84,27 +84,30 @@ export class BootQueue {
   async letThrough(daemonsFirst: boolean): Promise<void> {
     this.#isStarting = true;
     if (!this.#isInUse) return;
+
     const { ports, unitStates, progress, stop } = this.#context;
     const mustWait = ({ unit, role, isLate, comesWithDaemon }: QueuedUnit): boolean => {
       if (!daemonsFirst) return true;
       if (comesWithDaemon || clusterDaemons.includes(unit) || progress.requested.has(unit)) return false;
       return role === 'own' || isLate;
     };
+
     await this.#inTurn(async () => {
       if (unitStates.get(gateUnit)?.job === undefined) return;
       const graph = await jobsBehindTheGate(ports.systemd);
       if (graph.size === 0) return;
-      const queued = await this.#look(graph);
+
+      const queued = await this.#readQueued(graph);
       await park(queued.filter(mustWait), ports);
       stop.signal.throwIfAborted();
       const opening = openGate(ports);
-      // Its answer could come after the start of corosync, which would then look like somebody else's.
+      // systemd's answer could come after the start of corosync, which would then look like somebody else's.
       if (daemonsFirst) opening.catch(() => undefined);
       else await opening;
     });
   }
 
-  /** Parks all at once, because this run starts no cluster. */
+  /** Parks all jobs behind the gate at once, because this run starts no cluster. */
   async parkNow(): Promise<void> {
     if (!this.#isInUse || stackOf(this.#context) !== 'down') return;
     await this.#inTurn(async () => {
@@ -113,12 +116,13 @@ export class BootQueue {
     });
   }
 
-  /** All services have had their turn, so nothing has to stay parked. */
+  /** Starts all parked units, because all services have had their turn. */
   async finish(): Promise<void> {
     const { ports, unitStates } = this.#context;
     // A run by hand may have another file, which does not start the cluster.
     const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
+
     await this.#inTurn(async () => {
       await unpark(() => true, ports);
       // A failed attempt of a daemon has failed the jobs of the units that need it. They have never been tried.
@@ -148,11 +152,15 @@ export class BootQueue {
     return untilAborted(turn, this.#context.stop.signal);
   }
 
-  /** The gate may shut again at any time, for example at `systemctl isolate multi-user.target`. */
+  /**
+   * Checks the gate for the whole run, because it may shut again at any time, for example at `systemctl isolate
+   * multi-user.target`.
+   */
   async #tend(): Promise<never> {
     const { ports, stop, finished } = this.#context;
     const signal = AbortSignal.any([stop.signal, finished]);
     let parkAt: Milliseconds | undefined;
+
     for (;;) {
       try {
         parkAt = await this.#tendOnce(parkAt);
@@ -160,8 +168,9 @@ export class BootQueue {
         if (!(error instanceof SystemdError)) throw error;
         this.#mustReview = true;
       }
+
       const hasWork = isGateShut(this.#context) || this.#mustReview;
-      await this.#changes.next(ports.clock, hasWork ? ports.clock.now() + lookEvery : Infinity, signal);
+      await this.#changes.next(ports.clock, hasWork ? ports.clock.now() + checkEvery : Infinity, signal);
     }
   }
 
@@ -172,11 +181,13 @@ export class BootQueue {
       if (this.#mustReview) await this.#inTurn(() => this.#requestDue());
       return undefined;
     }
+
     if (this.#isStarting) {
       // A run that has begun to start the cluster has a gate only if that has shut again.
       if (this.#context.progress.handled.size > 0) await this.letThrough(true);
       return undefined;
     }
+
     if (parkAt === undefined || (await this.#hasJobsAhead())) return clock.now() + parkAfter;
     if (clock.now() < parkAt) return parkAt;
     await this.#inTurn(async () => {
@@ -185,7 +196,10 @@ export class BootQueue {
     return undefined;
   }
 
-  /** Such a job delays the boot without muster too. After the first deadline, the boot goes on nevertheless. */
+  /**
+   * True if a job outside the gate is ahead of the daemons. That job would delay the boot without muster too. After the
+   * first deadline, the boot continues nevertheless.
+   */
   async #hasJobsAhead(): Promise<boolean> {
     if (isRestarted(this.#context)) return false;
     const { systemd } = this.#context.ports;
@@ -198,7 +212,8 @@ export class BootQueue {
     const { ports, emit } = this.#context;
     const graph = await jobsBehindTheGate(ports.systemd);
     if (graph.size === 0) return;
-    const parked = await park(await this.#look(graph), ports);
+
+    const parked = await park(await this.#readQueued(graph), ports);
     await openGate(ports);
     if (isBoot(this.#context)) await leaveQueue(ports, { unlessAwaited: true });
     await this.#requestDue();
@@ -210,11 +225,11 @@ export class BootQueue {
     emit({ type: 'finding', finding: { code: 'parked', severity: 'note', message, remedy } });
   }
 
-  async #look(graph: JobGraph): Promise<QueuedUnit[]> {
+  async #readQueued(graph: JobGraph): Promise<QueuedUnit[]> {
     const { config, ports } = this.#context;
     const awaited = this.#awaitedUnits();
     const found = await unitsBehindTheGate(graph, config.services, ports.systemd);
-    // A later service may wait for such a unit, so that unit cannot wait for the later services.
+    // A later service may wait for a prerequisite's unit, so that unit cannot wait for the later services.
     const queued = found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
     this.#remember(queued.filter(({ comesWithDaemon }) => !comesWithDaemon));
     return queued;

@@ -1,4 +1,9 @@
-/** From the first look to the verdict: wait, start, and try the whole stack again where that can do no harm. */
+/**
+ * Brings the stack up: waits for the prerequisites, starts the services, and tries again where that can do no harm.
+ *
+ * By default the stack has one attempt, and a stack that does not become ready is left running. With `stack.attempts`,
+ * muster stops it and begins again. With `stack.onFailure: stop`, muster also stops it after the last attempt.
+ */
 import { gateUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
@@ -16,44 +21,75 @@ import { rollBack } from './stop-in-order.ts';
 import { heedStops } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
-/** The stack is the file's services up to the last of these. pcsd and later services are no part of it. */
+/** The stack is the file's services up to the last of these daemons. pcsd and later services are no part of it. */
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
 export async function bringUp(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
-  const { config, unitStates, progress, stop } = context;
+  const { config, stop } = context;
   const hopeless = await untilAborted(preflight(context), stop.signal);
   if (hopeless) return hopeless;
+
   queue.begin();
   const held = await untilAborted(heldByGuard(context), stop.signal);
   if (held) return held;
+
   const { attempts, onFailure } = config.stack;
   const units = unitsOf(config);
   const stack = units.slice(0, units.findLastIndex(unit => daemons.includes(unit)) + 1);
   for (let number = 1; ; number += 1) {
     const ending = await attempt(context, inquiry, queue);
-    const isOurs = stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
-    if (context.dryRun || ending.outcome !== 'failed' || !stack.includes(ending.culprit ?? '') || !isOurs)
-      return ending;
+    if (!hasOwnStackFailed(context, stack, ending)) return ending;
 
-    const why = number < attempts ? await whyNotAgain(context, ending) : undefined;
-    const isLast = number >= attempts || why !== undefined;
-    const count = attempts === 1 ? '' : `attempt ${number} of ${attempts} of the stack`;
-    const giveUp = (note = '') => ({ ...ending, reason: clauses(ending.reason, count, note, why) });
-    // The diagnosis must see the stack before it is stopped.
-    if (isLast) void inquiry.diagnose(ending);
-    if (isLast && onFailure === 'leave') return giveUp();
+    const objection = number < attempts ? await objectionToRetry(context, ending) : undefined;
+    const isLast = number >= attempts || objection !== undefined;
+    const count = describeAttempt(number, attempts);
+    const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, count, note, objection) });
+    if (isLast) {
+      // The diagnosis must see the stack before muster stops it.
+      void inquiry.diagnose(ending);
+      if (onFailure === 'leave') return giveUp();
+    }
+
     const { stuck, stopped } = await rollBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    // Another start would reset a node with such a lockspace. Only at boot is that better than to stay down.
+    // Another start would reset a node with an abandoned lockspace. Only at boot is that better than to stay down.
     const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
-    if (stopped) queue.noteStoppedStack();
-    context.emit({ type: 'stack-retry', attempt: number + 1, of: attempts, reason: ending.reason });
-    // A service that is still up, such as pcsd, stays known as started by this run.
-    for (const unit of units) if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.forget(unit);
+    prepareRetry(context, queue, { attempt: number + 1, reason: ending.reason, hasStoppedStack: stopped === true });
+  }
+}
+
+/** True if a service of the stack has failed, and this run has requested every part of the stack that is up. */
+function hasOwnStackFailed(context: RunContext, stack: readonly string[], { outcome, culprit = '' }: Ending): boolean {
+  const { dryRun, progress, unitStates } = context;
+  if (dryRun || outcome !== 'failed' || !stack.includes(culprit)) return false;
+  return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
+}
+
+function describeAttempt(number: number, attempts: number): string {
+  return attempts === 1 ? '' : `attempt ${number} of ${attempts} of the stack`;
+}
+
+interface Retry {
+  /** The number of the attempt that begins. */
+  readonly attempt: number;
+  /** The reason why the previous attempt failed. */
+  readonly reason: string;
+  readonly hasStoppedStack: boolean;
+}
+
+/** Reports the next attempt of the stack, and forgets the services that have to start again. */
+function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void {
+  const { config, unitStates, progress, emit } = context;
+  if (retry.hasStoppedStack) queue.noteStoppedStack();
+  emit({ type: 'stack-retry', attempt: retry.attempt, of: config.stack.attempts, reason: retry.reason });
+
+  // A service that is still up, such as pcsd, stays known as started by this run.
+  for (const unit of unitsOf(config)) {
+    if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.forget(unit);
   }
 }
 
@@ -61,41 +97,43 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
 async function preflight(context: RunContext): Promise<Ending | undefined> {
   const { config, ports, unitStates, progress } = context;
   const units = unitsOf(config);
-  // Do this first. Otherwise systemd loads and drops an inactive unit with each question about it, which takes 10 ms
-  // and signals from all ordered units. It would also forget that pacemaker ended with exit status 100.
+  // Announce the starts first. Otherwise systemd loads and drops an inactive unit with each question about it, which
+  // takes 10 ms and signals from all ordered units. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
   const [read] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
   for (const facts of read) progress.facts.set(facts.name, facts);
+
   if (stackOf(context) === 'running') return undefined;
   const unusable = unusableService(config, progress.facts);
   if (unusable) return unusable;
+
   const later = behindTheCluster(config.services).map(({ unit }) => unit);
   for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
     // If the command line cannot be read, systemd still checks the condition at the start.
     const condition = await unmetKernelCondition({ conditions }, ports.files).catch(() => undefined);
-    const why = condition && whyKeptByKernel(condition);
-    if (why) return { outcome: 'held', reason: `${name} ${why.fact}`, advice: why.remedy, culprit: name };
+    const failure = condition && whyKeptByKernel(condition);
+    if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }
   return undefined;
 }
 
-/** Undefined if another attempt may help. */
-async function whyNotAgain({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
+/** Returns why another attempt of the stack is pointless, or undefined if it may help. */
+async function objectionToRetry({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
   if (hopeless) return 'not started again: another attempt would not help';
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';
 }
 
-/** One start of the stack: waits for the prerequisites, then starts the services in order. */
+/** Makes one attempt of the stack: waits for the prerequisites, then starts the services in order. */
 async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { ports, progress, stop } = context;
   const waits = new Waits(context, queue);
   try {
     const stack = stackOf(context);
-    // The cluster is up, so this cannot delay its start.
+    // The cluster is up, so the search for findings cannot delay its start.
     if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
-    if (stack !== 'down') return await goOnAtOnce(context, waits, stack);
+    if (stack !== 'down') return await continueAtOnce(context, waits, stack);
 
     const asking = Promise.all([watchJobsAhead(context, queue), heedStops(context)]);
     const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
@@ -103,15 +141,17 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
     const [gate, heldByStop] = answers;
     const waiting = waits.atTheGate(gate, heldByStop);
     void inquiry.findings(progress.facts);
-    const waited = await waiting;
-    if (typeof waited === 'object') return waited;
-    if (waited !== 'go') return await goOnAtOnce(context, waits, waited);
-
-    for (const { name } of context.config.prerequisites) {
-      // A prerequisite that counts as met without a proof has a hint on how to get one.
-      const { status, reason, hint } = waits.watchlist.observationOf(name);
-      if (status === 'met' && hint !== undefined) warn(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
+    const wait = await waiting;
+    switch (wait.is) {
+      case 'ended':
+        return wait.ending;
+      case 'started-elsewhere':
+        return await continueAtOnce(context, waits, wait.stack);
+      case 'open':
+        break;
     }
+
+    warnOfUnproved(context, waits);
     if (context.dryRun) return dryRunEnding(context, waits);
     return (await heldAsDisabled(context)) ?? (await startInOrder(context, waits));
   } finally {
@@ -119,11 +159,19 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
   }
 }
 
+/** A prerequisite that counts as met without a proof has a hint on how to get one. This reports those hints. */
+function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
+  for (const { name } of context.config.prerequisites) {
+    const { status, reason, hint } = watchlist.observationOf(name);
+    if (status === 'met' && hint !== undefined) warn(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
+  }
+}
+
 /**
  * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
  * report, starts in order what is down, and verifies every service.
  */
-async function goOnAtOnce(context: RunContext, waits: Waits, stack: StackState): Promise<Ending> {
+async function continueAtOnce(context: RunContext, waits: Waits, stack: StackState): Promise<Ending> {
   const { config, dryRun } = context;
   context.orders.accept([]);
   if (stack === 'corosync-alone' && !context.recover) {
@@ -132,13 +180,15 @@ async function goOnAtOnce(context: RunContext, waits: Waits, stack: StackState):
       'nothing to do if an earlier run of muster was killed; otherwise see what starts corosync at boot: muster plan';
     warn(context, 'corosync-alone', message, remedy);
   }
-  const looking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services));
+
+  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services));
   if (dryRun) {
     const outcome = namesLeftOut(context).length > 0 ? 'degraded' : 'ready';
     const reason = 'dry run: the cluster is already running; muster up would start what is down';
-    return degradedWithout(context, { outcome, reason, advice: '' }, await looking);
+    return degradedWithout(context, { outcome, reason, advice: '' }, await checking);
   }
-  const [unmet, ending] = await Promise.all([looking, startInOrder(context, waits)]);
+
+  const [unmet, ending] = await Promise.all([checking, startInOrder(context, waits)]);
   for (const name of unmet) {
     const message = `prerequisite ${name} is not met, but the cluster was already running: ${waits.watchlist.observationOf(name).reason}`;
     const remedy = `restore it, or remove it from the prerequisites file; see: muster check ${name}`;
@@ -164,9 +214,11 @@ function dryRunEnding(context: RunContext, waits: Waits): Ending {
   const later = clauses(
     ...waiting.map(one => listing(`${one.unit} would then wait for`, one.requires.filter(isUnmet))),
   );
+
   const without = namesLeftOut(context);
   const first = without.filter(name => leftOut.get(name)?.by === undefined);
   const onRequest = without.filter(name => !first.includes(name));
+
   const what = `everything${without.length > 0 ? ' else' : ''} that ${later ? 'corosync needs' : 'is required'}`;
   const met = `dry run: ${what} is met, so muster up would start the services ${first.length > 0 ? 'then' : 'now'}`;
   const unchecked = listing('not checked, because muster up starts a unit for it first:', first);

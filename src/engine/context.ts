@@ -1,4 +1,4 @@
-/** What the parts of a run share: its request, its progress, its orders and the states of units. */
+/** The parts of a run share this context: its request, its progress, its orders and the states of units. */
 import { gateUnit } from '../boot/units.ts';
 import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
 import { corosync, managerOf } from '../cluster/units.ts';
@@ -12,9 +12,9 @@ import type { EventSink, Finding, Identity, RunEventBody, StopCause } from './ev
 import type { RejoinGuard } from './guard.ts';
 import type { Probes } from './probes.ts';
 
-/** What the caller decides. */
+/** The settings that the caller of a run chooses. */
 export interface RunSettings {
-  /** Replaced when the file is read again before the gate. Its services and stack stay the same. */
+  /** The run replaces this if it reads the file again before the gate. The services and the stack stay the same. */
   config: Config;
   readonly ports: Ports;
   readonly examiner: Examiner;
@@ -22,19 +22,21 @@ export interface RunSettings {
   readonly dryRun: boolean;
   /** The latest time at which an earlier run may have stopped corosync. Any later stop is somebody else's. */
   readonly lastOwnStop?: Milliseconds;
-  /** Start a corosync that is down below an active pacemaker. */
+  /** True if the run starts a corosync that is down below an active pacemaker. */
   readonly recover?: boolean;
   /** Decides whether this node may rejoin by itself after it went down. A user's own systemd manager has none. */
   readonly guard?: RejoinGuard | undefined;
-  /** Finds problems in the node's set-up, without delaying the start. Gets what the run has read of the services. */
+  /**
+   * Finds problems in the node's set-up, without delaying the start. `known` holds the services that the run has read.
+   */
   readonly findings?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
 }
 
-/** Looks at the cluster when a run ends. It changes only the words of the result, so the caller hands it in. */
+/** Examines the cluster when a run ends. It changes only the words of the result, so the caller hands it in. */
 export interface Examiner {
-  /** Why the stack did not come up. Rejects only on abort. */
+  /** Finds out why the stack did not come up. Rejects only on abort. */
   diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
-  /** What keeps the running services from their work. Never rejects. */
+  /** Finds what keeps the running services from their work. Never rejects. */
   findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }
 
@@ -48,17 +50,17 @@ export interface RunContext extends RunSettings {
   readonly wakeup: Wakeup;
   readonly orders: Orders;
   readonly progress: Progress;
-  /** By the wall clock. */
+  /** The wall-clock time at which the run began. */
   readonly beganAt: Date;
   /** Aborts when the run is over, and ends every watch. */
   readonly finished: AbortSignal;
 }
 
-/** What a run has read and done so far. */
+/** Records what a run has read and done so far. */
 export class Progress {
-  /** The services, as they were before the wait. */
+  /** The units of the services, as systemd described them before the wait. */
   readonly facts = new Map<string, UnitFacts>();
-  /** The end of the pause after a crash; 0 if there is none. */
+  /** The time at which the pause after a crash ends, or 0 if there is no pause. */
   pausedUntil: Milliseconds = 0;
   /** Prerequisites that are skipped for the whole run. `by` is unset if a dry run skips what a real run would start. */
   readonly leftOut = new Map<string, { readonly reason: string; readonly by?: string }>();
@@ -72,27 +74,27 @@ export class Progress {
   readonly stopped = new Set<string>();
   /** Units that were proved to work. */
   readonly ready = new Set<string>();
-  /** How often this run has requested each unit. */
+  /** The number of times that this run has requested each unit. */
   readonly attempts = new Map<string, number>();
 
-  /** False after any start of a service, because an administrator then has to find out why the cluster is down. */
+  /** True until the run requests a service. After that, an administrator has to find out why the cluster is down. */
   get isUntouched(): boolean {
     return this.attempts.size === 0;
   }
 
-  /** For the next attempt of the stack. The count of attempts goes on. */
+  /** Forgets a unit before the next attempt of the stack. Its count of attempts continues. */
   forget(unit: string): void {
     for (const units of [this.handled, this.requested, this.started, this.stopped, this.ready]) units.delete(unit);
   }
 }
 
-/** The units of the file's services, in their order. */
+/** Returns the units of the file's services, in their order. */
 export const unitsOf = ({ services }: Config): string[] => services.map(({ unit }) => unit);
 
-/** systemd restarts such a run if it was late or could not continue. */
+/** True for a real run at boot. systemd restarts such a run if it was late or could not continue. */
 export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
-/** A later attempt of a boot delays nothing else, so it is more patient than the first one. */
+/** True for a later attempt of a boot. Such a run delays nothing else, so it waits longer than the first one. */
 export const isRestarted = (run: RunSettings): boolean => isBoot(run) && run.identity.attempt !== undefined;
 
 type Emit = (body: RunEventBody) => void;
@@ -123,7 +125,7 @@ export class Stop {
   readonly #shutdown = new AbortController();
   /** Aborts with the order, with a {@link Stopped} as its reason. */
   readonly signal = this.#controller.signal;
-  /** Aborts only when the system goes down. For work that no other order may leave half done. */
+  /** Aborts only when the system goes down. Use it for work that no other order may leave half done. */
   readonly shutdown = this.#shutdown.signal;
   readonly #onRequest: (cause: StopCause) => void;
   #cause: StopCause | undefined;
@@ -162,11 +164,14 @@ export class Stopped extends Error {
   }
 }
 
-/** What an administrator tells a waiting run. */
+/** An order that an administrator gives to a waiting run. */
 export type Order =
-  /** Go on without a prerequisite. `by` is who said so. */
+  /** The run continues without a prerequisite. `by` names the user who gave the order. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
-  /** The file was read again, and is valid. `mayRestart`: a boot begins a new attempt for what this one cannot apply. */
+  /**
+   * The file was read again, and is valid. With `mayRestart`, a boot begins a new attempt if this one cannot apply a
+   * change.
+   */
   | { readonly is: 'reload'; readonly config: Config; readonly mayRestart?: boolean }
   /** The file was read again, and is invalid. The run only reports that. */
   | { readonly is: 'keep'; readonly reason: string; readonly problems: readonly string[] };
@@ -175,7 +180,7 @@ const tooLate = { reason: 'it comes too late for this run, and counts from the n
 
 /** Passes orders to a waiting run. A late order is refused, and never kept for a later wait. */
 export class Orders {
-  /** Oldest first. */
+  /** The orders that the run has not obeyed yet, oldest first. */
   readonly queue: Order[] = [];
   readonly #run: Pick<RunContext, 'wakeup' | 'emit' | 'finished'>;
   #accepted: readonly Order['is'][] = ['skip', 'reload'];
@@ -194,7 +199,7 @@ export class Orders {
     }
   }
 
-  /** Refuses all other orders from now on, including those in the queue. */
+  /** Accepts only these kinds of order from now on. All others are refused, including those in the queue. */
   accept(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
     for (const order of this.queue.splice(0)) this.give(order);
@@ -205,16 +210,16 @@ type Listener = (state: UnitState) => void;
 
 /** The latest states of the units that a run follows, from systemd's signals. Each change wakes the run. */
 interface UnitStates {
-  /** Adds units. Resolves when the state of each is known. */
+  /** Begins to follow these units. Resolves when the state of each is known. */
   follow(units: readonly string[]): Promise<unknown>;
   get(unit: string): UnitState | undefined;
   /** Calls back at each change of a followed unit, until `signal` aborts or the run is over. */
   onChange(unit: string, listener: Listener, signal?: AbortSignal): void;
-  /** Like `onChange`, but calls back only in states that pass `test`, including the present one. */
+  /** Works like `onChange`, but calls back only in states that pass `test`, including the present one. */
   when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 
-export function createUnitStates(systemd: Systemd, wakeup: Wakeup, finished: AbortSignal): UnitStates {
+export function createUnitStates(systemd: Pick<Systemd, 'watch'>, wakeup: Wakeup, finished: AbortSignal): UnitStates {
   const states = new Map<string, UnitState>();
   const known = new Map<string, Promise<UnitState>>();
   const listeners = new Map<Listener, string>();
@@ -231,6 +236,7 @@ export function createUnitStates(systemd: Systemd, wakeup: Wakeup, finished: Abo
     systemd.watch(unit, changed, finished);
     return promise;
   };
+
   return {
     follow: units => Promise.all(units.map(unit => known.get(unit) ?? follow(unit))),
     get: unit => states.get(unit),
@@ -239,14 +245,14 @@ export function createUnitStates(systemd: Systemd, wakeup: Wakeup, finished: Abo
       signal.addEventListener('abort', () => listeners.delete(listener), { once: true });
     },
     when(unit, test, listener, signal) {
-      const look = (state: UnitState | undefined) => state && test(state) && listener(state);
-      this.onChange(unit, look, signal);
-      look(states.get(unit));
+      const callIfPasses = (state: UnitState | undefined) => state && test(state) && listener(state);
+      this.onChange(unit, callIfPasses, signal);
+      callIfPasses(states.get(unit));
     },
   };
 }
 
-/** Such a unit may still have a job. */
+/** True if the unit is inactive or failed. It may still have a job. */
 export function isInactive(state: UnitState | undefined): boolean {
   return state?.activeState === 'inactive' || state?.activeState === 'failed';
 }
@@ -269,7 +275,7 @@ export function stackOf(context: RunContext): StackState {
   return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';
 }
 
-/** The start jobs of the daemons are then those of the boot, and they wait for muster. */
+/** True while muster-gate.service has a job. The boot's start jobs of the daemons then wait for muster. */
 export function isGateShut({ unitStates }: RunContext): boolean {
   return unitStates.get(gateUnit)?.job !== undefined;
 }

@@ -1,9 +1,15 @@
-/** How a run ends: its outcome, the exit status for that, and the inquiry that improves its advice. */
+/**
+ * Describes how a run ends: its outcome, its exit status, and the diagnosis that improves its advice.
+ *
+ * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
+ * does not restart muster then. `willRestart` says after which endings it does.
+ */
 import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing, mostNamed } from '../lib/text.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
@@ -17,36 +23,57 @@ export interface Ending {
   readonly advice: string;
   /** The prerequisite or unit that decided, if there is one. */
   readonly culprit?: string;
-  /** systemd did not answer, so the run has decided nothing. `culprit` cannot tell, because a prerequisite may have any name. */
+  /**
+   * True if systemd did not answer, so the run has decided nothing. `culprit` cannot show that, because a prerequisite
+   * may have any name.
+   */
   readonly lostSystemd?: true;
   /** The reason as a code, where the diagnosis depends on it. */
   readonly reasonCode?: ReasonCode | undefined;
-  /** Starting again cannot help. */
+  /** True if another start cannot help. */
   readonly hopeless?: boolean;
-  /** Comes before the advice if the cluster works nevertheless. */
+  /** A note that comes before the advice if the cluster works nevertheless. */
   readonly clusterNote?: string;
-  /** The command that follows the advice. None where the node recovers by itself, or where the advice names it. */
+  /**
+   * The command that follows the advice. It is unset if the node recovers by itself, or if the advice names the
+   * command.
+   */
   readonly rerunCommand?: string | undefined;
   /** The last step of the advice of a held run, for places that have no room for more. */
   readonly step?: string | undefined;
-  /** A prerequisite ended the run before any start. A boot then exits with 124, even if that one is broken. */
+  /**
+   * True if a prerequisite ended the run before any start. A boot then exits with 124, even if the prerequisite is
+   * broken.
+   */
   readonly retriesAtBoot?: boolean;
   /** The prerequisites that the next attempt of a boot will wait for again. */
   readonly skippable?: readonly string[];
-  /** What keeps the running cluster from its work. The outcome stays, because this node has done its part. */
+  /**
+   * The problems that keep the running cluster from its work. The outcome stays, because this node has done its part.
+   */
   readonly obstacles?: readonly Obstacle[];
 }
 
-/** `broken` comes from wait.ts (a prerequisite, or a masked or missing service) and job.ts (a refused start). */
-const exitCodes = { ready: 0, degraded: 0, failed: 1, held: 3, broken: 4, late: 124 };
+/**
+ * The outcome `broken` comes from wait.ts (a prerequisite, or a masked or missing service) and job.ts (a refused
+ * start).
+ */
+const exitCodes = {
+  ready: exitStatus.success,
+  degraded: exitStatus.success,
+  failed: exitStatus.failure,
+  held: exitStatus.held,
+  broken: exitStatus.broken,
+  late: exitStatus.late,
+};
 
 /** systemd restarts muster.service after this exit status. */
 export const restartStatus = exitCodes.late;
 
-/** The exit status that stands for an outcome; 130 for an interruption by SIGINT, 143 by anything else. */
+/** Returns the exit status for an outcome. An interruption gives 130 after SIGINT, and 143 after anything else. */
 export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined): number {
   if (outcome !== 'interrupted') return exitCodes[outcome];
-  return interruptedBy === 'SIGINT' ? 130 : 143;
+  return interruptedBy === 'SIGINT' ? exitStatus.sigint : exitStatus.sigterm;
 }
 
 /** True if systemd restarts the run: always after a deadline, and also if an administrator may repair the cause. */
@@ -75,15 +102,20 @@ export interface FailedService {
 }
 
 /**
- * For a pacemaker that is left running, because the next run would leave it alone. corosync stops too, because it would
- * vote alone meanwhile, and reads most of its settings only at its start.
+ * This command restarts a stack whose pacemaker is left running, because `muster up` alone would not touch it. corosync
+ * stops too, because it would vote alone meanwhile, and reads most of its settings only at its start.
  */
 export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
 
-/** How long the end of a run waits for an inquiry. Each single check has less, so one that hangs costs no other. */
+/**
+ * The end of a run waits this long for an inquiry. Each single check has less time, so one that hangs costs no other.
+ */
 const limit: Milliseconds = 5000;
 
-/** Two inquiries that run beside the start. Each begins at its first call, never rejects, and changes no outcome. */
+/**
+ * Gathers the findings and the diagnosis beside the start. Each begins at its first call, never rejects, and changes no
+ * outcome.
+ */
 export class Inquiry {
   readonly #context: RunContext;
   #findings: Promise<readonly Finding[]> | undefined;
@@ -93,9 +125,11 @@ export class Inquiry {
     this.#context = context;
   }
 
-  /** This asks systemd about some 25 units. So call it only once the wait has begun, or at the end. */
+  /**
+   * Reports the findings, and asks systemd about some 25 units. So call it only once the wait has begun, or at the end.
+   */
   findings(known: ReadonlyMap<string, UnitFacts> = new Map()): Promise<readonly Finding[]> {
-    return (this.#findings ??= tellFindings(this.#context, known));
+    return (this.#findings ??= reportFindings(this.#context, known));
   }
 
   /** Call this at the moment of the failure. Resolves with better advice if the cause is known. */
@@ -104,7 +138,7 @@ export class Inquiry {
   }
 }
 
-async function tellFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {
+async function reportFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {
   const { findings, ports, stop, emit } = context;
   if (!findings || stop.signal.aborted) return [];
   const found = await within(Promise.resolve(known).then(findings), limit, ports.clock, stop.signal).catch(() => []);
@@ -113,19 +147,21 @@ async function tellFindings(context: RunContext, known: ReadonlyMap<string, Unit
   return found;
 }
 
-/** Reports what an administrator would look at, if the run ends because of the stack. */
+/** Reports the cause with its evidence, if the run ends because of the stack. */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
   const { config, ports, examiner, unitStates } = context;
   const culprit = stackCulprit(context, ending);
   if (culprit === undefined) return {};
-  using looking = scope(context.stop.signal, context.finished);
+
+  using asking = scope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
   const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
-  const asked = examiner.diagnose(ports, question, looking.signal);
-  const found = await within(asked, limit, ports.clock, looking.signal).catch((): typeof timedOut => timedOut);
+  const asked = examiner.diagnose(ports, question, asking.signal);
+  const found = await within(asked, limit, ports.clock, asking.signal).catch((): typeof timedOut => timedOut);
   if (found === timedOut) return {};
   context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
   if (!found.repair) return {};
+
   const { remedy: advice, rerun } = found.repair;
   // Quorum returns by itself, but nothing starts a service that the run gave up.
   const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
@@ -134,8 +170,8 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
 }
 
 /**
- * The part of the stack that ended the run; empty if systemd itself failed. Undefined if there is nothing to find out:
- * a prerequisite such as a missing disk explains itself, and so does a held run.
+ * Returns the part of the stack that ended the run, or an empty string if systemd itself failed. Returns undefined if
+ * there is nothing to diagnose. A prerequisite such as a missing disk explains itself, and so does a held run.
  */
 function stackCulprit(
   { config, dryRun }: RunContext,

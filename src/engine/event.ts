@@ -1,4 +1,7 @@
-/** Everything that can happen in a run. Report, live view and journal all fold these events, so they agree. */
+/**
+ * These events are everything that can happen in a run. Report, live view and journal all fold these events, so they
+ * agree.
+ */
 import type { Diagnosis } from '../cluster/evidence.ts';
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -16,14 +19,14 @@ export interface Finding<Code extends string = FindingCode> {
   readonly remedy: string;
   /** The prerequisite that this makes impossible to meet. */
   readonly prerequisite?: string | undefined;
-  /** Only obstacles have this. */
+  /** The effect on the running cluster. Only obstacles have one. */
   readonly effect?: string | undefined;
 }
 
-/** What the cluster says of itself, once pacemaker or corosync answers. Undefined: not known. */
+/** The state that the cluster reports once pacemaker or corosync answers. A field is undefined if it is not known. */
 export interface ClusterView {
   readonly quorate: boolean | undefined;
-  /** Corosync waits until it has seen all nodes once (wait_for_all). */
+  /** True if corosync waits until it has seen all nodes once (wait_for_all). */
   readonly waitForAll: boolean | undefined;
   readonly dc: string | undefined;
   readonly standby: boolean | undefined;
@@ -39,21 +42,21 @@ export interface AnnouncedPrerequisite {
   readonly required: boolean;
   readonly timeout: Milliseconds | undefined;
   readonly after: readonly string[];
-  /** Only these services wait for it; empty: it is waited for before corosync. */
+  /** The services that wait for this prerequisite. If the list is empty, muster waits for it before corosync. */
   readonly requiredBy: readonly string[];
 }
 
 /** A run that systemd has restarted, because the earlier runs of muster.service were late or crashed. */
 export interface Attempt {
-  /** 2 is the second. */
+  /** The number of this run, counted from 1. */
   readonly number: number;
   /** The time from the start of the first run to the start of this one. */
   readonly triedMs: Milliseconds;
-  /** How the one before ended: `late: san`. */
+  /** The outcome of the previous run, such as `late: san`. */
   readonly last: string;
 }
 
-/** Why a service was not requested. */
+/** The reason why a service was not requested. */
 export type SkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' | 'dry-run';
 
 export type RunEvent = { readonly at: Milliseconds } & RunEventBody;
@@ -64,12 +67,12 @@ export type EventOf<Type extends string> = Extract<RunEvent, { readonly type: Ty
 
 export interface Identity {
   readonly host: string;
-  /** As the kernel writes it. */
+  /** The id of the boot, in the kernel's format. */
   readonly bootId: string;
   readonly trigger: Trigger;
   readonly pid: number;
   readonly version: string;
-  /** A first run has none. */
+  /** The attempt of a run that systemd has restarted. A first run has none. */
   readonly attempt?: Attempt;
 }
 
@@ -89,21 +92,24 @@ interface Events {
   finding: { finding: Finding };
   /** The first check of a prerequisite begins. Its timeout runs from here. */
   'prerequisite-watched': { name: string };
-  /** Only changes: the same status with the same reason is reported once. */
+  /** A check found something new. The same status with the same reason is reported once. */
   'prerequisite-observed': { name: string; status: ObservationStatus; reason: string; hint?: string };
   'prerequisite-met': { name: string };
-  /** It is no longer met, so the run waits for it again. */
+  /** The prerequisite is no longer met, so the run waits for it again. */
   'prerequisite-lost': { name: string; reason: string };
   'prerequisite-broken': { name: string; reason: string };
-  /** Its timeout or the deadline passed. */
+  /** The prerequisite was not met within its timeout or the deadline. */
   'prerequisite-late': { name: string; limit: 'timeout' | 'deadline' | 'peers' };
-  /** The cluster was already running, the run ended, or an administrator (`by`) skipped it. */
+  /**
+   * The run does not wait for the prerequisite. The cluster was already running, the run ended, or an administrator
+   * (`by`) skipped it.
+   */
   'prerequisite-skipped': { name: string; reason: string; by?: string };
   /** The file was read again during the wait. Changed prerequisites are checked again, removed ones are skipped. */
   'config-reloaded': RunPlan & Record<'added' | 'changed' | 'removed', readonly string[]>;
   /** The file was read again but does not apply, because of its `problems`. The run keeps its settings. */
   'config-kept': { reason: string; problems: readonly string[] };
-  /** Jobs are queued ahead of the cluster's units. Comes again when the list changes. */
+  /** Jobs are queued ahead of the cluster's units. The event comes again when the list changes. */
   'gate-blocked': { jobs: readonly string[] };
   /** The node has crashed, so the start and the deadline wait for the rest of `rejoin: pause`. */
   'stack-paused': { delay: Milliseconds };
@@ -119,15 +125,15 @@ interface Events {
   /** `jobResult` is systemd's, or `refused`, `start-timeout` or `queue-timeout`. */
   'service-attempt-ended': AttemptOf & { jobResult: string; active: boolean; detail: string; log: readonly string[] };
   'service-retry': AttemptOf & { delay: Milliseconds };
-  /** Only these prerequisites delay its next start. Comes again when the list changes. */
+  /** Only these prerequisites delay the service's next start. The event comes again when the list changes. */
   'service-waiting': { unit: string; prerequisites: readonly string[] };
-  /** `limit` is the time that it has to become ready. */
+  /** The service has become active. `limit` is the time that it has to become ready. */
   'service-active': { unit: string; limit?: Milliseconds };
-  /** A check of its readiness found something new. */
+  /** A check of the service's readiness found something new. */
   'service-observed': { unit: string; status: ObservationStatus; reason: string };
   'service-ready': { unit: string; detail: string };
   'service-failed': { unit: string; detail: string; log: readonly string[] };
-  /** This run takes back its own start. `limit` is null when the unit sets none. */
+  /** This run stops a service that it has started. `limit` is null when the unit sets none. */
   'service-stopping': { unit: string; limit: Milliseconds | null };
   'service-stopped': { unit: string };
   'service-skipped': { unit: string; cause: SkipCause; detail: string };
@@ -136,13 +142,18 @@ interface Events {
   /** All services are ready, and have to stay so. */
   'stack-settling': { duration: Milliseconds };
   'cluster-observed': { cluster: ClusterView };
-  /** What the run does about a corosync that would vote without pacemaker. */
+  /** The run stops or leaves a corosync that would vote without pacemaker. */
   'lone-corosync': { state: 'stopping' | 'stopped' | 'left'; detail: string };
-  /** What an administrator would look at, if the run ends because of the stack. */
+  /** The run ends because of the stack, and muster has found this cause and evidence. */
   diagnosis: { diagnosis: Diagnosis };
-  /** This node may not join. Comes at once, because pcsd may be slow to start. `step` is the end of a long advice. */
+  /**
+   * This node may not join. The event comes at once, because pcsd may be slow to start. `step` is the end of a long
+   * advice.
+   */
   'run-held': Verdict;
-  /** SIGINT, SIGTERM or a shutdown. `deferred` is always false, because each takes effect at once. */
+  /**
+   * The run got SIGINT or SIGTERM, or a shutdown began. `deferred` is always false, because each takes effect at once.
+   */
   'stop-requested': { cause: StopCause; deferred: boolean };
   /** `heldBy` is the unit whose state held the node. */
   'run-ended': Verdict & { outcome: Outcome; exitCode: number; heldBy?: string };
@@ -150,10 +161,10 @@ interface Events {
 
 export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 
-/** Takes the engine's events. Whatever it does, it must not throw: a failing sink never fails a run. */
+/** Takes the engine's events. A sink must not throw. If it does, the run drops it and continues. */
 export type EventSink = (event: RunEvent) => void;
 
-/** What to do about a prerequisite that can never be met. Its own hint would lead in a circle. */
+/** Returns the remedy for a prerequisite that can never be met. The prerequisite's own hint would lead in a circle. */
 export function wayOut(findings: readonly Finding<string>[], name: string | undefined): string | undefined {
   const isCertain = ({ code, severity }: Finding<string>) => severity === 'error' || code === 'not-a-pattern';
   const found = findings.find(one => name !== undefined && one.prerequisite === name && isCertain(one));

@@ -1,4 +1,7 @@
-/** `stack.followPeers`: ends the wait for optional prerequisites before peers that have started fence this node. */
+/**
+ * With `stack.followPeers`, muster ends the wait for optional prerequisites before peers that have started fence this
+ * node.
+ */
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { fencesLateNodes, safeDelay } from '../cluster/startup-fencing.ts';
@@ -12,8 +15,10 @@ import { unitsOf, type RunContext } from './context.ts';
 
 /** Linux refuses one datagram a second, and drops the others in silence. */
 const pause: Milliseconds = 1500;
-/** Enough to see a prerequisite that is met already. A peer that runs takes as long to show, by its silence. */
-const oneLook: Milliseconds = 1000;
+/**
+ * This time is enough to see a prerequisite that is met already. A running peer takes as long to show, by its silence.
+ */
+const oneCheck: Milliseconds = 1000;
 
 export class PeerFollower {
   /** True once the optional prerequisites have had all the time that is safe. */
@@ -25,7 +30,7 @@ export class PeerFollower {
     this.#context = context;
   }
 
-  /** Asks the peers only while that can matter. */
+  /** Asks the peers only while an optional prerequisite delays the start. */
   watchIf(isOptionalOpen: boolean): void {
     const { config, ports, finished, wakeup } = this.#context;
     if (!isOptionalOpen) {
@@ -45,7 +50,10 @@ export class PeerFollower {
   }
 }
 
-/** Resolves to false at once if no peer would ever fence this node for being late. */
+/**
+ * Resolves to true when the start is due. Resolves to false at once if no peer would ever fence this node for being
+ * late.
+ */
 async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<boolean> {
   const { clock, files } = ports;
   const began = clock.now();
@@ -54,12 +62,13 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
   if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
 
   // A peer may have started at any time since muster last knew that none ran. Before that, it may be about to fence.
-  let startBy = began + oneLook;
+  let startBy = began + oneCheck;
   for (;;) {
     const askedAt = clock.now();
     const answers = await askPeers(conf, ports, signal);
     if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
-    // One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the quorum.
+    // One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the
+    // quorum.
     const left = answers.includes('may-run') ? startBy - clock.now() : Infinity;
     await clock.sleep(Math.max(0, Math.min(pause, left)), signal);
     if (left <= pause) return true;

@@ -1,4 +1,4 @@
-/** What may hold up the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
+/** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
@@ -12,14 +12,20 @@ import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 
-/** corosync and pacemaker pull these in. muster starts them early, so that their jobs are not queued at the gate. */
+/**
+ * corosync and pacemaker pull these targets in. muster starts them early, so that their jobs are not queued at the
+ * gate.
+ */
 const pulledIn = ['network-online.target', agentDepsTarget];
 
 /** If corosync were requested while a job is queued ahead of pacemaker, it would vote alone until that job ends. */
 export interface Gate {
-  /** The queued jobs ahead, as `time-sync.target/start`. Without any, the gate is open. */
+  /** Returns the queued jobs ahead, such as `time-sync.target/start`. Without any, the gate is open. */
   blockers(): string[];
-  /** Gives up the jobs of skipped units, at the deadline those of optional ones too. True if that opened the gate. */
+  /**
+   * Gives up the jobs of skipped units, at the deadline those of optional ones too. Returns true if that opened the
+   * gate.
+   */
   giveUp(isDeadline: boolean): Promise<boolean>;
 }
 
@@ -30,6 +36,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const last = services.includes(managerOf(config)) ? managerOf(config) : corosync;
   const upToLast = services.slice(0, services.indexOf(last) + 1);
   const facts = upToLast.flatMap(unit => progress.facts.get(unit) ?? []);
+
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   // pacemaker waits for sbd, and sbd for the iSCSI login.
   const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
@@ -37,6 +44,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
+
   const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
   // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.
   const starting = new Set<string>();
@@ -74,8 +82,8 @@ function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<s
 }
 
 /**
- * A site may have ordered the target after a unit that the file calls optional, or that somebody has skipped. Once the
- * target is active, pacemaker does not wait for that unit.
+ * Starts resource-agents-deps.target without its dependencies. A site may have ordered it after a unit that the file
+ * calls optional, or that somebody has skipped. Once the target is active, pacemaker does not wait for that unit.
  */
 async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
   const { unitStates, ports, stop, dryRun } = context;
@@ -84,9 +92,11 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
   units.delete(agentDepsTarget);
   if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
+
   const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
   if (!dryRun && (await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0)
     return false;
+
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
     warn(context, 'job-given-up', message, `see what it waits for: systemctl status ${shellQuote(unit)}`);
@@ -94,7 +104,7 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
   return true;
 }
 
-/** A signal reports a job without its type. */
+/** A signal reports a job without its type, so a unit that is deactivating counts too. */
 function isBeingStopped(state: UnitState | undefined): boolean {
   return state?.job !== undefined && (state.job.type === 'stop' || state.activeState === 'deactivating');
 }
@@ -103,6 +113,7 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
   const { unitStates, stop, dryRun, wakeup } = context;
   const state = unitStates.get(target);
   if (dryRun || isUp(state) || state?.job || state?.loadState !== 'loaded' || stop.signal.aborted) return;
+
   const request = await requestStart(context, target);
   if ('job' in request) {
     starting.add(target);
@@ -117,10 +128,10 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
   }
 }
 
-/** The run must also end while the bus is away. */
+/** systemd gets only this time to answer, because the run must also end while the bus is away. */
 const answerWithin: Milliseconds = 1000;
 
-/** The ending of a wait that only systemd has held up. */
+/** Returns the ending of a wait that only systemd has held up. */
 export async function blockedEnding(
   { config, unitStates, ports, stop }: RunContext,
   blockers: string[],
@@ -133,6 +144,7 @@ export async function blockedEnding(
   });
   const answer = await within(Promise.all(asked), answerWithin, ports.clock, stop.signal);
   const jobs = answer === timedOut ? blockers : answer;
+
   const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;
   return {
     outcome: 'late',

@@ -1,4 +1,7 @@
-/** The records of the rejoin guard on disk, and what they mean for this boot. rejoin.ts and `muster release` use it. */
+/**
+ * Reads the records of the rejoin guard, and decides what they mean for this boot. rejoin.ts and `muster release` use
+ * it.
+ */
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';
@@ -12,9 +15,9 @@ export const guardFolder = '/var/lib/muster/guard';
 
 // Only units/muster-guard writes the two marks. Their names carry the meaning, because a full disk still takes a new
 // name, and no crash leaves half of one.
-/** Exists while the cluster runs and after a crash. It contains the id of the run. */
+/** This mark exists while the cluster runs and after a crash. It contains the id of the run. */
 const runningMark = 'running';
-/** Exists after an orderly stop. If both exist, `running` counts. */
+/** This mark exists after an orderly stop. If both exist, `running` counts. */
 const cleanMark = 'clean';
 /** Only muster writes this file. */
 const recordName = 'record.json';
@@ -30,7 +33,7 @@ export interface GuardOptions {
   readonly rejoin: Rejoin;
 }
 
-/** The parts of the judgement are unset if they are unknown. */
+/** The fields of the decision are unset if they are unknown. */
 export interface GuardAnswer extends Partial<RejoinDecision> {
   /** Describes a problem of the guard that does not stop the run. */
   readonly trouble: string | undefined;
@@ -58,15 +61,16 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
   const save = (record: GuardRecord) => files.write(pathOf(recordName), printRecord(record));
   const consider = async (write: boolean): Promise<GuardAnswer> => {
     if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
+
     const step = 'if only the record is damaged: muster release';
     const advice = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}; then: muster up`;
     try {
       const { damaged, ...stored } = await read(files);
       const damage = `${pathOf(recordName)}, which counts the crashes of this node, is damaged`;
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
-      const judgement = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
-      if (write) await save(judgement.record);
-      return { ...judgement, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
+      const decision = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
+      if (write) await save(decision.record);
+      return { ...decision, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
       const trouble = `the rejoin guard cannot ${write ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
       return inDoubt(rejoin, trouble, advice, step);
@@ -101,10 +105,12 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
   // Below a plain file, every mark would seem to be absent.
   for (const path of [dirname(guardFolder), guardFolder])
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
+
   const paths = [runningMark, cleanMark, recordName].map(pathOf);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
   const record = text === undefined ? emptyGuardRecord : parseRecord(text);
-  const end = running !== undefined ? runningMark : clean !== undefined ? cleanMark : undefined;
+
+  const end = markOf(running, clean);
   const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
   // On a full disk the file has no id of the run, so use its time instead.
@@ -112,10 +118,16 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
   return { lastRun: end && { run, end, at }, record: record ?? emptyGuardRecord, damaged: record === undefined };
 }
 
-/** The last run of the cluster; undefined if none is known. */
+/** Returns the mark that counts, given the contents of both files. */
+function markOf(running: string | undefined, clean: string | undefined): LastRun['end'] | undefined {
+  if (running !== undefined) return runningMark;
+  return clean === undefined ? undefined : cleanMark;
+}
+
+/** The last known run of the cluster. */
 export interface LastRun {
   readonly run: string;
-  /** `running` if it was not stopped in order. */
+  /** The end is `running` if the cluster was not stopped in order. */
   readonly end: 'running' | 'clean';
   /** The wall-clock time of the record. It is only shown, and decides nothing. */
   readonly at: string | undefined;
@@ -126,12 +138,14 @@ export interface GuardFacts {
   readonly lastRun: LastRun | undefined;
   readonly record: GuardRecord;
   readonly bootId: string;
-  /** ISO 8601. */
+  /** The present time in ISO 8601. */
   readonly now: string;
 }
 
 export interface RejoinDecision {
-  /** Undefined if the node may join. `step` is the last step of the advice. */
+  /**
+   * The reason and advice for a held node, or undefined if the node may join. `step` is the last step of the advice.
+   */
   readonly held: { readonly reason: string; readonly advice: string; readonly step: string } | undefined;
   /** True if the node has crashed since the cluster was last stopped in order. */
   readonly hasCrashed: boolean;
@@ -141,7 +155,7 @@ export interface RejoinDecision {
 
 const thenRelease = 'then: muster release';
 
-/** Enough, because `maxUncleanBoots` is at most 100. */
+/** The record keeps this many crashes. That is enough, because `maxUncleanBoots` is at most 100. */
 const mostRemembered = 101;
 
 /** Decides if this node may join, while the cluster and the guard unit are stopped. Only `within` uses a clock. */
@@ -152,13 +166,19 @@ export function decideRejoin(facts: GuardFacts): RejoinDecision {
   // Crashes with a time in the future count, because the clock was set back and their age is unknown.
   const counted = known.unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
   const tooMany = most !== undefined && (known.tooMany || counted.length > most);
+
   const isReleasedOnce = record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
-  const held = isReleasedOnce ? undefined : (holdUnclean(facts) ?? (tooMany ? holdLoop(counted, facts) : undefined));
+  const heldForLoop = (): RejoinDecision['held'] => (tooMany ? holdLoop(counted, facts) : undefined);
+  const held = isReleasedOnce ? undefined : (holdUnclean(facts) ?? heldForLoop());
+
   const hasCrashed = lastRun?.end === 'running' || known.unclean.length > 0;
   return { held, hasCrashed, record: { ...known, tooMany, waiting: held ? null : bootId } };
 }
 
-/** The record after `muster release`. It names the run, so it never covers a later crash. `once` keeps the count. */
+/**
+ * Returns the record after `muster release`. It names the run, so it never covers a later crash. `once` keeps the
+ * count.
+ */
 export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
   const run = lastRun?.run ?? null;
   if (once) return { ...record, once: { run, boot: bootId } };
@@ -171,8 +191,11 @@ function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
   // After an orderly stop there is no loop, and earlier resets do not matter.
   if (isNew && lastRun.end === 'clean') return { ...record, seen, unclean: [], tooMany: false };
-  const what = isNew ? 'stack' : record.waiting !== null && record.waiting !== bootId ? 'waiting' : undefined;
-  const unclean = what === undefined ? record.unclean : [...record.unclean, { at: now, what } as const];
+
+  const wasResetWhileWaiting = record.waiting !== null && record.waiting !== bootId;
+  const unclean = [...record.unclean];
+  if (isNew) unclean.push({ at: now, what: 'stack' });
+  else if (wasResetWhileWaiting) unclean.push({ at: now, what: 'waiting' });
   return { ...record, seen, unclean: unclean.slice(-mostRemembered) };
 }
 
@@ -190,13 +213,14 @@ function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts):
   const { maxUncleanBoots: most = 0, within } = rejoin;
   const limit = `rejoin: maxUncleanBoots: ${most}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
   const waited = counted.filter(({ what }) => what === 'waiting').length;
-  const while_ = waited === 0 ? '' : `, ${waited} of them while it waited for its prerequisites`;
+  const whileWaiting = waited === 0 ? '' : `, ${waited} of them while it waited for its prerequisites`;
   const [first] = counted;
   const since = first ? ` since ${formatMoment(first.at)}` : '';
   const what =
     counted.length > most
-      ? `this node crashed, was fenced or lost power ${counted.length} times in a row${since}${while_}`
+      ? `this node crashed, was fenced or lost power ${counted.length} times in a row${since}${whileWaiting}`
       : `this node crashed, was fenced or lost power too often before ${formatMoment(now)}, and was not released since`;
+
   return {
     reason: `${what}, so it may be in a fence loop (${limit})`,
     advice: `to find out why: journalctl --list-boots; journalctl -b -1 -e; on a peer: stonith_admin --history "*"; ${thenRelease}`,
@@ -206,20 +230,20 @@ function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts):
 
 const run = z.nullable(z.string());
 
-/** What muster remembers between boots, in one file that is always replaced as a whole. */
+/** muster remembers these facts between boots, in one file that is always replaced as a whole. */
 const schema = z.looseObject({
   schema: z.literal('muster.guard/1'),
   /** The state of the guard unit at the last decision. */
   seen: z.nullable(z.looseObject({ run: z.string(), end: z.enum(['running', 'clean']) })),
   /** Crashes since the last orderly stop or release, oldest first, with the time when each was found. */
   unclean: z.array(z.looseObject({ at: z.string(), what: z.enum(['stack', 'waiting']) })),
-  /** The boot in which a run of muster is in progress; null if there is none. */
+  /** The boot in which a run of muster is in progress, or null if there is none. */
   waiting: z.nullable(z.string()),
-  /** True if there were too many, and the node was not released since. */
+  /** True if there were too many crashes, and the node was not released since. */
   tooMany: z.boolean(),
   /** The crashed run that was released. */
   released: run,
-  /** Set by `muster release --once`, until the cluster starts or this boot ends. */
+  /** The release by `muster release --once`. It counts until the cluster starts or this boot ends. */
   once: z.nullable(z.looseObject({ run, boot: z.string() })),
 });
 
@@ -235,7 +259,7 @@ export const emptyGuardRecord: GuardRecord = {
   once: null,
 };
 
-/** Undefined if it is damaged or from another version. */
+/** Returns undefined if the record is damaged or from another version. */
 export function parseRecord(text: string): GuardRecord | undefined {
   try {
     return schema.safeParse(JSON.parse(text)).data;

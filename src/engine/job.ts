@@ -1,4 +1,4 @@
-/** One start job: its request, the wait for it, and its result. */
+/** Requests one start job, waits for it, and decides on its result. */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
@@ -6,13 +6,13 @@ import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing } from '../lib/text.ts';
-import { isUp, type Job, type JobEnd, type JobRequest, type Refusal } from '../systemd/systemd.ts';
+import { isUp, type Job, type JobEnd, type JobRequest, type Refusal, type UnitState } from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
 import { isInactive, Wakeup, type RunContext } from './context.ts';
 
 /**
- * The only place that requests a start. Nothing may come between the check for an order to stop and the request.
- * Throws `Stopped` synchronously.
+ * This is the only place that requests a start. Nothing may come between the check for an order to stop and the
+ * request. Throws `Stopped` synchronously.
  */
 export function requestStart({ stop, ports }: RunContext, unit: string): Promise<JobRequest> {
   stop.signal.throwIfAborted();
@@ -23,7 +23,10 @@ export interface StartFailure {
   /** Another attempt may help only with `failed`. */
   readonly is: 'failed' | 'hopeless';
   readonly detail: string;
-  /** `held`: the kernel command line keeps the node out. `late`: the job stays in systemd's queue. */
+  /**
+   * The outcome is `held` if the kernel command line keeps the node out, and `late` if the job stays in systemd's
+   * queue.
+   */
   readonly outcome?: 'failed' | 'held' | 'broken' | 'late';
   readonly reasonCode?: ReasonCode;
 }
@@ -35,7 +38,10 @@ export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'fai
 /** After these causes, every further start would end the same way. */
 const final: DownCode[] = ['start-cancelled', 'nocluster', 'condition-unmet', 'exec-condition', 'ended-for-good'];
 
-/** `done` is not enough: a failed condition gives `done` too, and so does a Type=simple unit without its program. */
+/**
+ * Decides whether a start job has succeeded. The result `done` is not enough: a failed condition gives `done` too, and
+ * so does a Type=simple unit without its program.
+ */
 export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailure {
   const { activeState, conditionResult, service } = end.unit;
   // A oneshot without RemainAfterExit= never stays active, although it has done its work.
@@ -47,26 +53,39 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
   return code === 'ended-for-good' ? { ...failure, reasonCode: code } : failure;
 }
 
-/** systemd would refuse another request, too. A masked or missing unit is `broken` (exit status 4). */
+/**
+ * A refusal is hopeless, because systemd would refuse another request too. A masked or missing unit is `broken` (exit
+ * status 4).
+ */
 export function judgeRefusal(unit: string, refusal: Refusal): StartFailure {
   const { code, fact } = whyRefused(unit, refusal);
   return hopeless(`it ${fact}`, code === 'unit-masked' || code === 'unit-missing' ? 'broken' : 'failed');
 }
 
-/** How long a job may be queued before the report says what it waits for. */
+/** Returns the dependencies that are down. systemd says only that a dependency did not start, but not which one. */
+export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd): Promise<UnitState[]> {
+  const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
+  const states = await ports.systemd.list(required).catch(() => []);
+  return states.filter(state => !isUp(state));
+}
+
+/** After a job has been queued for this time, the report says what it waits for. */
 const queueNotice: Milliseconds = 1000;
-/** systemd may be unreachable, and an order to stop does not wait for it to come back. */
+/**
+ * A cancellation gets only this time. systemd may be unreachable, and an order to stop does not wait for it to come
+ * back.
+ */
 const cancelLimit: Milliseconds = 2000;
-/** Few daemons take longer than this to start. */
+/** muster checks this often whether systemd still answers. Few daemons take longer than this to start. */
 const askEvery: Milliseconds = 10_000;
-/** Added to the unit's own TimeoutStartSec=, so that systemd's verdict comes first. */
+/** muster adds this to the unit's own TimeoutStartSec=, so that systemd's verdict comes first. */
 const startGrace: Milliseconds = 10_000;
 const startTimeoutWithoutLimit: Milliseconds = 300_000;
 
 export interface Starting {
   readonly service: Service;
   readonly attempt: number;
-  /** How much longer its jobs may be queued, for all attempts together. */
+  /** The remaining time for which the service's jobs may be queued, for all attempts together. */
   queueTime: Milliseconds;
 }
 
@@ -84,6 +103,7 @@ export async function awaitJob(context: RunContext, start: Starting, job: Job): 
   const queued = await inQueue(context, unit, job, Math.max(0, start.queueTime));
   const waited = clock.now() - began;
   start.queueTime -= waited;
+
   // Ask systemd, because the job may have left the queue while the bus was away.
   const now = queued === timedOut ? await systemd.details(unit) : undefined;
   if (now?.job?.id === job.id && isInactive(now)) {
@@ -101,6 +121,7 @@ export async function awaitJob(context: RunContext, start: Starting, job: Job): 
     const meanwhile = await untilAborted(Promise.race([job.ended, systemd.list([unit])]), context.stop.signal);
     if ('result' in meanwhile) return meanwhile;
   }
+
   const which = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
   const timeout = hopeless(`it did not become active within ${formatDuration(limit)} (${which})`);
   return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
@@ -116,14 +137,17 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
     unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
   });
   const left = Promise.race([running, job.ended.then(() => 'ended' as const)]);
+
   try {
     const soon = await within(left, Math.min(queueNotice, limit), ports.clock, stop.signal);
     if (soon !== timedOut) return soon;
+
     const reason = `its start job is queued${await describeQueue(context, job)}`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
     const inTime = await within(left, Math.max(0, limit - queueNotice), ports.clock, stop.signal);
     const inFront = waitsInFront.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;
+
     // An sbd in front of this unit sleeps first (SBD_DELAY_START). If it has a limit, systemd knows when it is late.
     const { activeState, service } = await ports.systemd.details(inFront);
     const longer = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGrace - limit : 0;
@@ -135,12 +159,13 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
   }
 }
 
-/** If this fails, the run still stops for the same reason. */
+/** Cancels a queued start after an order to stop. If that fails, the run still stops for the same reason. */
 async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
   const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(() => false);
   if (cancelled !== true) return;
   // pacemaker's job is in the same transaction, and has ended with that of corosync.
   if (unit === corosync) progress.requested.delete(pacemaker);
+
   // The job may have left the queue meanwhile. A unit whose start is cancelled half-way continues to start.
   const [state] = await ports.systemd.list([unit]).catch(() => [undefined]);
   if (isInactive(state)) {
@@ -157,8 +182,8 @@ async function describeQueue({ ports }: RunContext, job: Job): Promise<string> {
 }
 
 /**
- * The unit whose stop makes systemd refuse a start; undefined for any other refusal. muster does not wait for the start
- * of a conflicting unit, because somebody wants that unit up. Rejects with `Stopped` at a shutdown.
+ * Returns the unit whose stop makes systemd refuse a start, or undefined for any other refusal. muster does not wait
+ * for the start of a conflicting unit, because somebody wants that unit up. Rejects with `Stopped` at a shutdown.
  */
 export async function stopInTheWay(context: RunContext, refused: Refusal): Promise<string | undefined> {
   if (refused.error !== 'TransactionIsDestructive') return undefined;
@@ -179,6 +204,7 @@ export async function hasStopped(
   const changes = new Wakeup();
   context.unitStates.onChange(unit, () => changes.poke(), listening.signal);
   context.unitStates.follow([unit]).catch(() => undefined);
+
   // Ask systemd, because the signal that reports the job may come after the refusal.
   while ((await systemd.list([unit]))[0]?.job) {
     if (clock.now() >= by) return false;
@@ -197,7 +223,7 @@ export function stopAtShutdown({ unitStates, stop }: RunContext): void {
   unitStates.follow(['shutdown.target']).catch(() => undefined);
 }
 
-/** How long a run that was told to stop waits to learn why. */
+/** A run that gets an order to stop waits this long to learn whether the system goes down. */
 const answerLimit: Milliseconds = 250;
 
 /** Asks whether the system goes down, because at a shutdown systemd's SIGTERM comes before its signal on the bus. */

@@ -1,4 +1,4 @@
-/** What a run asks of other programs than systemd. A rehearsal answers from its scenario instead. */
+/** A run asks other programs than systemd through these probes. A rehearsal answers from its scenario instead. */
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import type { Condition, Polling } from '../kinds/condition.ts';
@@ -12,17 +12,18 @@ import { lookAtResources, objectionsToStop } from '../services/stop-objections.t
 
 export interface Probes {
   condition(spec: ConditionSpec, polling: Polling): Condition;
-  /** Undefined if it is enough that the unit is active. */
+  /** Returns the check of a unit's readiness, or undefined if it is enough that the unit is active. */
   readiness(unit: string, options: ReadinessOptions): Readiness | undefined;
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
   waitsForAll(signal: AbortSignal): Promise<boolean>;
   /**
-   * Stricter than `down`: even resources that pacemaker would stop by itself are an objection. A pacemaker whose
-   * controller hangs can end `inactive` without an orderly stop, and its peers then call the node unclean.
+   * Returns a reason not to stop the stack. This is stricter than `down`, because even resources that pacemaker would
+   * stop by itself are an objection. A pacemaker whose controller hangs can end `inactive` without an orderly stop, and
+   * its peers then call the node unclean.
    */
   objectionToStop(signal: AbortSignal): Promise<string | undefined>;
-  /** Undefined if this node is not in standby. */
-  leaveStandby(signal: AbortSignal): Promise<Left | undefined>;
+  /** Takes this node out of standby. Returns undefined if it was not in standby. */
+  leaveStandby(signal: AbortSignal): Promise<StandbyResult | undefined>;
 }
 
 export function probesOf(ports: Ports): Probes {
@@ -43,7 +44,10 @@ export function probesOf(ports: Ports): Probes {
   };
 }
 
-/** What ready means for a service: what the file says, else what muster knows, else that it is active. */
+/**
+ * Returns the check of a service's readiness. The file's `ready:` comes first, then muster's own check. Otherwise an
+ * active unit counts as ready.
+ */
 export function readinessFor({ probes, config }: { probes: Probes; config: Config }, service: Service): Readiness {
   if (service.ready) {
     const condition = probes.condition(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false });
@@ -53,44 +57,48 @@ export function readinessFor({ probes, config }: { probes: Probes; config: Confi
   return known ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
 }
 
-/** Checks all of them once, in parallel, and describes the required ones that are not met. */
+/** Checks the prerequisites once, in parallel, and describes the required ones that are not met. */
 export async function unmetOf(all: readonly Prerequisite[], probes: Probes, signal: AbortSignal): Promise<string[]> {
-  const looks = all.map(async ({ name, spec, polling, required }) => {
+  const checks = all.map(async ({ name, spec, polling, required }) => {
     const { status, reason } = await probes.condition(spec, polling).look(signal);
     return required && status !== 'met' ? [`${name} (${reason})`] : [];
   });
-  return (await Promise.all(looks)).flat();
+  return (await Promise.all(checks)).flat();
 }
 
 const timeout: Milliseconds = 10_000;
 const interval: Milliseconds = 250;
-const looks = 20;
+const mostChecks = 20;
 
-type Left = { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
+type StandbyResult =
+  { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
 
 /** Deletes both the permanent and the transient attribute, and checks whether that helped. */
-async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<Left | undefined> {
+async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<StandbyResult | undefined> {
   const node = await askNodeName(ports, signal);
   if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
   const before = await standbyOf(node, ports, signal);
   if (before === false) return undefined;
   if (before !== true) return { is: 'failed', reason: before };
+
   for (const lifetime of ['forever', 'reboot']) {
     const argv = ['crm_attribute', '--node', node, '--name', 'standby', '--lifetime', lifetime, '--delete'];
     const { exitCode, spawnError, timedOut, stderr } = await ports.commands.run(argv, { timeout, signal });
     if (exitCode === 0) continue;
-    const why = spawnError ?? (timedOut ? 'no answer within 10s' : stderr.trim().split('\n')[0]);
-    return { is: 'failed', reason: `crm_attribute: ${why || `exit status ${exitCode ?? '?'}`}` };
+    const reason = spawnError ?? (timedOut ? 'no answer within 10s' : stderr.trim().split('\n')[0]);
+    return { is: 'failed', reason: `crm_attribute: ${reason || `exit status ${exitCode ?? '?'}`}` };
   }
-  for (let look = 1; ; look += 1) {
+
+  for (let check = 1; ; check += 1) {
     const now = await standbyOf(node, ports, signal);
     if (now === false) return { is: 'left', node };
-    if (look === looks) return { is: 'failed', reason: now === true ? 'crm_mon still shows it there 5s later' : now };
+    if (check === mostChecks)
+      return { is: 'failed', reason: now === true ? 'crm_mon still shows it there 5s later' : now };
     await ports.clock.sleep(interval, signal);
   }
 }
 
-/** A string says why it cannot be known. */
+/** Returns whether the node is in standby, or the reason why that cannot be known. */
 async function standbyOf(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
   const view = await askCrmMon(ports, signal);
   if ('reason' in view) return view.reason;

@@ -1,4 +1,4 @@
-/** What a run does so that a prerequisite comes: it starts the units of `start: true`, and repeats the actions of a kind. */
+/** Helps a prerequisite to become met: starts the units of `start: true`, and repeats the actions of a kind. */
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -6,7 +6,7 @@ import { restartIsDue, SystemdError, type Job, type JobEnd, type UnitState } fro
 import { isBoot, Stopped, unitsOf, type RunContext } from './context.ts';
 import { hasStopped, judgeJobEnd, judgeRefusal, requestStart, stopInTheWay } from './job.ts';
 
-/** The prerequisite that all this is done for. */
+/** The prerequisite for which muster starts a unit or repeats an action. */
 export interface Prompted {
   /** Takes the reason why a start has failed, at once or later. */
   readonly note: (text: string) => void;
@@ -16,12 +16,17 @@ export interface Prompted {
   readonly signal: AbortSignal;
 }
 
-/** With these, systemd's default start limit is not reached, and storage that works is used within half a minute. */
+/**
+ * With these pauses, systemd's default start limit is not reached, and storage that works is used within half a minute.
+ */
 const firstPause: Milliseconds = 2000;
 const longestPause: Milliseconds = 10_000;
 const betweenActions: Milliseconds = 5000;
 
-/** Runs until the signal aborts. A prerequisite that is met may stand for more, such as a LUN that is still missing. */
+/**
+ * Repeats the action until the signal aborts. A prerequisite that is met may stand for more, such as a LUN that is
+ * still missing.
+ */
 export async function repeatAction(
   { ports }: RunContext,
   action: Action,
@@ -59,16 +64,13 @@ async function startAfterFailures(
   const { signal } = prompted;
   let job = first;
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
-    const end =
-      job &&
-      (await untilAborted(
-        job.ended.catch(() => undefined),
-        signal,
-      ));
+    const ended = job?.ended.catch(() => undefined);
+    const end = ended && (await untilAborted(ended, signal));
     // Somebody has stopped the unit, which leaves a oneshot failed.
     if (end?.result === 'canceled') return;
-    // A unit whose device did not come is inactive, so only its job tells.
+    // A unit whose device did not come is inactive, so only the result of its job shows the failure.
     if (end?.result !== 'dependency' && end?.result !== 'timeout') await untilFailed(context, toStart.unit, signal);
+
     do await context.ports.clock.sleep(pause, signal);
     while (!prompted.isAwaited());
     const started = await startOnce(context, toStart, prompted);
@@ -80,16 +82,12 @@ async function untilFailed({ unitStates }: RunContext, unit: string, signal: Abo
   using listening = scope(signal);
   const failure = Promise.withResolvers<UnitState>();
   unitStates.follow([unit]).catch(() => undefined);
-  unitStates.when(
-    unit,
-    state => state.activeState === 'failed' && !restartIsDue(state),
-    failure.resolve,
-    listening.signal,
-  );
+  const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
+  unitStates.when(unit, hasFailed, failure.resolve, listening.signal);
   await untilAborted(failure.promise, signal);
 }
 
-/** Undefined if no job was made. Waits for a bus that is away. */
+/** Requests one start, and returns undefined if no job was made. Waits if the bus is away. */
 async function startOnce(
   context: RunContext,
   { unit, look }: UnitToStart,
@@ -102,6 +100,7 @@ async function startOnce(
       const { status } = await look(signal);
       // A dry run stops here if a start cannot help, for example with a masked unit.
       if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
+
       const cluster = await clusterServiceIn(context, unit);
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
@@ -132,23 +131,25 @@ async function startUnit(context: RunContext, unit: string, { note, signal }: Pr
     await hasStopped(context, other, Infinity, signal);
     request = await requestStart(context, unit);
   }
-  const tellEnd = (end: JobEnd) => {
+
+  const noteEnd = (end: JobEnd) => {
     // A failed unit needs no note, because its own state says so.
-    const verdict = end.unit.activeState === 'inactive' && judgeJobEnd(end);
-    if (verdict && verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
+    if (end.unit.activeState !== 'inactive') return;
+    const verdict = judgeJobEnd(end);
+    if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
   };
-  request.job.ended.then(tellEnd, () => undefined);
+  request.job.ended.then(noteEnd, () => undefined);
   return request.job;
 }
 
-/** More than any unit pulls in. This only prevents an endless loop. */
-const mostLookedAt = 500;
+/** No unit pulls in this many others. The limit only prevents an endless loop. */
+const mostUnits = 500;
 
-/** The first service of the cluster that a start of `unit` would start too. */
+/** Returns the first service of the cluster that a start of `unit` would start too. */
 async function clusterServiceIn({ config, ports }: RunContext, unit: string): Promise<string | undefined> {
   const seen = new Set([unit]);
   let next = [unit];
-  while (next.length > 0 && seen.size < mostLookedAt) {
+  while (next.length > 0 && seen.size < mostUnits) {
     const details = await Promise.all(next.map(name => ports.systemd.unit(name)));
     const found = details.find(({ id }) => unitsOf(config).includes(id));
     if (found) return found.id;

@@ -20,17 +20,17 @@ type Published = Outcome | 'starting';
 
 export class Publisher {
   readonly #ports: Ports;
-  readonly #over: AbortSignal;
+  readonly #finished: AbortSignal;
   #state = initialState;
   #starting: AbortController | undefined;
   #writing: Promise<unknown> | undefined;
 
   constructor(ports: Ports, finished: AbortSignal) {
     this.#ports = ports;
-    this.#over = finished;
+    this.#finished = finished;
   }
 
-  /** Must get every event. When pacemaker becomes active, it publishes that the node is `starting`. */
+  /** Takes every event of the run. When pacemaker becomes active, this publishes that the node is `starting`. */
   hear(event: RunEvent): void {
     this.#state = apply(this.#state, event);
     if (event.type !== 'service-active' || event.unit !== pacemaker) return;
@@ -45,16 +45,19 @@ export class Publisher {
     this.#starting?.abort(new Error('the run ends'));
     await this.#writing;
     if (outcome === 'interrupted' || stop.signal.aborted || !isUp(unitStates.get(pacemaker))) return;
-    const why = await this.#publish(outcome, patienceAtEnd, stop.signal);
-    if (why === undefined) return;
-    const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${why}`;
+
+    const reason = await this.#publish(outcome, patienceAtEnd, stop.signal);
+    if (reason === undefined) return;
+    const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${reason}`;
     const remedy = 'make sure that this works: attrd_updater -n muster-outcome -Q; then: muster up';
     warn(context, 'not-published', message, remedy);
   }
 
-  /** Tries until all are written, unless the tool cannot run at all. Resolves with the reason of a failure. */
+  /**
+   * Tries until all attributes are written, unless the tool cannot run at all. Resolves with the reason of a failure.
+   */
   async #publish(outcome: Published, patience: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
-    using trying = scope(signal, this.#over);
+    using trying = scope(signal, this.#finished);
     const untilWritten = async () => {
       for (;;) {
         const failed = await this.#write(outcome, trying.signal);
@@ -63,23 +66,25 @@ export class Publisher {
         await this.#ports.clock.sleep(interval, trying.signal);
       }
     };
-    const why = await within(untilWritten(), patience, this.#ports.clock, signal).catch(() => undefined);
-    return why === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : why;
+
+    const reason = await within(untilWritten(), patience, this.#ports.clock, signal).catch(() => undefined);
+    return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 
-  /** Resolves with the first command that failed. */
+  /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
     // Ignore prerequisites of later services. A resource may provide them, and the attribute would keep it away.
     const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
     const values = {
-      // This one keeps resources away, so it is written first.
+      // This attribute keeps resources away, so it is written first.
       [attributes.degraded]: lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0)) ? '1' : '0',
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
       [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),
     };
+
     for (const [name, value] of Object.entries(values)) {
       // An empty list is no attribute at all.
       const change = value === '' ? ['--delete'] : ['--update', value];

@@ -1,4 +1,4 @@
-/** What `up --recover` does before the run: it resumes or stops active services that do not work. Never at boot. */
+/** Before its run, `up --recover` resumes or stops active services that do not work. A boot never does that. */
 import { pacemakerTime, readCib } from '../cluster/cib.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config, Service } from '../config/config.ts';
@@ -12,22 +12,28 @@ import { isUp } from '../systemd/systemd.ts';
 import type { Finding } from './event.ts';
 import { probesOf, readinessFor, unmetOf } from './probes.ts';
 
-/** Longer than dc-deadtime's 20 s, so that a pacemaker that waits for its first election does not count as broken. */
+/**
+ * A service gets this long to work. That exceeds dc-deadtime's 20 s, so a pacemaker that waits for its first election
+ * does not count as broken.
+ */
 export const patience: Milliseconds = 30_000;
-/** The time for the election itself. */
+/** The election of a DC gets this time after dc-deadtime. */
 const afterDeadtime: Milliseconds = 10_000;
 
 /** A service that is active and does not work. */
 export interface Trouble {
   readonly unit: string;
   readonly reason: string;
-  /** Suspended by a signal, so resuming it may be enough. */
+  /** True if a signal has suspended the service, so resuming it may be enough. */
   readonly stalled: boolean;
 }
 
 export interface Diagnosed {
   readonly troubles: readonly Trouble[];
-  /** corosync is down below an active pacemaker. Since version 2.1, pacemaker rejoins by itself once corosync runs. */
+  /**
+   * True if corosync is down below an active pacemaker. Since version 2.1, pacemaker rejoins by itself once corosync
+   * runs.
+   */
   readonly corosyncIsMissing: boolean;
 }
 
@@ -37,10 +43,12 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
   const states = await ports.systemd.list(units);
   const isActive = (unit: string) => isUp(states.find(({ name }) => name === unit));
   const corosyncIsMissing = units.includes(corosync) && !isActive(corosync) && isActive(pacemaker);
+
   const withoutQuorum = { ...config, stack: { ...config.stack, requireQuorum: false } };
   const troublesOf = async (service: Service): Promise<Trouble[]> => {
     const { unit } = service;
     if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return [];
+
     const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
     const giveUpAt = ports.clock.now() + patience;
     for (;;) {
@@ -55,6 +63,7 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
       await ports.clock.sleep(readiness.every, signal);
     }
   };
+
   return { troubles: (await Promise.all(config.services.map(troublesOf))).flat(), corosyncIsMissing };
 }
 
@@ -66,7 +75,9 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
   return clock.now() - activeEnterAt < deadtime + afterDeadtime;
 }
 
-/** The units to stop, in start order. A part of the stack takes all that depends on it along. pcsd stops alone. */
+/**
+ * Returns the units to stop, in start order. A part of the stack takes all that depends on it along. pcsd stops alone.
+ */
 export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(trouble => trouble.unit === unit);
   // Nothing depends on a service that is not required.
@@ -75,7 +86,7 @@ export function toRestart({ services }: Config, troubles: readonly Trouble[]): s
   return services.filter((service, index) => isBroken(service) || goesAlong(service, index)).map(({ unit }) => unit);
 }
 
-/** Why these must not be stopped. A corosync that does not work has no votes that the rest could lose. */
+/** Returns the reasons not to stop these units. A corosync that does not work has no votes that the rest could lose. */
 export async function objectionsToRestart(
   units: readonly string[],
   troubles: readonly Trouble[],
@@ -87,7 +98,9 @@ export async function objectionsToRestart(
   return objectionsToStop(ports, signal, { votes });
 }
 
-/** The unmet prerequisites that a stopped stack would wait for before its restart, except those in `without`. */
+/**
+ * Returns the unmet prerequisites that a stopped stack would wait for before its restart, except those in `without`.
+ */
 export function unmetNow(
   config: Config,
   without: readonly string[],
@@ -109,12 +122,12 @@ export async function goOn(unit: string, { commands }: Ports, signal: AbortSigna
   return exitCode === 0 ? undefined : stderr.trim() || 'systemctl kill failed';
 }
 
-/** Used if corosync does not report its own. With the defaults of a cluster of two, it is 6.6 s. */
+/** This time applies if corosync does not report its own. With the defaults of a cluster of two, it is 6.6 s. */
 const usualRingTime: Milliseconds = 10_000;
 
 /**
- * How long the services may report outdated states after they were suspended: until corosync has rebuilt its
- * membership. Seen: a node that its peer was fencing called itself online for 3 s.
+ * Returns how long the services may report outdated states after they were suspended. That lasts until corosync has
+ * rebuilt its membership. In one test, a node that its peer was fencing called itself online for 3 s.
  */
 export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<Milliseconds> {
   const asked = ['token', 'consensus'].map(async name => {
@@ -135,8 +148,8 @@ export function describeTrouble({ unit, reason, stalled }: Trouble): string {
   return `${unit} is active, but ${how}: ${reason}`;
 }
 
-/** Keeps in the report what was done before the run began. */
-export function recovered(progress: readonly string[]): Finding {
+/** Returns a finding that records what was done before the run began. */
+export function recovered(steps: readonly string[]): Finding {
   const remedy = 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd';
-  return { code: 'recovered', severity: 'note', message: `before this run, --recover ${progress.join('; ')}`, remedy };
+  return { code: 'recovered', severity: 'note', message: `before this run, --recover ${steps.join('; ')}`, remedy };
 }

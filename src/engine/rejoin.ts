@@ -1,4 +1,4 @@
-/** The rejoin guard in a run: it is asked before the wait, checked once corosync is up, and left at the end. */
+/** A run asks the rejoin guard before the wait, checks it once corosync is up, and leaves it at the end. */
 import { ownStopNote } from '../boot/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
@@ -12,30 +12,36 @@ import { guardFolder, guardUnit, inDoubt, seeDisk, usesGuard, type RejoinGuard }
 import { requestStart } from './job.ts';
 import { isDown } from './stop-in-order.ts';
 
-/** How long the guard's unit may take to record how the stack was stopped. This exceeds its own time limit. */
+/** The guard's unit may take this long to record how the stack was stopped. The time exceeds its own time limit. */
 const guardSettles: Milliseconds = 35_000;
-/** How long somebody else's corosync may be on its way up or down: its unit has 90 s. */
+/** Somebody else's corosync may take this long to start or stop, because its unit has 90 s. */
 const corosyncSettles: Milliseconds = 90_000;
-/** How long the guard's folder may take to answer, so that a hanging disk does not block the boot. */
+/** The guard's folder gets this long to answer, so that a hanging disk does not block the boot. */
 const diskLimit: Milliseconds = 20_000;
 
-/** Why this node may not rejoin by itself. Undefined if it may, or if somebody else has started the stack. */
+/**
+ * Returns an ending if this node may not rejoin by itself. Returns undefined if it may, or if somebody else has started
+ * the stack.
+ */
 export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
   const { guard, ports, dryRun, stop } = context;
   const { rejoin } = context.config;
   if (!guard || !usesGuard(rejoin) || stackOf(context) !== 'down') return undefined;
   if (!(await comesToRest(context)) || stackOf(context) !== 'down') return undefined;
+
   const answer = await within(dryRun ? guard.look() : guard.enter(), diskLimit, ports.clock, stop.signal);
   const advice = `see what is wrong with the disk: findmnt -T ${guardFolder}`;
   const hangs = inDoubt(rejoin, `${guardFolder} did not answer within 20s: its disk hangs`, advice, 'then: muster up');
   const { held, trouble, hasCrashed } = answer === timedOut ? hangs : answer;
   if (held) return { outcome: 'held', ...held, culprit: guardUnit };
+
   if (trouble !== undefined) {
     const message = `${trouble}, so the rejoin guard did not check this start, and it does not count for maxUncleanBoots`;
     const remedy = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}`;
     warn(context, 'guard-failed', message, remedy);
   }
-  // In doubt it pauses, because a fenced node that is back too soon stays down.
+
+  // In doubt muster pauses, because a fenced node that is back too soon stays down.
   if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
   const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
   if (delay > 0) {
@@ -47,11 +53,13 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
 
 /**
  * Waits until the guard's unit is inactive or the stack is up. That unit follows corosync, so it gets more time while
- * corosync is on its way. False if somebody's start of corosync takes longer: the mark is then no sign of a crash.
+ * corosync is on its way. Returns false if somebody's start of corosync takes longer, because the mark is then no sign
+ * of a crash.
  */
 async function comesToRest(context: RunContext): Promise<boolean> {
   const { unitStates, wakeup, ports, stop } = context;
   await unitStates.follow([guardUnit]);
+
   let giveUpAt = ports.clock.now() + corosyncSettles + guardSettles;
   for (;;) {
     const [guard, own] = [unitStates.get(guardUnit), unitStates.get(corosync)];
@@ -62,7 +70,7 @@ async function comesToRest(context: RunContext): Promise<boolean> {
   }
 }
 
-/** The age of process 1, because the clock of a container counts from the boot of its host. */
+/** Returns the age of process 1, because the clock of a container counts from the boot of its host. */
 async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   const read = (path: string) => files.read(path).catch(() => undefined);
   const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
@@ -74,7 +82,10 @@ async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   return started <= now ? now - started : now;
 }
 
-/** Also works if the guard was never entered. The time is limited, because the outcome is already decided. */
+/**
+ * Records that the run has ended, and also works if the guard was never entered. The time is limited, because the
+ * outcome is already decided.
+ */
 export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
   if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, finished);
 }
@@ -86,26 +97,33 @@ export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext)
 export async function watchOver(context: RunContext): Promise<void> {
   const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
+
   // The guard has not stopped if the next start came first. A later stop of this cluster is an orderly one.
   if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
+
   const unit = await ports.systemd.unit(guardUnit);
   // Unless corosync wants the unit, systemd would stop it again at once. The finding `guard-missing` reports that.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
-  const why = isUp(unit) ? await unmarked(context, guard) : await startGuard(context);
-  if (why === undefined) return;
+  const reason = isUp(unit) ? await checkMark(context, guard) : await startGuard(context);
+  if (reason === undefined) return;
+
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
-  const message = `${guardUnit} does not watch the running cluster: ${why}. If this node crashes, its next start will not notice`;
+  const message = `${guardUnit} does not watch the running cluster: ${reason}. If this node crashes, its next start will not notice`;
   const remedy = `make sure that ${guardFolder} can be written and has free space: ${seeDisk}; then: systemctl restart ${guardUnit}`;
   emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
 }
 
-async function unmarked({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
-  const seen = await within(guard.isMarked().catch(messageOf), diskLimit, ports.clock, stop.signal);
-  if (seen === true) return undefined;
-  if (seen === timedOut) return `${guardFolder} does not answer`;
-  return typeof seen === 'string' ? `its record cannot be read: ${seen}` : `its record in ${guardFolder} is missing`;
+/** Returns what is wrong with the guard's mark, or undefined if the mark is there. */
+async function checkMark({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
+  const reading = guard.isMarked().then(
+    isMarked => (isMarked ? undefined : `its record in ${guardFolder} is missing`),
+    (error: unknown) => `its record cannot be read: ${messageOf(error)}`,
+  );
+  const problem = await within(reading, diskLimit, ports.clock, stop.signal);
+  return problem === timedOut ? `${guardFolder} does not answer` : problem;
 }
 
+/** Starts the guard's unit. Returns the reason if that failed. */
 async function startGuard(context: RunContext): Promise<string | undefined> {
   const request = await requestStart(context, guardUnit);
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;

@@ -1,6 +1,6 @@
 /**
- * A run of muster: its set-up, and all that follows its verdict. bring-up.ts leads to that verdict through wait.ts,
- * start-in-order.ts and verify.ts. All of them reject with `Stopped` when the run is told to stop.
+ * Sets up a run of muster, and ends it. bring-up.ts finds the outcome through wait.ts, start-in-order.ts and verify.ts.
+ * All of them reject with `Stopped` when the run gets an order to stop.
  */
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { clauses, listing, mostNamed } from '../lib/text.ts';
@@ -18,22 +18,22 @@ import {
   type RunSettings,
 } from './context.ts';
 import { endsWell, exitCodeOf, willRestart, restartStatus, Inquiry, toSkip, type Ending } from './ending.ts';
-import { wayOut, type EventSink } from './event.ts';
+import { wayOut, type EventSink, type SkipCause } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
 import { BootQueue } from './boot-queue.ts';
 import { bringUp } from './bring-up.ts';
 import { Publisher } from './publish.ts';
 import { leaveGuard, watchOver } from './rejoin.ts';
+import { describePlan, withRelaxedTimeouts } from './run-config.ts';
 import { startEvenIfHeld } from './start-in-order.ts';
 import { stopLoneCorosync } from './stop-in-order.ts';
-import { describePlan, withRelaxedTimeouts } from './wait.ts';
 
 export interface RunRequest extends RunSettings {
-  /** Default: those of the ports. */
+  /** The probes to use. The default asks the real programs through the ports. */
   readonly probes?: Probes;
   readonly sinks: readonly EventSink[];
-  /** Called once the run has begun, so that signal handlers can stop it or give it orders. */
+  /** The run calls this once it has begun, so that signal handlers can stop it or give it orders. */
   readonly onBegin?: (stop: Stop, orders: Orders) => void;
   /** Prerequisites that the command line leaves out. */
   readonly without?: { readonly names: readonly string[]; readonly by: string };
@@ -48,11 +48,13 @@ export async function run(request: RunRequest): Promise<RunResult> {
     request.config.publish && !request.dryRun ? new Publisher(request.ports, finished.signal) : undefined;
   const context = begin({ ...request, sinks: [...request.sinks, event => publisher?.hear(event)] }, finished.signal);
   const inquiry = new Inquiry(context);
+
   try {
     const ending = await runToEnding(context, inquiry);
     await watchOver(context).catch(expected);
     await leaveGuard(context);
     const [found] = await Promise.all([inquiry.findings(), publisher?.end(context, ending.outcome)]);
+
     const { outcome, reason, step, culprit } = ending;
     const exitCode = willRestart(context, ending) ? restartStatus : exitCodeOf(outcome, context.stop.cause);
     const advice = wayOut(found, culprit) ?? wholeAdvice(context, ending);
@@ -83,6 +85,7 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, finished: Ab
     progress.leftOut.set(name, left);
     emit({ type: 'prerequisite-skipped', name, ...left });
   });
+
   onBegin?.(stop, orders);
   stopAtShutdown(context);
   return context;
@@ -94,34 +97,46 @@ async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Endin
   const verdict = await bringUp(context, inquiry, queue).catch((error: unknown) => endingOf(context, error));
   context.orders.accept([]);
   const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, queue, verdict);
-  const cause = context.dryRun ? 'dry-run' : ending.outcome === 'interrupted' ? 'stopped' : 'outcome';
+
+  const cause = skipCauseOf(context, ending);
   for (const unit of unitsOf(context.config)) {
     if (!progress.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
   }
+
   for (const finding of obstacles) emit({ type: 'finding', finding });
   const shown = obstacles.slice(0, mostNamed);
   const reason = clauses(...shown.map(({ effect }) => effect), ending.reason);
   return { ...ending, reason, advice: clauses(...shown.map(({ remedy }) => remedy), ending.advice) };
 }
 
-/** After a bad verdict: stops a lone corosync and starts pcsd. The diagnosis runs meanwhile, and delays neither. */
+function skipCauseOf({ dryRun }: RunContext, { outcome }: Ending): SkipCause {
+  if (dryRun) return 'dry-run';
+  return outcome === 'interrupted' ? 'stopped' : 'outcome';
+}
+
+/**
+ * Stops a lone corosync and starts pcsd if the run does not end well. The diagnosis runs meanwhile, and delays neither.
+ */
 async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, ending: Ending): Promise<Ending> {
   const { outcome, reason, step } = ending;
   if (outcome === 'held' && !context.dryRun)
     context.emit({ type: 'run-held', reason, advice: wholeAdvice(context, ending), ...(step && { step }) });
+
   const advising = inquiry.diagnose(ending);
   await stopLoneCorosync(context).catch(expected);
   if (outcome === 'interrupted') return interruptedEnding(context);
+
   // Without systemd, muster has decided nothing, and the jobs of the boot must stay for the fallback.
   if (!ending.lostSystemd) await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
+
   const advised = { ...ending, ...(await advising) };
   const lockspace = context.progress.isUntouched ? undefined : await abandonedLockspace(context.ports.files);
   if (lockspace === undefined) return advised;
   return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, rerunCommand: undefined };
 }
 
-/** All steps from here to a running cluster. */
+/** Returns all steps that lead from this ending to a running cluster. */
 function wholeAdvice(context: RunContext, ending: Ending): string {
   const { clusterNote, advice, rerunCommand, skippable = [] } = ending;
   if (willRestart(context, ending))
@@ -129,7 +144,7 @@ function wholeAdvice(context: RunContext, ending: Ending): string {
   return clauses(clusterNote, advice, rerunCommand === undefined || context.dryRun ? '' : `then: ${rerunCommand}`);
 }
 
-/** After the verdict, neither an order to stop nor an unreachable systemd changes how the run ends. */
+/** Once the outcome is decided, neither an order to stop nor an unreachable systemd changes how the run ends. */
 function expected(error: unknown): void {
   if (!(error instanceof Stopped) && !(error instanceof SystemdError)) throw error;
 }
@@ -140,6 +155,7 @@ async function endingOf(context: RunContext, error: unknown): Promise<Ending> {
     if (error.cause === 'SIGTERM' && !context.stop.shuttingDown) await noticeShutdown(context);
     return interruptedEnding(context);
   }
+
   if (!(error instanceof SystemdError)) throw error;
   const advice = 'check whether D-Bus and systemd answer: systemctl is-system-running';
   // A daemon-reload with a hanging generator blocks systemd for half a minute. At boot only a late run is restarted,

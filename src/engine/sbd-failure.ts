@@ -1,4 +1,4 @@
-/** Whether another start can help when sbd has kept corosync or pacemaker from starting. */
+/** Decides whether another start can help when sbd has kept corosync or pacemaker from starting. */
 import { linesOf, strayLinesCommand } from '../cluster/logs.ts';
 import { askMsgwait, foundFencingMessage, startDelayOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
@@ -8,8 +8,8 @@ import type { UnitDetails, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 
 /**
- * Says why only an administrator can help. Undefined in all other cases, because a disk or a watchdog may still come.
- * Each further start would let corosync vote without pacemaker once more.
+ * Returns why only an administrator can help. Returns undefined in all other cases, because a disk or a watchdog may
+ * still come. Each further start would let corosync vote without pacemaker once more.
  */
 export async function whySbdCannotStart(
   context: RunContext,

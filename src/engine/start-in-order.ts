@@ -1,4 +1,4 @@
-/** Starts the services of the file one after the other, and comes to a verdict on all of them. */
+/** Starts the services of the file one after the other, and decides the outcome from their results. */
 import {
   behindTheCluster,
   clusterDaemons,
@@ -16,9 +16,10 @@ import { shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
+import { JointStart } from './joint-start.ts';
 import { unmetOf } from './probes.ts';
-import { Start, JointStart } from './start-service.ts';
-import { Verification } from './verify.ts';
+import { Start, type StartResult } from './start-service.ts';
+import { Verification, type VerificationResult } from './verify.ts';
 import { unusableEnding, type Waits } from './wait.ts';
 
 /**
@@ -26,47 +27,94 @@ import { unusableEnding, type Waits } from './wait.ts';
  * of a service begins when the next one has been requested or waits, so that it does not delay the start.
  */
 export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
-  const { config, emit } = context;
+  const { config } = context;
   const downBelow = await downBelowPacemaker(context);
-  const together = JointStart.isPossible(context) ? new JointStart(context) : undefined;
-  await waits.queue.letThrough(together ? comesFirst(context, corosync) : isOneDaemonLeft(context));
+  const joint = JointStart.isPossible(context) ? new JointStart(context) : undefined;
+  await waits.queue.letThrough(joint ? comesFirst(context, corosync) : isOneDaemonLeft(context));
   if (downBelow) return downBelow;
+
   using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
-  const unverified: Service[] = [];
-  const verifyPrevious = () => unverified.splice(0).forEach(service => verification.begin(service));
-  const lacking: FailedService[] = [];
+  const results = new StartResults(context, waits);
+  const verifyPrevious = () => results.unverified.splice(0).forEach(service => verification.begin(service));
   let failure: Ending | undefined;
-  let unusable: Ending | undefined;
   try {
-    for (const service of together?.order ?? config.services) {
+    for (const service of joint?.order ?? config.services) {
       const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
       if (waits.waitsFor(service)) verifyPrevious();
       failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
       if (failure) break;
-      const starting = new Start(context, service, waits, together).run();
+
+      const starting = new Start(context, service, waits, joint).run();
       verifyPrevious();
-      const result = await starting;
-      if (typeof result === 'string') waits.afterStart(service);
-      if (result === 'active') unverified.push(service);
-      else if (result === 'finished') emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
-      else if (!service.required) lacking.push(result);
-      // A masked or removed pcsd is no reason to leave the services after it down.
-      else if (notLoaded && behindTheCluster(config.services).includes(service)) unusable ??= notLoaded;
-      else failure = result.ending;
+      failure = results.add(service, await starting, notLoaded);
       if (failure) break;
     }
+
     if (failure && leavesCorosyncAlone(context)) return failure;
     verifyPrevious();
     if (!failure) await waits.queue.finish();
-    const { failed, obstacles } = await verification.finish(config.stack.settle);
-    // A service that went down comes first, because it kept later ones from starting.
-    const required = config.services.filter(service => service.required).map(({ unit }) => unit);
-    failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? failure ?? unusable;
-    if (failure) return besideTheCluster(context, failure);
-    return { ...goodEnding(context, waits, [...lacking, ...failed]), obstacles };
+    return results.ending(failure, await verification.finish(config.stack.settle));
   } finally {
-    together?.leave();
+    joint?.leave();
+  }
+}
+
+/** Collects the results of the starts, and decides which of them end the run. */
+class StartResults {
+  /** The active services whose verification has not begun. */
+  readonly unverified: Service[] = [];
+  readonly #context: RunContext;
+  readonly #waits: Waits;
+  /** The optional services that did not start. */
+  readonly #lacking: FailedService[] = [];
+  /** The ending for the first required service after the cluster that is masked or missing. */
+  #unusable: Ending | undefined;
+
+  constructor(context: RunContext, waits: Waits) {
+    this.#context = context;
+    this.#waits = waits;
+  }
+
+  /** Returns an ending if no later service may start. `notLoaded` is set if the unit is masked or missing. */
+  add(service: Service, result: StartResult, notLoaded: Ending | undefined): Ending | undefined {
+    switch (result.is) {
+      case 'active':
+        this.#waits.afterStart(service);
+        this.unverified.push(service);
+        return undefined;
+      case 'finished':
+        this.#waits.afterStart(service);
+        this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
+        return undefined;
+      case 'failed':
+        return this.#addFailure(service, result.failure, notLoaded);
+    }
+  }
+
+  #addFailure(service: Service, failure: FailedService, notLoaded: Ending | undefined): Ending | undefined {
+    if (!service.required) {
+      this.#lacking.push(failure);
+      return undefined;
+    }
+
+    // A masked or removed pcsd is no reason to leave the services after it down.
+    if (notLoaded && behindTheCluster(this.#context.config.services).includes(service)) {
+      this.#unusable ??= notLoaded;
+      return undefined;
+    }
+    return failure.ending;
+  }
+
+  /** Combines the results of the starts with those of the verification. */
+  ending(startFailure: Ending | undefined, { failed, obstacles }: VerificationResult): Ending {
+    const context = this.#context;
+    const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
+
+    // A service that went down comes first, because it kept later ones from starting.
+    const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
+    if (failure) return besideTheCluster(context, failure);
+    return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
   }
 }
 
@@ -76,28 +124,37 @@ function comesFirst({ config, unitStates }: RunContext, unit: string): boolean {
   return units.slice(0, units.indexOf(unit)).every(earlier => isUp(unitStates.get(earlier)));
 }
 
-/** As on a remote node or a node without pacemaker, or when the cluster runs already. */
+/**
+ * True if at most the last daemon has to start. That is so on a remote node, without pacemaker, or if the cluster runs
+ * already.
+ */
 function isOneDaemonLeft(context: RunContext): boolean {
   const daemons = unitsOf(context.config).filter(unit => clusterDaemons.includes(unit));
   return daemons.length > 0 && comesFirst(context, daemons.at(-1) ?? '');
 }
 
-/** Starts and verifies what is needed even if the run fails: pcsd manages the node. */
+/** Starts and verifies the services that are needed even if the run fails, because pcsd manages the node. */
 export async function startEvenIfHeld(context: RunContext): Promise<void> {
   const { config, progress, emit, probes, stop } = context;
   if (context.dryRun) return;
+
   using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
   for (const service of config.services) {
     const { unit, evenIfHeld, requires } = service;
     if (!evenIfHeld || progress.handled.has(unit)) continue;
+
     const names = requires.filter(name => !progress.leftOut.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
     const detail = listing('not started without what it requires:', await unmetOf(needed, probes, stop.signal));
     if (detail) {
       progress.handled.add(unit);
       emit({ type: 'service-skipped', unit, cause: 'requires', detail });
-    } else if (typeof (await new Start(context, service).run()) === 'string') verification.begin(service);
+      continue;
+    }
+
+    const result = await new Start(context, service).run();
+    if (result.is !== 'failed') verification.begin(service);
   }
   await verification.finish(0);
 }
@@ -112,20 +169,26 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
   return isMissing && isUp(unitStates.get(corosync));
 }
 
-/** A required service below a running pacemaker is down. Somebody else runs that cluster, so muster starts nothing. */
+/**
+ * Returns an ending if a required service below a running pacemaker is down. Somebody else runs that cluster, so muster
+ * starts nothing.
+ */
 async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
   const { config, unitStates, emit, progress } = context;
   const manager = managerOf(config);
   if (context.recover || !isUp(unitStates.get(manager))) return undefined;
+
   const place = unitsOf(config).indexOf(manager);
   const down = config.services
     .slice(0, place)
     .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
   if (down === undefined) return undefined;
+
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
   progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
   if (config.services[place]) await new Start(context, config.services[place]).run();
+
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
   return { outcome: 'failed', reason, advice, culprit: down, rerunCommand: 'muster up --recover' };
@@ -134,7 +197,7 @@ async function downBelowPacemaker(context: RunContext): Promise<Ending | undefin
 const qdeviceAdvice =
   'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
 
-/** All required services work. `lacking` are the optional ones that do not. */
+/** Returns the ending of a run whose required services all work. `lacking` are the optional ones that do not. */
 function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
   const { progress, config, unitStates } = context;
   const works = (unit: string) => isUp(unitStates.get(unit)) && !lacking.some(other => other.unit === unit);
@@ -142,16 +205,18 @@ function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly F
   const names = working.join(', ');
   const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
   const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
+
   const without = namesLeftOut(context);
   const unmet = [...missing].filter(name => !progress.leftOut.has(name));
   const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);
   const flaws = clauses(listing('skipped on request:', without), listing('missing but optional:', unmet), ...idle);
-  const looks = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
-  const advice = clauses(seeMissing([...without, ...unmet]), ...looks);
+
+  const remedies = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const advice = clauses(seeMissing([...without, ...unmet]), ...remedies);
   return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
 }
 
-/** In the order of the file. */
+/** Returns the names of the skipped prerequisites, in the order of the file. */
 export function namesLeftOut({ config, progress }: RunContext): string[] {
   return config.prerequisites.map(({ name }) => name).filter(name => progress.leftOut.has(name));
 }

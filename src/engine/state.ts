@@ -1,6 +1,7 @@
 /**
- * The state of a run, of its prerequisites and of its services, folded from its events. Pure. No event makes it throw.
- * test/engine/support/defects.ts says which event may follow which.
+ * Folds the events of a run into its state and that of its prerequisites and services. The functions are pure, and no
+ * event makes them throw. docs/design.md has a diagram of a service's states, and test/engine/support/defects.ts says
+ * which event may follow which.
  */
 import type { Diagnosis } from '../cluster/evidence.ts';
 import { corosync } from '../cluster/units.ts';
@@ -17,11 +18,12 @@ interface Table<Row> {
   rows(): Row[];
 }
 
-/** Of two rows with one name the later counts. */
+/** Builds a table. If two rows have the same name, the later one counts. */
 export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): Table<Row> {
   const unique = new Map(rows);
   const width = Math.ceil(Math.sqrt(unique.size));
   const places = new Map([...unique.keys()].map((name, i) => [name, { chunk: Math.floor(i / width), at: i % width }]));
+
   const tableOf = (chunks: readonly (readonly Row[])[]): Table<Row> => ({
     size: places.size,
     get(name) {
@@ -35,38 +37,39 @@ export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): T
     },
     rows: () => chunks.flat(),
   });
+
   const all = [...unique.values()];
   return tableOf(Array.from({ length: width }, (_, i) => all.slice(i * width, (i + 1) * width)));
 }
 
 export interface RunState {
-  /** Unset until the run has started. */
+  /** The first event of the run. It is unset until the run has started. */
   readonly run?: EventOf<'run-started'> | undefined;
-  /** When the last event happened. All times are on the clock of the events. */
+  /** The time of the last event. All times are on the clock of the events. */
   readonly at: Milliseconds;
   readonly prerequisites: Table<PrerequisiteState>;
   readonly services: Table<ServiceState>;
   /** Jobs that are queued ahead of the cluster's units, while they keep the gate shut. */
   readonly gateBlockedBy: readonly string[];
-  /** When the latest attempt of the cluster began, because the deadline starts again then. Unset for the first one. */
+  /** The time at which the latest retry of the stack began. The deadline starts again then. */
   readonly retriedAt?: Milliseconds;
   readonly gatePassedAt?: Milliseconds | undefined;
-  /** When the pause after a crash ends. */
+  /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
-  /** When the delay of `stagger` ends. */
+  /** The time at which the delay of `stagger` ends. */
   readonly staggeredUntil?: Milliseconds | undefined;
-  /** Until when all services have to stay ready. */
+  /** The time until which all services have to stay ready. */
   readonly settlesAt?: Milliseconds | undefined;
-  /** When the first prerequisite was checked. */
+  /** The time at which the first prerequisite was checked. */
   readonly waitBeganAt?: Milliseconds | undefined;
-  /** When the run stopped waiting for prerequisites, whatever the reason. */
+  /** The time at which the run stopped waiting for prerequisites, whatever the reason. */
   readonly waitEndedAt?: Milliseconds | undefined;
   readonly cluster?: ClusterView | undefined;
   readonly findings: readonly Finding[];
   readonly diagnosis?: Diagnosis;
   readonly loneCorosync?: EventOf<'lone-corosync'>;
   readonly held?: EventOf<'run-held'>;
-  /** The first request counts. */
+  /** The first order to stop. Later ones change nothing. */
   readonly stop?: EventOf<'stop-requested'>;
   readonly end?: EventOf<'run-ended'> | undefined;
   /** A linked list of the events, newest first, so that appending takes constant time. */
@@ -89,14 +92,14 @@ export function apply(state: RunState, event: RunEvent): RunState {
   return next;
 }
 
-/** All events in their order. Throttled observations are left out, because a run may wait for hours. */
+/** Returns all events in their order. Throttled observations are left out, because a run may wait for hours. */
 export function eventsOf(state: RunState): RunEvent[] {
   const events: RunEvent[] = [];
   for (let link = state.lastEvent; link; link = link.earlier) events.push(link.event);
   return events.reverse();
 }
 
-/** When the deadline of the current attempt passes. */
+/** Returns the time at which the deadline of the current attempt passes. */
 export function deadlineOf({ run, retriedAt, pausedUntil }: RunState): Milliseconds {
   return (retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
 }
@@ -112,6 +115,7 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
     // pcsd is started even if the gate was never passed, and the wait is over then, too.
     return event.type === 'service-requested' ? { services, waitEndedAt } : { services };
   }
+
   switch (event.type) {
     case 'run-started': {
       const prerequisites = byName(event.prerequisites.map(planned => plannedPrerequisite(planned, at)));
@@ -143,18 +147,15 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       const row = state.services.get(corosync);
       if (event.state !== 'stopped' || !row) return { loneCorosync: event };
       // The event that began the stop has the reason.
-      const stopped = changed(
-        row,
-        { status: 'stopped', detail: `stopped: ${(state.loneCorosync ?? event).detail}` },
-        at,
-      );
+      const detail = `stopped: ${(state.loneCorosync ?? event).detail}`;
+      const stopped = changed(row, { status: 'stopped', detail }, at);
       return { loneCorosync: event, services: state.services.with(corosync, stopped) };
     }
     case 'stop-requested':
       return { stop: state.stop ?? event };
     case 'run-ended':
       return { end: event, gateBlockedBy: [], staggeredUntil: undefined, waitEndedAt };
-    // `config-kept`, or an unknown event from a file that another version has written.
+    // Nothing changes for `config-kept`, or for an unknown event from a file that another version has written.
     default:
       return {};
   }
@@ -175,12 +176,12 @@ function withPrerequisite(state: RunState, event: PrerequisiteEvent): Partial<Ru
   const prerequisites = state.prerequisites.with(event.name, next);
   if (event.type !== 'prerequisite-observed')
     return { prerequisites, waitBeganAt: state.waitBeganAt ?? next.watchedAt };
-  // Of a throttled loss, the events `lost` and `met` are kept, but not the observations that led to them.
-  const isUntold = (isToldByAnother(row, event.status) ? next.losses : next.told).untold > 0;
-  return isUntold ? { prerequisites, lastEvent: state.lastEvent } : { prerequisites };
+  // If a loss is throttled, the list keeps the events `lost` and `met`, but not the observations that led to them.
+  const isSuppressed = (isToldByAnother(row, event.status) ? next.losses : next.told).untold > 0;
+  return isSuppressed ? { prerequisites, lastEvent: state.lastEvent } : { prerequisites };
 }
 
-/** Unchanged prerequisites keep their rows. Removed ones come last. */
+/** Applies a reloaded file. Unchanged prerequisites keep their rows. Removed ones come last. */
 function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config-reloaded'>): Partial<RunState> {
   const { sources, deadline, prerequisites } = event;
   const anew = new Set([...event.added, ...event.changed]);
@@ -193,7 +194,10 @@ function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config
   return { run: run && { ...run, sources, deadline, prerequisites }, prerequisites: byName([...now, ...gone]) };
 }
 
-/** The run waits again. Services that are down keep only their attempts. Running ones such as pcsd stay unchanged. */
+/**
+ * Resets the state for another attempt of the stack. Services that are down keep only their attempts. Running ones such
+ * as pcsd stay unchanged.
+ */
 function retried(state: RunState, at: Milliseconds): Partial<RunState> {
   const services = state.services.rows().map(row => {
     const { unit, status, attempts, requestedAt } = row;
@@ -212,30 +216,29 @@ export type PrerequisiteStatus = 'pending' | 'watched' | 'met' | 'lost' | 'broke
 export interface PrerequisiteState {
   readonly planned: AnnouncedPrerequisite;
   readonly status: PrerequisiteStatus;
-  /** When it took this status. */
+  /** The time of the last change of `status`. */
   readonly since: Milliseconds;
   readonly watchedAt?: Milliseconds;
-  /** When it was last met. A loss does not clear this. */
+  /** The time at which the prerequisite was last met. A loss does not clear this. */
   readonly metAt?: Milliseconds;
   readonly lost: number;
-  readonly losses: Told & { readonly firstAt: Milliseconds };
-  /** The last observation. */
+  readonly losses: Throttle & { readonly firstAt: Milliseconds };
   readonly observation?: Observation;
-  /** Which limit has passed, if it is late. */
+  /** The limit that has passed, if the prerequisite is late. */
   readonly limit?: 'timeout' | 'deadline' | 'peers' | undefined;
   readonly skipReason: string;
-  readonly told: Told;
+  readonly told: Throttle;
 }
 
 /** Throttles what may repeat endlessly: new reasons why a prerequisite is unmet, and the losses of one that flaps. */
-interface Told {
+interface Throttle {
   readonly count: number;
   readonly lastAt: Milliseconds;
-  /** How many were suppressed since then. Above 0, the latest one was. */
+  /** The number of changes that were suppressed since `lastAt`. If it is above 0, the latest change was suppressed. */
   readonly untold: number;
 }
 
-/** This many are reported as they come. After that, there is a growing pause between two reports. */
+/** This many changes are reported as they come. After that, there is a growing pause between two reports. */
 export const toldAtOnce = 5;
 const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
@@ -254,12 +257,12 @@ function prerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): 
       return { status: row.status === 'pending' ? 'watched' : row.status, watchedAt: row.watchedAt ?? event.at };
     case 'prerequisite-observed': {
       const observation = { status: event.status, reason: event.reason, ...withHint(event.hint) };
-      return { observation, told: isToldByAnother(row, event.status) ? row.told : tell(row.told, event.at) };
+      return { observation, told: isToldByAnother(row, event.status) ? row.told : throttle(row.told, event.at) };
     }
     case 'prerequisite-met':
       return row.status === 'met' ? {} : { status: 'met', metAt: event.at, limit: undefined };
     case 'prerequisite-lost': {
-      const losses = { ...tell(row.losses, event.at), firstAt: row.lost === 0 ? event.at : row.losses.firstAt };
+      const losses = { ...throttle(row.losses, event.at), firstAt: row.lost === 0 ? event.at : row.losses.firstAt };
       return { status: 'lost', lost: row.lost + 1, losses, observation: observed('unmet', event.reason) };
     }
     case 'prerequisite-broken':
@@ -276,39 +279,42 @@ export function isToldByAnother(row: PrerequisiteState, status: ObservationStatu
   return status === 'met' || status === 'broken' || row.status === 'met';
 }
 
-function tell({ count, lastAt, untold }: Told, at: Milliseconds): Told {
+function throttle({ count, lastAt, untold }: Throttle, at: Milliseconds): Throttle {
   const pause = count < toldAtOnce ? 0 : Math.min(longestPause, firstPause * 2 ** (count - toldAtOnce));
   return at - lastAt >= pause ? { count: count + 1, lastAt: at, untold: 0 } : { count, lastAt, untold: untold + 1 };
 }
 
 export type ServiceEvent = EventOf<`service-${string}`>;
 
-/** `ended`: an attempt has failed. `retrying`: the next attempt waits for its backoff. */
+/** A service is `ended` after a failed attempt, and `retrying` while the next attempt waits for its backoff. */
 type OnItsWay = 'pending' | 'requested' | 'starting' | 'ended' | 'retrying';
 
-/** `active` is systemd's word, `ready` the daemon's own. `stopping` and `stopped`: this run takes its start back. */
+/**
+ * systemd says that a service is `active`, and the daemon itself that it is `ready`. It is `stopping` and `stopped` if
+ * this run takes its start back.
+ */
 export type ServiceStatus = OnItsWay | 'active' | 'ready' | 'failed' | 'skipped' | 'stopping' | 'stopped';
 
 export interface ServiceState {
   readonly unit: string;
   readonly status: ServiceStatus;
-  /** When it took this status. */
+  /** The time of the last change of `status`. */
   readonly since: Milliseconds;
   readonly foundActive: boolean;
   readonly attempts: readonly ServiceAttempt[];
-  /** When the first attempt was requested. */
+  /** The time at which the first attempt was requested. */
   readonly requestedAt?: Milliseconds | undefined;
-  /** When this run saw it become active. Unset if it was found active. */
+  /** The time at which this run saw the service become active. It is unset if the service was found active. */
   readonly activeAt?: Milliseconds;
-  /** When it last became ready. */
+  /** The time at which the service last became ready. */
   readonly readyAt?: Milliseconds | undefined;
-  /** When the next attempt is due, while `retrying`. */
+  /** The time at which the next attempt is due, while `retrying`. */
   readonly retryAt?: Milliseconds | undefined;
-  /** How long it has to become ready, from when it was seen active. */
+  /** The time that the service has to become ready, from when it was seen active. */
   readonly readyLimit?: Milliseconds | undefined;
-  /** The prerequisites that delay its start at this moment. */
+  /** The prerequisites that delay the service's start at this moment. */
   readonly waitsFor: readonly string[];
-  /** The last thing known about it, in one line. */
+  /** The latest news of the service, in one line. */
   readonly detail: string;
   readonly log: readonly string[];
   readonly observed?: ObservationStatus;
@@ -317,7 +323,7 @@ export interface ServiceState {
 export interface ServiceAttempt {
   readonly number: number;
   readonly requestedAt: Milliseconds;
-  /** When its job left the queue. */
+  /** The time at which the start job left the queue. */
   readonly startingAt?: Milliseconds;
   readonly endedAt?: Milliseconds;
   readonly jobResult?: string;
@@ -345,6 +351,7 @@ function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<Service
       return [...row.attempts, { ...newAttempt(number), ...changes }];
     return row.attempts.map(one => (one.number === number ? { ...one, ...changes } : one));
   };
+
   switch (event.type) {
     case 'service-found-active':
       return { status: 'active', foundActive: true, retryAt: undefined, readyLimit: event.limit, waitsFor: [] };

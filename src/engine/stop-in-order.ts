@@ -6,16 +6,16 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
-import { isUp, restartIsDue, type UnitState } from '../systemd/systemd.ts';
+import { isUp, restartIsDue, type JobEnd, type UnitState } from '../systemd/systemd.ts';
 import { isInactive, unitsOf, type RunContext } from './context.ts';
 import { usesGuard } from './guard.ts';
 
 export interface StoppedService {
   readonly unit: string;
-  /** `not asked` if an earlier service did not stop. */
+  /** The result is `not asked` if an earlier service did not stop. */
   readonly result: 'stopped' | 'was down' | 'failed' | 'not asked';
   readonly tookMs: Milliseconds | null;
-  /** Why it did not stop, or what was odd about its stop. Otherwise empty. */
+  /** The reason why the service did not stop, or what was odd about its stop. Otherwise it is empty. */
   readonly detail: string;
 }
 
@@ -26,21 +26,21 @@ export type StopStep =
   | { readonly is: 'waiting'; readonly unit: string; readonly reason: string }
   | ({ readonly is: 'ended' } & StoppedService);
 
-type Tell = (step: StopStep) => void;
+type ReportStep = (step: StopStep) => void;
 
-/** Added to the unit's own TimeoutStopSec=, so that systemd's verdict comes first. */
+/** muster adds this to the unit's own TimeoutStopSec=, so that systemd's verdict comes first. */
 const grace: Milliseconds = 5000;
-const lookEvery: Milliseconds = 2000;
+const checkEvery: Milliseconds = 2000;
 
 /**
- * `units` are in the order of their start. Each has its own TimeoutStopSec=, and if one does not stop, the rest is left
- * running. Never kills, never cancels, and never stops corosync under a pacemaker that is not surely down. Rejects on
- * abort, but systemd still finishes what was requested.
+ * Stops `units`, which are given in the order of their start. Each has its own TimeoutStopSec=, and if one does not
+ * stop, the rest is left running. Never kills, never cancels, and never stops corosync under a pacemaker that is not
+ * surely down. Rejects on abort, but systemd still finishes what was requested.
  */
 export async function stopInOrder(
   units: readonly string[],
   ports: Ports,
-  tell: Tell,
+  report: ReportStep,
   signal: AbortSignal,
 ): Promise<StoppedService[]> {
   const services: StoppedService[] = [];
@@ -48,106 +48,133 @@ export async function stopInOrder(
     const stuck = services.some(({ result }) => result === 'failed');
     const stopped: StoppedService = stuck
       ? { unit, result: 'not asked', tookMs: null, detail: '' }
-      : await stopOne(unit, ports, tell, signal);
+      : await stopOne(unit, ports, report, signal);
     services.push(stopped);
-    tell({ is: 'ended', ...stopped });
+    report({ is: 'ended', ...stopped });
   }
   return services;
 }
 
-/** Neither up, nor on its way, nor requested. */
+/** True if the unit is inactive or failed, and has no job. */
 export const isDown = (state: UnitState): boolean => isInactive(state) && state.job === undefined;
 
-/** These run the resources, and stop them first. */
+/** True for the daemons that run the resources, and that stop those before they stop themselves. */
 const isManager = (unit: string): boolean => unit === pacemaker || unit === pacemakerRemote;
 
-async function stopOne(unit: string, ports: Ports, tell: Tell, signal: AbortSignal): Promise<StoppedService> {
+const failedStop = (unit: string, detail: string): StoppedService => ({ unit, result: 'failed', tookMs: null, detail });
+
+async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<StoppedService> {
   const { systemd, clock } = ports;
-  const failed = (detail: string): StoppedService => ({ unit, result: 'failed', tookMs: null, detail });
   signal.throwIfAborted();
   const before = await systemd.details(unit);
   // A queued start would bring it up again unnoticed. systemd refuses the stop then, and says so.
   if (isDown(before)) {
     const left = await leftOf(before, ports);
-    if (left !== undefined) return failed(left);
+    if (left !== undefined) return failedStop(unit, left);
     return { unit, result: 'was down', tookMs: null, detail: before.activeState };
   }
+
   const above = unit === corosync ? await pacemakerAbove(ports) : undefined;
-  if (above !== undefined) return failed(above);
+  if (above !== undefined) return failedStop(unit, above);
+
   const limit = before.service?.timeoutStopMs ?? 90_000;
   const beganAt = clock.now();
-  tell({ is: 'stopping', unit, limit });
+  report({ is: 'stopping', unit, limit });
   signal.throwIfAborted();
   const request = await systemd.stop(unit);
-  if ('refused' in request) return failed(`systemd refused: ${request.refused.message}`);
-  using looking = scope(signal);
-  if (isManager(unit)) tellResources(unit, ports, tell, looking.signal).catch(() => undefined);
+  if ('refused' in request) return failedStop(unit, `systemd refused: ${request.refused.message}`);
+
+  using checking = scope(signal);
+  if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(() => undefined);
   const ended = await within(request.job.ended, limit + grace, clock, signal);
   if (ended === timedOut)
-    return failed(`it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
+    return failedStop(unit, `it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
+  return resultOfStop(unit, ended, limit, Math.round(clock.now() - beganAt));
+}
+
+/** Decides from the end of a stop job whether the unit is surely down. */
+function resultOfStop(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: Milliseconds): StoppedService {
   const { activeState, service } = ended.unit;
   if (!isInactive(ended.unit) || restartIsDue(ended.unit))
-    return failed(`its stop ended with ${ended.result}, and it is ${activeState}`);
-  const stopped: StoppedService = { unit, result: 'stopped', tookMs: Math.round(clock.now() - beganAt), detail: '' };
+    return failedStop(unit, `its stop ended with ${ended.result}, and it is ${activeState}`);
+
+  const stopped: StoppedService = { unit, result: 'stopped', tookMs, detail: '' };
   if (activeState !== 'failed') return stopped;
+
   const how = `its stop failed (${service?.result ?? ''})`;
-  if (isManager(unit)) return failed(`${how}: resources may still run here, and processes of it may be left`);
+  if (isManager(unit)) return failedStop(unit, `${how}: resources may still run here, and processes of it may be left`);
   if (service?.result !== 'timeout') return { ...stopped, detail: `systemd calls ${how}` };
   // The pcsd of Debian 12 (pcs 0.11.5) sometimes hangs when it is told to stop, however long one waits.
   return { ...stopped, detail: `it did not end by itself within ${formatDuration(limit)}` };
 }
 
-/** Why corosync must not be stopped now. This applies even if pacemaker is not among the services. */
+/** Returns a reason if corosync must not be stopped now. This applies even if pacemaker is not among the services. */
 async function pacemakerAbove(ports: Ports): Promise<string | undefined> {
   const [state] = await ports.systemd.list([pacemaker]);
   if (!state || isDown(state)) return state && leftOf(state, ports);
   return `${pacemaker} is ${isUp(state) ? 'active' : state.activeState}, so corosync must keep running`;
 }
 
-/** Why a failed pacemaker is not surely down: systemd leaves its processes alone (KillMode=process, SendSIGKILL=no). */
+/**
+ * Returns a reason if a failed pacemaker is not surely down. systemd leaves its processes alone (KillMode=process,
+ * SendSIGKILL=no).
+ */
 export async function leftOf({ name, activeState }: UnitState, { files }: Ports): Promise<string | undefined> {
   if (!isManager(name) || activeState !== 'failed' || (await processesOf(name, files)).length === 0) return undefined;
   return `${name} failed and processes of it are left (systemctl status ${name}): resources may still run here`;
 }
 
-/** Runs until abort. crm_mon does not say on which node a resource is stopping, so this names all that are. */
-async function tellResources(unit: string, ports: Ports, tell: Tell, signal: AbortSignal): Promise<void> {
+/**
+ * Reports the resources that delay the stop, until the signal aborts. crm_mon does not say on which node a resource is
+ * stopping, so this names all that are.
+ */
+async function reportResources(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<void> {
   let last = '';
   for (;;) {
-    await ports.clock.sleep(lookEvery, signal);
+    await ports.clock.sleep(checkEvery, signal);
     const look = await lookAtResources(ports, signal);
     if (!('here' in look)) continue;
     const stopping = look.view.resources.filter(resource => resource.stopping).map(({ id }) => `${id} (stopping)`);
     const reason = [...new Set([...stopping, ...look.here.map(({ id }) => id)])].join(', ');
-    if (reason !== '' && reason !== last) tell({ is: 'waiting', unit, reason });
+    if (reason !== '' && reason !== last) report({ is: 'waiting', unit, reason });
     last = reason;
   }
 }
 
 /** Stops the stack that this run has started. `stuck` says why some of it still runs. */
 export async function rollBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
-  const { config, ports, probes, stop, emit, progress } = context;
+  const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isDown)) return {};
+
   // Without pacemaker, corosync votes alone, and that has to end in any case.
   const isAlone = (await ports.systemd.list([managerOf(config)])).every(isDown);
   const objection = isAlone ? undefined : await probes.objectionToStop(stop.signal);
   if (objection !== undefined) return { stuck: objection };
-  const tell = (step: StopStep) => {
-    const { unit } = step;
-    if (step.is === 'stopping')
-      emit({ type: 'service-stopping', unit, limit: Number.isFinite(step.limit) ? step.limit : null });
-    else if (step.is === 'waiting')
-      emit({ type: 'service-observed', unit, status: 'unmet', reason: `still stops ${step.reason}` });
-    else if (step.result === 'stopped') {
-      progress.stopped.add(unit);
-      emit({ type: 'service-stopped', unit });
-    } else if (step.result === 'failed')
-      emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });
-  };
+
+  const report: ReportStep = step => emitStopStep(context, step);
   await noteOwnStop(context);
   // Ending half-way would leave corosync without pacemaker. So only a shutdown, which stops both, may interrupt this.
-  const failed = (await stopInOrder(stack, ports, tell, stop.shutdown)).find(({ result }) => result === 'failed');
+  const failed = (await stopInOrder(stack, ports, report, stop.shutdown)).find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
+}
+
+function emitStopStep({ emit, progress }: RunContext, step: StopStep): void {
+  const { unit } = step;
+  switch (step.is) {
+    case 'stopping':
+      emit({ type: 'service-stopping', unit, limit: Number.isFinite(step.limit) ? step.limit : null });
+      break;
+    case 'waiting':
+      emit({ type: 'service-observed', unit, status: 'unmet', reason: `still stops ${step.reason}` });
+      break;
+    case 'ended':
+      if (step.result === 'stopped') {
+        progress.stopped.add(unit);
+        emit({ type: 'service-stopped', unit });
+      } else if (step.result === 'failed') {
+        emit({ type: 'service-failed', unit, detail: `it did not stop: ${step.detail}`, log: [] });
+      }
+  }
 }
 
 /**
@@ -159,32 +186,39 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
   const { config, progress, ports, emit, stop } = context;
   const inOrder = unitsOf(config).includes(pacemaker);
   if (!inOrder || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown) return;
+
   // Ask systemd, because the signal about a pacemaker that was just requested may still be on its way.
   const [own, other] = await askWhenSettled(context);
   if (!own || !mayVote(own) || (other && mayRun(other))) return;
+
   const leftAlone = config.stack.stopLoneCorosync
     ? other && (await leftOf(other, ports))
     : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  const why = leftAlone ?? (await stopCorosync(context, own));
-  if (why === undefined) progress.stopped.add(corosync);
-  emit({ type: 'lone-corosync', state: why === undefined ? 'stopped' : 'left', detail: why ?? 'stopped' });
+  const reason = leftAlone ?? (await stopCorosync(context, own));
+  if (reason === undefined) progress.stopped.add(corosync);
+  emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
 
-/** Resolves with the reason if it did not stop. */
+/** Stops the lone corosync, and resolves with the reason if it did not stop. */
 async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
   const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   await noteOwnStop(context);
+
   // An unfinished start of ours would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
   const request = await ports.systemd.stop(corosync);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
+
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
   const ended = await within(request.job.ended, limit, ports.clock, finished);
   return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
 }
 
-/** The guard then keeps the record of an earlier crash. A full /run must not leave corosync voting. */
+/**
+ * Notes that muster itself stops the stack, so that the guard keeps the record of an earlier crash. A full /run must
+ * not leave corosync voting.
+ */
 async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> {
   if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(() => undefined);
 }
@@ -192,7 +226,10 @@ async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
 const restartSettles: Milliseconds = 5000;
 
-/** The states of corosync and pacemaker. Does not wait after an order to stop, or for a start that is only queued. */
+/**
+ * Returns the states of corosync and pacemaker after a restart has settled. Does not wait after an order to stop, or
+ * for a start that is only queued.
+ */
 async function askWhenSettled({
   ports,
   wakeup,
@@ -208,10 +245,13 @@ async function askWhenSettled({
   }
 }
 
-/** Up, or on its way up. A unit that is already stopping is left to whoever stops it. */
+/** True if corosync is up or on its way up. A unit that is already stopping is left to whoever stops it. */
 function mayVote(state: UnitState): boolean {
   return state.job ? state.job.type !== 'stop' : isUp(state) || state.activeState === 'activating';
 }
 
-/** Not surely down. A unit that only waits for its restart is down, because the stop of corosync cancels that. */
+/**
+ * True if pacemaker is not surely down. A unit that only waits for its restart is down, because the stop of corosync
+ * cancels that.
+ */
 const mayRun = (state: UnitState): boolean => state.job !== undefined || !(isInactive(state) || restartIsDue(state));

@@ -1,4 +1,17 @@
-/** Proves that all started services work, and that they still do at the end of the run. */
+/**
+ * Proves that all started services work, and that they still do at the end of the run.
+ *
+ * This is what happens if a required service is active but never ready, such as a pacemaker that never comes online:
+ *
+ * 1. muster repeats the service's check until its `readyTimeout` has passed, 3 minutes by default. The check of
+ *    pacemaker asks crm_mon (src/services/pacemaker.ts). Later services such as pcsd start meanwhile.
+ * 2. The service is reported as failed, with the reason from its last check and its log. `attempts` of the service
+ *    does not apply, because the start itself has succeeded.
+ * 3. By default the stack has one attempt, and muster leaves corosync and pacemaker running. `stack.attempts` and
+ *    `stack.onFailure` change that (bring-up.ts).
+ * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (ending.ts).
+ * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
+ */
 import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
@@ -15,22 +28,33 @@ import { failedBy, type Ending, type FailedService } from './ending.ts';
 import type { ClusterView } from './event.ts';
 import { readinessFor } from './probes.ts';
 
-/** What is wrong with a service that does not work. */
+/** The reason why a service does not work. */
 type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
 
+/** A check is `abandoned` if a service that it depends on has failed. */
+type CheckResult = { readonly is: 'ready' | 'abandoned' } | { readonly is: 'failed'; readonly failure: FailedService };
+
+export interface VerificationResult {
+  readonly failed: readonly FailedService[];
+  readonly obstacles: readonly Obstacle[];
+}
+
 interface ServiceCheck extends Service {
-  /** A service that is proved again has only the rest of its `readyTimeout`. */
+  /** The time at which `readyTimeout` ends. A service that is proved again has only the rest of its `readyTimeout`. */
   readonly giveUpAt: Milliseconds;
-  /** Unset until the first proof ends. `abandoned`: a service that it depends on has failed. */
-  result?: 'ready' | 'abandoned' | FailedService;
-  /** It went down since it was last ready. */
+  /** The result of the latest proof. It is unset until the first proof ends. */
+  result?: CheckResult;
+  /** True if the service went down since it was last ready. */
   wentDown?: boolean;
 }
 
-const isReady = ({ result }: ServiceCheck): boolean => result === 'ready';
+const isReady = ({ result }: ServiceCheck): boolean => result?.is === 'ready';
 const failsTheRun = (check: ServiceCheck): boolean => check.required && check.result !== undefined && !isReady(check);
 
-/** A single check may fall into the election of another DC, which takes some seconds. */
+/**
+ * The check after `settle` may take this long. A single check may fall into the election of another DC, which takes
+ * some seconds.
+ */
 const electionTime: Milliseconds = 10_000;
 const unknown = {
   quorate: undefined,
@@ -52,13 +76,13 @@ export class Verification {
   #view: ReadinessLook['view'];
   #cluster: ClusterView = unknown;
 
-  /** `abandoned` ends all checks, and nothing is reported after it. */
+  /** The signal `abandoned` ends all checks, and nothing is reported after it. */
   constructor(context: RunContext, abandoned: AbortSignal) {
     this.#context = context;
     this.#abandoned = abandoned;
   }
 
-  /** The service must be active. */
+  /** Begins to verify a service, which must be active. */
   begin(service: Service): void {
     const check = { ...service, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
     const proof = this.#prove(check);
@@ -75,20 +99,20 @@ export class Verification {
   }
 
   /** Waits for all results. Ready services must stay ready for `settle`. */
-  async finish(settle: Milliseconds): Promise<{ failed: FailedService[]; obstacles: readonly Obstacle[] }> {
+  async finish(settle: Milliseconds): Promise<VerificationResult> {
     const { unitStates, examiner, ports, stop, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#proofs);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
 
-    // This may take seconds, so it comes before the last check of the services.
+    // The search for obstacles may take seconds, so it comes before the last check of the services.
     const running = {
       units: checks.filter(isReady).map(({ unit }) => unit),
       view: settle === 0 ? this.#view : undefined,
     };
     const signal = AbortSignal.any([stop.signal, finished]);
     const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
-    await this.#tellQuorum();
+    await this.#reportQuorum();
 
     // A service that systemd restarts (Restart=) must not end the run as ready without a new proof.
     const restarts = (check: ServiceCheck) =>
@@ -98,25 +122,34 @@ export class Verification {
     // systemd's state at the end has the last word. Go in order, so that the first to go down is reported first.
     const failed: FailedService[] = [];
     for (const check of checks) {
-      const fall = isReady(check) && (await this.#fallOf(check));
-      const { signal: lost } = this.#corosyncLost;
-      const why = check.unit === pacemaker && lost.aborted && messageOf(lost.reason);
-      if (fall) await this.#fail(check, fall, finished);
-      else if (why && isReady(check)) await this.#fail(check, { detail: `it was ready, but ${why}` }, finished);
-      // The start of pacemaker may have brought corosync back, and then no other failure is reported.
-      else if (why && check.result === 'abandoned' && failed.length === 0)
-        await this.#fail(check, { detail: why }, finished);
-      if (typeof check.result === 'object') failed.push(check.result);
+      const fall = isReady(check) ? await this.#fallOf(check) : undefined;
+      const failure = fall ?? this.#failureByCorosync(check, failed);
+      if (failure) await this.#fail(check, failure, finished);
+      if (check.result?.is === 'failed') failed.push(check.result.failure);
     }
     return { failed, obstacles };
   }
 
+  /** Returns a failure for a pacemaker that has lost its corosync. `earlier` are the failures of earlier services. */
+  #failureByCorosync(check: ServiceCheck, earlier: readonly FailedService[]): Failure | undefined {
+    const { signal: lost } = this.#corosyncLost;
+    if (check.unit !== pacemaker || !lost.aborted) return undefined;
+
+    const reason = messageOf(lost.reason);
+    if (isReady(check)) return { detail: `it was ready, but ${reason}` };
+    // The start of pacemaker may have brought corosync back, and then no other failure is reported.
+    if (check.result?.is === 'abandoned' && earlier.length === 0) return { detail: reason };
+    return undefined;
+  }
+
+  /** Waits until the service is ready or has failed, and stores the result in `check`. */
   async #prove(check: ServiceCheck): Promise<void> {
     const { unitStates, emit, stop, wakeup } = this.#context;
     const { unit } = check;
     const lost = this.#corosyncLost;
     const signal = AbortSignal.any([stop.signal, this.#abandoned, ...(unit === pacemaker ? [lost.signal] : [])]);
     const fell = () => lost.abort(new Error('corosync went down, so pacemaker has no cluster to join'));
+
     try {
       const failure = await this.#untilReady(check, signal);
       if (failure) {
@@ -126,40 +159,44 @@ export class Verification {
       } else {
         this.#watchForFall(check);
         if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
-        if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#tellCluster({ standby: false });
-        check.result = 'ready';
+        if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#reportCluster({ standby: false });
+        check.result = { is: 'ready' };
       }
     } catch (error) {
       stop.signal.throwIfAborted();
       if (!signal.aborted) throw error;
       const reason = messageOf(signal.reason);
       if (!this.#abandoned.aborted) emit({ type: 'service-observed', unit, status: 'unmet', reason });
-      check.result = 'abandoned';
+      check.result = { is: 'abandoned' };
     }
     if (failsTheRun(check)) wakeup.poke();
   }
 
-  /** Checks the service until it works, goes down or has had its time. Undefined if it works. Rejects on abort. */
+  /**
+   * Checks the service until it works, goes down or has had its time. Returns undefined if it works. Rejects on abort.
+   */
   async #untilReady(check: ServiceCheck, signal: AbortSignal): Promise<Failure | undefined> {
     const { ports, emit, unitStates, progress } = this.#context;
     const { unit, giveUpAt } = check;
     const { clock } = ports;
     const readiness = readinessFor(this.#context, check);
     let last: ReadinessLook | undefined;
+
     for (;;) {
-      const look = await this.#untilFall(unit, signal, looking => readiness.look(looking));
+      const look = await this.#untilFall(unit, signal, checking => readiness.look(checking));
       if (look) {
         const { status, reason, reasonCode } = look;
-        if (unit === corosync) this.#corosyncSeenAt = clock.now();
-        if (unit === pacemaker) this.#view = look.view;
-        // A node usually gets its quorum before it sees a DC. The two must not be told with the quorum out of date.
-        if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#tellQuorum();
-        this.#tellCluster(look.cluster);
+        this.#remember(unit, look);
+        // A node usually gets its quorum before it sees a DC. muster must not report the DC with an outdated quorum.
+        if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#reportQuorum();
+        this.#reportCluster(look.cluster);
+
         if (status === 'met' && isUp(unitStates.get(unit))) {
           progress.ready.add(unit);
           emit({ type: 'service-ready', unit, detail: reason });
           return undefined;
         }
+
         if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
         // Another start cannot help if muster's own check failed. It may help with a `ready:` of the file.
         if (status === 'broken')
@@ -170,15 +207,19 @@ export class Verification {
         signal.throwIfAborted();
         if (hasFallen(details)) return describeFall(details);
       }
+
       if (clock.now() >= giveUpAt) break;
       const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
       if (look) await this.#untilFall(unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
-    const state = unitStates.get(unit);
-    const now = isUp(state) || !state ? '' : ` and is ${stateOf(state)} now`;
-    const detail = `it was not ready within ${formatDuration(check.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
-    return { detail, reasonCode: last?.reasonCode };
+    return describeTimeout(check, unitStates.get(unit), last);
+  }
+
+  /** Keeps what the end of the verification needs from a check, so that it does not have to ask again. */
+  #remember(unit: string, { view }: ReadinessLook): void {
+    if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
+    if (unit === pacemaker) this.#view = view;
   }
 
   /** Resolves like `work`, or with false as soon as the unit is seen down. */
@@ -187,6 +228,7 @@ export class Verification {
     using listening = scope();
     const fallen = new AbortController();
     this.#context.unitStates.when(unit, hasFallen, () => fallen.abort(new Error('fallen')), listening.signal);
+
     try {
       return !fallen.signal.aborted && (await work(AbortSignal.any([signal, fallen.signal])));
     } catch (error) {
@@ -198,18 +240,21 @@ export class Verification {
 
   /** Reports at once when a ready service goes down, because its proof no longer holds. */
   #watchForFall(check: ServiceCheck): void {
-    const tell = (state: UnitState) => {
+    const report = (state: UnitState) => {
       check.wentDown = true;
       const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
       this.#context.emit({ type: 'service-observed', unit: check.unit, status: 'unmet', reason });
     };
     check.wentDown = false;
-    this.#context.unitStates.when(check.unit, state => !isUp(state) && !check.wentDown, tell, this.#abandoned);
+    this.#context.unitStates.when(check.unit, state => !isUp(state) && !check.wentDown, report, this.#abandoned);
   }
 
-  async #fallOf({ unit }: ServiceCheck): Promise<Failure | false> {
-    const details = hasFallen(this.#context.unitStates.get(unit)) && (await this.#context.ports.systemd.details(unit));
-    return details && hasFallen(details) && describeFall(details);
+  /** Returns a failure if the unit is down, and systemd confirms that when muster asks again. */
+  async #fallOf({ unit }: ServiceCheck): Promise<Failure | undefined> {
+    const { unitStates, ports } = this.#context;
+    if (!hasFallen(unitStates.get(unit))) return undefined;
+    const details = await ports.systemd.details(unit);
+    return hasFallen(details) ? describeFall(details) : undefined;
   }
 
   /** Waits for `duration`, and then checks each ready service again. Ends early if one goes down. */
@@ -220,6 +265,7 @@ export class Verification {
     const fall = Promise.withResolvers<UnitState>();
     for (const { unit } of ready) unitStates.when(unit, hasFallen, fall.resolve, this.#abandoned);
     if ((await within(fall.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
+
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = readinessFor(this.#context, check);
       const giveUpAt = ports.clock.now() + electionTime;
@@ -234,8 +280,11 @@ export class Verification {
     await Promise.all(ready.map(checkAgain));
   }
 
-  /** The quorum at the end counts: a node is a member before it is quorate, and may lose its peers while it settles. */
-  async #tellQuorum(): Promise<void> {
+  /**
+   * Checks the quorum again and reports a change. A node is a member before it is quorate, and may lose its peers while
+   * it settles.
+   */
+  async #reportQuorum(): Promise<void> {
     const { unitStates, emit, stop, ports } = this.#context;
     const own = this.#checks.find(({ unit }) => unit === corosync);
     if (!own || !isReady(own) || hasFallen(unitStates.get(corosync))) return;
@@ -243,12 +292,12 @@ export class Verification {
     // If everything was up already, corosync was checked a moment ago.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
     const { status, reason, cluster } = await readiness.look(stop.signal);
-    if (this.#tellCluster(cluster) && status === 'met')
+    if (this.#reportCluster(cluster) && status === 'met')
       emit({ type: 'service-observed', unit: corosync, status, reason });
   }
 
   /** Merges what one check has seen into the view of the cluster. If that changes, reports it and returns true. */
-  #tellCluster(seen: ReadinessLook['cluster']): boolean {
+  #reportCluster(seen: ReadinessLook['cluster']): boolean {
     const cluster = { ...this.#cluster, ...seen };
     if (JSON.stringify(cluster) === JSON.stringify(this.#cluster)) return false;
     this.#cluster = cluster;
@@ -265,11 +314,19 @@ export class Verification {
     const { unit } = check;
     const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
     const log = await lastLog(ports, { ...invocation, since: beganAt }, signal);
+
     const detail = withOwnWords(plain, unit, log);
     emit({ type: 'service-failed', unit, detail, log });
     const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), reasonCode, hopeless };
-    check.result = { unit, detail, ending };
+    check.result = { is: 'failed', failure: { unit, detail, ending } };
   }
+}
+
+/** Describes a service that was not ready within its `readyTimeout`. `last` is the latest check of its readiness. */
+function describeTimeout(service: Service, state: UnitState | undefined, last: ReadinessLook | undefined): Failure {
+  const now = isUp(state) || !state ? '' : ` and is ${stateOf(state)} now`;
+  const detail = `it was not ready within ${formatDuration(service.readyTimeout)}${now}: ${last?.reason ?? 'not checked yet'}`;
+  return { detail, reasonCode: last?.reasonCode };
 }
 
 function isNewDc(seen: ReadinessLook['cluster'], known: ClusterView): boolean {
@@ -290,7 +347,10 @@ export function hasFallen(state: UnitState | undefined): boolean {
   return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
 }
 
-/** A fall is hopeless if pacemaker said so, or after an orderly stop, which only somebody else can have requested. */
+/**
+ * Describes why a unit went down. That is hopeless if pacemaker said so, or after an orderly stop, which only somebody
+ * else can have requested.
+ */
 export function describeFall(unit: UnitDetails): Failure {
   const { code, fact } = whyServiceDown(unit);
   const end = code === 'unit-down' ? 'went down without an error' : fact;
@@ -307,14 +367,16 @@ export function describeFall(unit: UnitDetails): Failure {
  */
 async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
   const { config, ports, probes, emit, progress } = context;
-  const left =
-    config.stack.standby !== 'keep' && progress.started.has(pacemaker) && (await probes.leaveStandby(signal));
+  if (config.stack.standby === 'keep' || !progress.started.has(pacemaker)) return false;
+
+  const left = await probes.leaveStandby(signal);
   if (!left) return false;
   if (left.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
     warn(context, 'standby-kept', message, await inOwnTool('do it by hand: pcs node unstandby', ports.files));
     return false;
   }
+
   const message = `this node (${left.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
   const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${left.node}`;
   const remedy = await inOwnTool(`nothing to do; ${toKeep}`, ports.files);

@@ -1,4 +1,4 @@
-/** Watches one prerequisite, keeps its latest observation for the judge, and reports changes as events. */
+/** Watches one prerequisite, keeps its latest observation for decide-wait.ts, and reports changes as events. */
 import type { Prerequisite } from '../config/config.ts';
 import { withHint, type Condition, type Observation } from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
@@ -8,39 +8,44 @@ import type { PrerequisiteSnapshot, WaitStatus } from './decide-wait.ts';
 import { repeatAction, startPrerequisite } from './prompting.ts';
 
 export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
-/** A met prerequisite may show a new offset or count at each check, and a wait may last for hours. */
+/**
+ * New details are reported at most this often. A met prerequisite may show a new offset or count at each check, and a
+ * wait may last for hours.
+ */
 const detailsEvery: Milliseconds = 60_000;
 
-/** One prerequisite: what was seen of it, and what of that has been reported. */
+/** Records what muster has observed of one prerequisite, and how much of that it has reported. */
 export class Watch {
   readonly name: string;
   readonly prerequisite: Prerequisite;
-  /** The latest observation, with the notes. */
+  /** The latest observation. Unless it is met, its reason includes why a start of its units failed. */
   observation = notYet;
   watchedAt: Milliseconds | undefined;
-  /** The standpoint that was reported last. */
-  told: WaitStatus['is'] = 'pending';
-  /** A hushed prerequisite is still watched, but not reported. */
+  /** The status that was reported last. */
+  reportedStatus: WaitStatus['is'] = 'pending';
+  /** True if muster still watches the prerequisite, but reports nothing about it. */
   hushed = false;
-  /** A dry run has skipped it, because only a start would meet it. */
+  /** True if a dry run has skipped the prerequisite, because only a start would meet it. */
   needsStart = false;
   readonly #context: RunContext;
   readonly #onNews: (watch: Watch) => void;
   readonly #condition: Condition;
   readonly #end = new AbortController();
-  /** Why the start of its units failed. */
+  /** The reasons why starts of the prerequisite's units failed. */
   readonly #notes = new Set<string>();
   #seen = { observation: notYet, at: -Infinity };
   #reported = { observation: notYet, at: -Infinity };
   #caughtUpAt = -Infinity;
   #metSince: Milliseconds | undefined;
   #firstMetAt: Milliseconds | undefined;
-  /** The last reason why it was not met. */
+  /** The last reason why the prerequisite was not met. */
   #lostBy = '';
-  /** An optional unit that has failed. muster starts it again, but nothing waits for that. */
+  /** The failure of an optional unit. muster starts the unit again, but nothing waits for that. */
   #failure: Observation | undefined;
 
-  /** `onNews` is called whenever the judge might come to another standpoint, unless only time has passed. */
+  /**
+   * `onNews` is called whenever the prerequisite's status in the wait may have changed, unless only time has passed.
+   */
   constructor(context: RunContext, prerequisite: Prerequisite, onNews: (watch: Watch) => void) {
     this.#onNews = onNews;
     this.name = prerequisite.name;
@@ -69,7 +74,10 @@ export class Watch {
     return { name, required, after, timeout, stable, status, looked, ...waiting, ...times };
   }
 
-  /** Starts its units, if it has any, and watches it. `unproved` is an earlier prerequisite with `needsStart`. */
+  /**
+   * Starts the prerequisite's units, if it has any, and watches it. `unproved` is an earlier prerequisite with
+   * `needsStart`.
+   */
   begin(unproved: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
     const watch = () => signal.aborted || this.#condition.watch((seen, at) => this.#observe(seen, at), signal);
@@ -89,20 +97,23 @@ export class Watch {
     const prompted = { note, isAwaited, signal };
     const { dryRun } = this.#context;
     const { starts = [], actions = [] } = this.#condition;
+
     if (actions.length > 0 && !dryRun) {
       const isMet = (await this.#condition.look(signal)).status === 'met';
       for (const action of actions) repeatAction(this.#context, action, prompted, isMet).catch(ignoreAbort(signal));
     }
+
     const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, prompted)));
     const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
     const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
-    const why = wouldStart ? 'would be started by muster, so it is not waited for' : follows;
-    if (why === undefined) return;
+    const skipReason = wouldStart ? 'would be started by muster, so it is not waited for' : follows;
+    if (skipReason === undefined) return;
+
     // A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway.
     const { status, reason } = await this.#condition.look(signal);
     if (signal.aborted || status === 'met' || status === 'broken') return;
     this.needsStart = true;
-    this.leaveOut({ reason: `${why}: ${reason}` });
+    this.leaveOut({ reason: `${skipReason}: ${reason}` });
     this.#context.wakeup.poke();
   }
 
@@ -119,9 +130,10 @@ export class Watch {
     const { ports, progress, wakeup } = this.#context;
     const seen = this.#unlessGivenUp(observed);
     // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
-    const mayBeMended = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
-    const status = seen.status === 'broken' && mayBeMended ? 'unmet' : seen.status;
+    const mayBeRepaired = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
+    const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
     const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
+
     this.#seen = { observation: { ...seen, status }, at };
     if (status === 'met') {
       this.#metSince ??= ports.clock.now();
@@ -133,7 +145,8 @@ export class Watch {
       this.observation = { ...seen, status, reason: this.#lostBy };
     }
     this.reportObservation();
-    // A new reason alone does not matter to the judge, and many polled prerequisites bring one all the time.
+
+    // A new reason alone does not change the decision, and many polled prerequisites bring one all the time.
     if (!isNews) return;
     this.#onNews(this);
     wakeup.poke();
@@ -149,18 +162,19 @@ export class Watch {
     this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
   }
 
-  reportStatus(point: WaitStatus | undefined): void {
-    const { name, told: before } = this;
-    if (!point || point.is === before) return;
+  reportStatus(waitStatus: WaitStatus | undefined): void {
+    const { name, reportedStatus: before } = this;
+    if (!waitStatus || waitStatus.is === before) return;
     const { emit } = this.#context;
     const { status, reason } = this.observation;
-    this.told = point.is;
+    this.reportedStatus = waitStatus.is;
+
     // With `stable`, a lost prerequisite may be back already, but it must stay met for that time again.
     const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
     if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
-    if (point.is === 'holds') emit({ type: 'prerequisite-met', name });
-    if (point.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
-    if (point.is === 'late') emit({ type: 'prerequisite-late', name, limit: point.limit });
+    if (waitStatus.is === 'holds') emit({ type: 'prerequisite-met', name });
+    if (waitStatus.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
+    if (waitStatus.is === 'late') emit({ type: 'prerequisite-late', name, limit: waitStatus.limit });
   }
 
   /** A check after `since` counts as fresh, because slow checks would otherwise repeat endlessly. */
@@ -205,7 +219,9 @@ export class Watch {
     this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });
   }
 
-  /** All share one reason, because it is slow to construct an Error for each of a thousand watches. */
+  /**
+   * Ends the watches. All share one reason, because it is slow to construct an Error for each of a thousand watches.
+   */
   static end(watches: Iterable<Watch>): void {
     const reason = new Error('nothing waits for it');
     for (const watch of watches) watch.#end.abort(reason);

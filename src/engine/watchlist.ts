@@ -1,4 +1,4 @@
-/** The watches of all prerequisites: it begins each one in its turn, and has them judged together. */
+/** Holds the watches of all prerequisites, begins each one in its turn, and decides on them together. */
 import type { Prerequisite } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -21,9 +21,9 @@ interface OpenWait {
   readonly deadlineAt: Milliseconds;
   readonly statuses: Map<string, WaitStatus>;
   readonly open: Set<string>;
-  /** By the name that they come after. */
+  /** The watches that come after each prerequisite, by the name of that prerequisite. */
   readonly followers: ReadonlyMap<string, readonly { readonly watch: Watch }[]>;
-  /** Events keep the order of the file. */
+  /** The position of each watch in the file, because events keep that order. */
   readonly places: ReadonlyMap<Watch, number>;
 }
 
@@ -32,7 +32,7 @@ export class Watchlist {
   #watches: ReadonlyMap<string, Watch>;
   #isWaiting = false;
   #wait: OpenWait | undefined;
-  /** The watches whose standpoint may have changed since they were judged. */
+  /** The watches whose status may have changed since the last decision. */
   readonly #moving = new Set<Watch>();
 
   constructor(context: RunContext) {
@@ -40,73 +40,77 @@ export class Watchlist {
     this.#watches = new Map(context.config.prerequisites.map(each => [each.name, this.#watchOf(each)]));
   }
 
-  /** Begins the watches whose turn has come, judges the `awaited` prerequisites, and reports what has changed. */
+  /** Begins the watches whose turn has come, decides on the `awaited` prerequisites, and reports what has changed. */
   decide(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): WaitDecision {
     const wait = this.#wait;
     const isSameWait = wait?.awaited === awaited && wait.deadlineAt === deadlineAt;
-    const goesOn = isSameWait && !mustStart && this.#context.ports.clock.now() < deadlineAt;
-    const followed = goesOn ? this.#decideMoving(wait) : undefined;
+    const continues = isSameWait && !mustStart && this.#context.ports.clock.now() < deadlineAt;
+    const followed = continues ? this.#decideMoving(wait) : undefined;
     return followed ?? this.#decideAll(deadlineAt, awaited, mustStart);
   }
 
   #decideAll(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, mustStart: boolean): WaitDecision {
     const { ports, config } = this.#context;
-    const standings = () => Array.from(this.#watches, ([name, watch]) => watch.snapshot(awaited.has(name), mustStart));
-    const judgeNow = () => decideWait(standings(), ports.clock.now(), deadlineAt, config.onUnmet);
+    const snapshots = () => Array.from(this.#watches, ([name, watch]) => watch.snapshot(awaited.has(name), mustStart));
+    const decideNow = () => decideWait(snapshots(), ports.clock.now(), deadlineAt, config.onUnmet);
     for (const watch of this.#where(({ name, hushed }) => hushed && awaited.has(name))) {
       watch.hushed = false;
       watch.reportObservation();
     }
+
     this.#moving.clear();
-    let judgement = judgeNow();
+    let decision = decideNow();
     const all = [...this.#watches.values()];
-    if (this.#beginDue(all, judgement.statuses).length > 0) {
-      const before = judgement.statuses;
-      judgement = judgeNow();
+    if (this.#beginDue(all, decision.statuses).length > 0) {
+      const before = decision.statuses;
+      decision = decideNow();
       // A time may have run out in between, and those that come after it have not had their turn.
       for (const watch of all)
-        if (before.get(watch.name)?.is !== judgement.statuses.get(watch.name)?.is) this.#moving.add(watch);
+        if (before.get(watch.name)?.is !== decision.statuses.get(watch.name)?.is) this.#moving.add(watch);
     }
 
-    const { verdict, statuses } = judgement;
+    const { verdict, statuses } = decision;
     this.#isWaiting = verdict.is === 'waiting';
     this.#wait =
       this.#isWaiting && !isAnyLost(all, statuses) ? openWait(all, awaited, deadlineAt, statuses) : undefined;
-    this.#tell(all, statuses);
-    return judgement;
+    this.#report(all, statuses);
+    return decision;
   }
 
   /**
-   * Judges only what may have changed, because a chain of `after` wakes the run once for each of its links. Undefined
-   * if the wait may be over.
+   * Updates only what may have changed, because a chain of `after` wakes the run once for each of its links. Returns
+   * undefined if the wait may be over.
    */
   #decideMoving({ awaited, deadlineAt, statuses, open, followers, places }: OpenWait): WaitDecision | undefined {
     const inOrder = (watches: readonly Watch[]) =>
       [...new Set(watches)].sort((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0));
     const update = (watch: Watch) => {
       const isAwaited = awaited.has(watch.name);
-      const point = waitStatusOf(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
-      statuses.set(watch.name, point);
-      if (isAwaited && isOpen(point.is)) open.add(watch.name);
+      const status = waitStatusOf(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
+      statuses.set(watch.name, status);
+      if (isAwaited && isOpen(status.is)) open.add(watch.name);
       else open.delete(watch.name);
     };
+
     const moving = [...this.#moving].filter(watch => places.has(watch));
     this.#moving.clear();
     moving.forEach(update);
+
     const next = moving.flatMap(({ name }) => followers.get(name) ?? []).map(({ watch }) => watch);
     const begun = this.#beginDue(inOrder(next), statuses);
     begun.forEach(update);
 
     const changed = inOrder([...moving, ...begun]);
     if (open.size === 0 || isAnyLost(changed, statuses)) return undefined;
-    this.#tell(changed, statuses);
+
+    this.#report(changed, statuses);
     const limits = changed
       .map(({ name }) => statuses.get(name))
-      .map(point => (point && 'until' in point ? point.until : Infinity));
+      .map(status => (status && 'until' in status ? status.until : Infinity));
     return { verdict: { is: 'waiting', wakeAt: Math.min(deadlineAt, ...limits) }, statuses };
   }
 
-  /** Returns those that it has begun. */
+  /** Begins the watches whose turn has come, and returns them. */
   #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
     const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
     const due = candidates.filter(
@@ -120,12 +124,12 @@ export class Watchlist {
     return due;
   }
 
-  #tell(watches: readonly Watch[], statuses: WaitStatuses): void {
+  #report(watches: readonly Watch[], statuses: WaitStatuses): void {
     for (const watch of watches) {
-      const point = statuses.get(watch.name);
-      if (!watch.hushed && !watch.isOver) watch.reportStatus(point);
-      // Time alone may change this one.
-      if (point && 'until' in point) this.#moving.add(watch);
+      const status = statuses.get(watch.name);
+      if (!watch.hushed && !watch.isOver) watch.reportStatus(status);
+      // Time alone may change this status.
+      if (status && 'until' in status) this.#moving.add(watch);
     }
   }
 
@@ -134,8 +138,8 @@ export class Watchlist {
   }
 
   /**
-   * The last check before a start, in parallel: repeats observations that are older than their `freshFor`, and lets
-   * conditions with a `catchUp` catch up. Returns true if there were any. The caller must judge again then.
+   * Makes the last check before a start. It repeats observations that are older than their `freshFor`, and calls each
+   * `catchUp`, all in parallel. Returns true if it checked anything, and the caller must then decide again.
    */
   async refresh(since: Milliseconds, awaited: ReadonlySet<string>): Promise<boolean> {
     const again = this.#where(watch => awaited.has(watch.name) && watch.needsRefresh(since));
@@ -143,7 +147,10 @@ export class Watchlist {
     return again.length > 0;
   }
 
-  /** For a stack that is up already: ends all watches but the `awaited` ones with one check. Returns the unmet ones. */
+  /**
+   * Ends all watches but the `awaited` ones with one check, because the stack is up already. Returns the unmet
+   * prerequisites.
+   */
   async lookOnce(awaited: ReadonlySet<string>): Promise<string[]> {
     const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
     Watch.end(others);
@@ -153,30 +160,30 @@ export class Watchlist {
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
   }
 
-  /** Reports nothing of these until they are awaited again. */
+  /** Reports nothing about these prerequisites until they are awaited again. */
   hush(names: ReadonlySet<string>): void {
     for (const [name, watch] of this.#watches) watch.hushed ||= names.has(name);
     this.#wait = undefined;
   }
 
-  /** Ends all other watches. A reported prerequisite that is still open counts as skipped. */
+  /** Ends all watches except those of `names`. A reported prerequisite that is still open counts as skipped. */
   keepOnly(names: ReadonlySet<string>): void {
     const others = this.#where(watch => !names.has(watch.name) && !watch.isOver);
     Watch.end(others);
     const reason = 'not waited for, because the service that requires it is already running';
-    for (const { name, hushed, told } of others) {
-      if (!hushed && isOpen(told)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
+    for (const { name, hushed, reportedStatus } of others) {
+      if (!hushed && isOpen(reportedStatus)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
     }
   }
 
   /** Obeys `muster skip`, unless the prerequisite is unknown, left out already, or met at this moment. */
   skip(name: string, by: string): void {
     const watch = this.#watches.get(name);
-    if (watch?.isLeftOut === false && watch.told !== 'holds')
+    if (watch?.isLeftOut === false && watch.reportedStatus !== 'holds')
       watch.leaveOut({ reason: `muster skip was run by ${by}`, by });
   }
 
-  /** Unchanged prerequisites keep their watch and their times. The other watches end. */
+  /** Applies a reloaded file. Unchanged prerequisites keep their watch and their times. The other watches end. */
   replace(prerequisites: readonly Prerequisite[]): void {
     const watches = new Map<string, Watch>();
     for (const each of prerequisites) {

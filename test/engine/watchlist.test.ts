@@ -1,10 +1,13 @@
-import { describe, expect, test } from 'vitest';
-import { Progress, Stop, type RunContext } from '../../src/engine/context.ts';
+import { describe, expect, test, vi } from 'vitest';
+import { Wakeup } from '../../src/engine/context.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
+import type { Probes } from '../../src/engine/probes.ts';
 import { Watchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
+import { contextOf } from './support/context.ts';
 import { event, prerequisiteOf, type NeedOptions } from './support/needs.ts';
+import { configOf } from './support/schedule.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };
 const unmet: Observation = { status: 'unmet', reason: 'not there' };
@@ -16,11 +19,12 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
   const told: RunEventBody[] = [];
   const tellers = new Map<string, (observation: Observation) => void>();
   const looks: string[] = [];
-  let changes = 0;
-  const prerequisites = Object.entries(declared).map(([name, options]) => prerequisiteOf(name, event('lost', options)));
-  const probes = {
-    condition({ settings }: { settings: { path: string } }): Condition {
-      const name = settings.path.replace('/needs/', '');
+  const wakeup = new Wakeup();
+  const poke = vi.spyOn(wakeup, 'poke');
+  const needs = Object.fromEntries(Object.entries(declared).map(([name, options]) => [name, event('lost', options)]));
+  const probes: Pick<Probes, 'condition'> = {
+    condition({ settings }): Condition {
+      const name = 'path' in settings ? settings.path.replace('/needs/', '') : '';
       const { freshFor, look = met } = declared[name] ?? {};
       return {
         freshFor,
@@ -35,16 +39,8 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
       };
     },
   };
-  const watchlist = new Watchlist({
-    config: { prerequisites, onUnmet: 'first' },
-    identity: { trigger: 'manual' },
-    probes,
-    ports: { clock },
-    emit: (body: RunEventBody) => told.push(body),
-    progress: new Progress(),
-    wakeup: { poke: () => (changes += 1) },
-    stop: new Stop(),
-  } as unknown as RunContext);
+  const context = contextOf({ config: configOf({ needs }), clock, wakeup, emit: body => void told.push(body) });
+  const watchlist = new Watchlist({ ...context, probes: { ...context.probes, ...probes } });
   const tell = (name: string, observation: Observation) => tellers.get(name)?.(observation);
   const judge = () => watchlist.decide(60_000, all).verdict.is;
   const lines = () =>
@@ -59,7 +55,7 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
     lines,
     looks,
     all,
-    changes: () => changes,
+    changes: () => poke.mock.calls.length,
     watched: () => [...tellers.keys()],
   };
 }

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
-import { stackOf, type RunContext, type StackState } from '../../../src/engine/context.ts';
+import { stackOf, type StackState } from '../../../src/engine/context.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
+import { contextOf, silentStates } from '../support/context.ts';
+import { configOf } from '../support/schedule.ts';
 
 const up: Partial<UnitState> = { activeState: 'active', subState: 'running' };
 
@@ -17,6 +19,6 @@ test.each<[StackState, string, Partial<UnitState>, Partial<UnitState>]>([
       { ...plainUnit(unit), ...state },
     ]),
   );
-  const config = { services: [...states.keys()].map(unit => ({ unit })) };
-  expect(stackOf({ config, unitStates: states } as unknown as RunContext)).toBe(stack);
+  const config = configOf({ services: [...states.keys()] });
+  expect(stackOf(contextOf({ config, unitStates: silentStates(unit => states.get(unit)) }))).toBe(stack);
 });

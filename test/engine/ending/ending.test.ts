@@ -241,17 +241,13 @@ describe('findings', () => {
 });
 
 describe('many prerequisites', () => {
+  const needOf = (index: number) => {
+    const story = `met ${index * 10}ms`;
+    if (index % 3 === 0) return polled(story);
+    return index % 3 === 1 ? unit(story) : event(story);
+  };
   const many = (count: number) =>
-    Object.fromEntries(
-      Array.from({ length: count }, (_, index) => [
-        `n${index}`,
-        index % 3 === 0
-          ? polled(`met ${index * 10}ms`)
-          : index % 3 === 1
-            ? unit(`met ${index * 10}ms`)
-            : event(`met ${index * 10}ms`),
-      ]),
-    );
+    Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index}`, needOf(index)]));
   schedules([{ title: 'three hundred of all kinds', needs: many(300), comes: bringsUp('3s') }]);
 });
 

@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
-import { Stop, Stopped, type RunContext } from '../../../src/engine/context.ts';
+import { Stop, Stopped } from '../../../src/engine/context.ts';
 import { requestStart } from '../../../src/engine/job.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
+import { contextOf } from '../support/context.ts';
 
 test('nothing is requested once the order to stop has taken effect, wherever the request comes from', async () => {
   const systemd = createVirtualSystemd(createVirtualClock(), [{ name: 'store.service' }]);
   const stop = new Stop();
-  const context = { stop, ports: { systemd } } as unknown as RunContext;
+  const context = contextOf({ stop, systemd });
   await requestStart(context, 'store.service');
   expect(systemd.requests).toHaveLength(1);
   stop.request('SIGTERM');

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { defaultService } from '../../../src/config/read-entries.ts';
-import { Progress, Stop, type RunContext } from '../../../src/engine/context.ts';
+import { Progress } from '../../../src/engine/context.ts';
 import { Start } from '../../../src/engine/start-service.ts';
+import type { JobEnd, JobRequest, Systemd } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
+import { plainUnit } from '../../support/unit-details.ts';
+import { contextOf, silentStates } from '../support/context.ts';
+import { configOf } from '../support/schedule.ts';
 
 const message =
   "Transaction for pacemaker.service/start is destructive (corosync.service has 'stop' job queued, but 'start' is included in transaction).";
@@ -13,30 +16,19 @@ test.each([
   ['of before this run: it is over once that has stopped', [], 'asked for again'],
 ])('a start that stands against the stop of a corosync %s', async (_, started, what) => {
   const clock = createVirtualClock();
-  const ended = Promise.resolve({ result: 'done', unit: { activeState: 'active' } });
-  const answers = [{ refused: { error: 'TransactionIsDestructive', message } }, { job: { id: 7, ended } }];
+  const pacemaker = plainUnit('pacemaker.service');
+  const ended = Promise.resolve<JobEnd>({ result: 'done', unit: { ...pacemaker, activeState: 'active' } });
+  const refusals: JobRequest[] = [{ refused: { error: 'TransactionIsDestructive', message } }];
   const progress = new Progress();
   for (const unit of started) progress.started.add(unit);
-  const systemd = {
-    start: () => Promise.resolve(answers.shift()),
+  const systemd: Partial<Systemd> = {
+    start: () => Promise.resolve(refusals.shift() ?? { job: { id: 7, ended } }),
     systemState: () => Promise.resolve('running'),
     settings: () => Promise.resolve(undefined),
-    list: () => Promise.resolve([{ job: undefined }]),
+    list: () => Promise.resolve([plainUnit('corosync.service')]),
   };
-  const context = {
-    progress,
-    config: { deadline: 60_000 },
-    ports: { systemd, clock, files: createVirtualFiles() },
-    unitStates: {
-      get: () => undefined,
-      when: () => undefined,
-      onChange: () => undefined,
-      follow: () => Promise.resolve(),
-    },
-    stop: new Stop(),
-    finished: new AbortController().signal,
-    emit: () => undefined,
-  } as unknown as RunContext;
+  const config = configOf({ deadline: '1min' });
+  const context = contextOf({ clock, systemd, progress, config, unitStates: silentStates(() => undefined) });
   const end = await clock.run(new Start(context, defaultService('pacemaker.service')).run());
-  expect(end === 'active' ? 'asked for again' : 'given up').toBe(what);
+  expect(end.is === 'active' ? 'asked for again' : 'given up').toBe(what);
 });

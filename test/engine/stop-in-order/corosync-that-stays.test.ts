@@ -1,13 +1,12 @@
 /** Whether a corosync is stopped that this run has started, by what became of its pacemaker. */
 import { expect, test } from 'vitest';
-import { Stop, Wakeup, type RunContext } from '../../../src/engine/context.ts';
 import { stopLoneCorosync } from '../../../src/engine/stop-in-order.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
-import type { UnitState } from '../../../src/systemd/systemd.ts';
+import type { Systemd, UnitState } from '../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
+import { contextOf } from '../support/context.ts';
 
-const corosync = { ...plainUnit('corosync.service'), activeState: 'active' };
+const corosync: UnitState = { ...plainUnit('corosync.service'), activeState: 'active' };
 const failed: Partial<UnitState> = { activeState: 'failed', subState: 'failed' };
 const startsAgain: Partial<UnitState> = { activeState: 'activating', subState: 'start' };
 
@@ -16,7 +15,7 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   const clock = createVirtualClock();
   const states = [...pacemaker];
   const stopped: string[] = [];
-  const systemd = {
+  const systemd: Partial<Systemd> = {
     list: () => Promise.resolve([corosync, { ...plainUnit('pacemaker.service'), ...states.shift() }]),
     settings: () => Promise.resolve(undefined),
     stop: (unit: string) => {
@@ -24,18 +23,9 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
       return Promise.resolve({ job: { id: 7, ended: Promise.resolve({ result: 'done', unit: plainUnit(unit) }) } });
     },
   };
-  const context = {
-    config: {
-      services: [{ unit: 'corosync.service' }, { unit: 'pacemaker.service' }],
-      stack: { stopLoneCorosync: true },
-    },
-    progress: { requested: new Set(['corosync.service']), ready: new Set(ready), stopped: new Set() },
-    ports: { systemd, clock, files: createVirtualFiles() },
-    stop: new Stop(),
-    wakeup: new Wakeup(),
-    finished: new AbortController().signal,
-    emit: () => undefined,
-  } as unknown as RunContext;
+  const context = contextOf({ clock, systemd });
+  context.progress.requested.add('corosync.service');
+  for (const unit of ready) context.progress.ready.add(unit);
   await clock.run(stopLoneCorosync(context));
   return stopped;
 }

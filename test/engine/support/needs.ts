@@ -68,8 +68,10 @@ export function slowly(takes: Milliseconds): Need {
 export function unit(story: string, options: NeedOptions = {}): Need {
   const [first = ''] = story.split(',');
   const begins = first.trim();
-  const loadState = begins === 'masked' ? 'masked' : begins === 'missing' ? 'not-found' : undefined;
-  const initially = begins === 'met' ? 'active' : begins === 'broken' ? 'failed' : undefined;
+  const loadStates: Partial<Record<string, 'masked' | 'not-found'>> = { masked: 'masked', missing: 'not-found' };
+  const initialStates: Partial<Record<string, 'active' | 'failed'>> = { met: 'active', broken: 'failed' };
+  const loadState = loadStates[begins];
+  const initially = initialStates[begins];
   const steps: Record<string, Step> = {
     met: (name, _, systemd) => systemd.administrator.start(`${name}.service`),
     lost: (name, _, systemd) => systemd.administrator.stop(`${name}.service`),

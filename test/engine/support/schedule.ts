@@ -248,8 +248,12 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
 }
 
 function lineOf(event: RunEvent): string {
-  const subject = 'name' in event ? ` ${event.name}` : 'unit' in event ? ` ${shortName(event.unit)}` : '';
-  return `${event.type}${subject} ${seconds(event.at)}`;
+  return `${event.type}${subjectOf(event)} ${seconds(event.at)}`;
+}
+
+function subjectOf(event: RunEvent): string {
+  if ('name' in event) return ` ${event.name}`;
+  return 'unit' in event ? ` ${shortName(event.unit)}` : '';
 }
 
 function shortName(unit: string): string {

@@ -26,13 +26,13 @@ export interface World {
   /** As systemd has it now, of the daemons. */
   isActive(daemon: Daemon): boolean;
   signal(cause: StopCause): void;
-  /** Set by the run. */
+  /** The run sets this when it begins. */
   stop: Stop | undefined;
   /** What every log holds. */
   journal: string;
   /** A diagnosis gets no answer from any tool. */
   toolsHang: boolean;
-  /** Likewise. */
+  /** The run sets this when it begins. */
   orders: Orders | undefined;
   /** Answers attrd_updater and crm_attribute. */
   takesAttributes: Ports['commands']['run'] | undefined;

@@ -85,7 +85,7 @@ src/engine/wait.ts:
   blocked-beyond-deadline:
     test: test/engine/gate/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
-    code: if (isDeadline) return blockedEnding(context, jobs);
+    code: "if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };"
     becomes: ''
   gate-ignored:
     test: test/engine/gate/gate.test.ts
@@ -95,17 +95,17 @@ src/engine/wait.ts:
   stack-found-up-ignored:
     test: test/engine/bring-up/found-up.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
-    code: if (stack !== 'down') return stack;
+    code: "if (stack !== 'down') return { is: 'started-elsewhere', stack };"
     becomes: ''
   masked-meanwhile-ignored:
     test: test/engine/stop-orders.test.ts
     means: a unit that is masked while muster waits is waited for in vain up to the deadline
-    code: if (hopeless) return hopeless;
+    code: "if (hopeless) return { is: 'ended', ending: hopeless };"
     becomes: ''
   wakes-too-late:
     means: a timeout or a `stable` that ends is noticed only at the deadline
-    code: verdict.is === 'waiting' ? verdict.wakeAt
-    becomes: verdict.is === 'waiting' ? deadlineAt
+    code: await this.#sleep(wakeAt);
+    becomes: "await this.#sleep(verdict.is === 'waiting' ? deadlineAt : wakeAt);"
   own-wait-skipped:
     test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
@@ -130,8 +130,10 @@ src/engine/wait.ts:
     means: what happens to a prerequisite after corosync was requested reads as if the run still waited
     code: this.watchlist.hush(all);
     becomes: ''
+
+src/engine/run-config.ts:
+  test: test/engine/wait/reload.test.ts
   half-a-file:
-    test: test/engine/wait/reload.test.ts
     means: a reload takes over the prerequisites of a file whose services it cannot take over
     code: if (keys.length > 0) {
     becomes: if (false) {
@@ -158,7 +160,7 @@ src/engine/context.ts:
     code: for (const [listener, its] of listeners) if (its === unit) listener(state);
     becomes: ''
   known-before-state:
-    test: test/engine/context/unit-board.test.ts
+    test: test/engine/context/unit-states.test.ts
     means: a unit counts as known before its first state has come
     code: known.set(unit, promise);
     becomes: known.set(unit, promise); resolve({} as UnitState);
@@ -197,8 +199,8 @@ src/engine/ending.ts:
   test: test/engine/context/waits.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
-    code: 'held: 3, broken: 4,'
-    becomes: 'held: 4, broken: 3,'
+    code: 'held: exitStatus.held, broken: exitStatus.broken,'
+    becomes: 'held: exitStatus.broken, broken: exitStatus.held,'
 
 src/engine/gate.ts:
   test: test/engine/gate/gate.test.ts
@@ -252,7 +254,7 @@ src/engine/decide-wait.ts:
     becomes: timeoutAt
   optional-counts-as-required:
     means: a node stays down for what it does not need
-    code: const required = counted.filter(standing => standing.required);
+    code: const required = counted.filter(snapshot => snapshot.required);
     becomes: const required = counted;
   optional-not-waited-for:
     means: an optional prerequisite is not given its time
@@ -260,17 +262,17 @@ src/engine/decide-wait.ts:
     becomes: const anyOpen = required.some(
   all-as-first:
     means: '`onUnmet: all` tells only the first that is unmet'
-    code: (!anyOpen || (onUnmet === 'first' && firstLooksUntil <= now))
+    code: (!anyOpen || (onUnmet === 'first' && firstChecksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
     test: test/engine/wait/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
-    code: '|| (!one?.required && isGivenUp(point?.is))'
+    code: '|| (!one?.required && isGivenUp(status?.is))'
     becomes: ''
   left-out-holds-back:
     test: test/engine/wait/left-out.test.ts
     means: what an administrator left out is waited for all the same
-    code: "if (standing.leftOut === true) return { is: 'skipped' };"
+    code: "if (snapshot.leftOut === true) return { is: 'skipped' };"
     becomes: ''
   stable-wakes-at-limit:
     means: what has settled is noticed only at its timeout
@@ -292,6 +294,11 @@ src/engine/stop-in-order.ts:
     means: corosync is stopped below what a failed pacemaker has left running
     code: '? other && (await leftOf(other, ports))'
     becomes: '? undefined'
+  corosync-stopped-under-pacemaker:
+    test: test/engine/stop-in-order/under-pacemaker.test.ts
+    means: corosync is stopped under a running pacemaker, whose resources then run on a node that its peers fence
+    code: if (above !== undefined) return failedStop(unit, above);
+    becomes: ''
   working-stack-stopped:
     test: test/engine/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped below a pacemaker that had worked and systemd will start again
@@ -327,8 +334,8 @@ src/engine/bring-up.ts:
   kernel-condition-not-read:
     test: test/engine/start-service/hopeless.test.ts
     means: a node booted with `nocluster` waits half an hour to hear that it may not join
-    code: const why = condition && whyKeptByKernel(condition);
-    becomes: const why = undefined;
+    code: const failure = condition && whyKeptByKernel(condition);
+    becomes: const failure = undefined;
   watches-outlive-the-wait:
     means: every poll goes on while the run ends
     code: waits.watchlist.abandon();
@@ -381,8 +388,8 @@ src/engine/verify.ts:
   fall-after-ready-ignored:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
-    code: const fall = isReady(check) && (await this.#fallOf(check));
-    becomes: const fall = false;
+    code: 'const fall = isReady(check) ? await this.#fallOf(check) : undefined;'
+    becomes: const fall = undefined;
   lost-corosync-unheard:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
@@ -420,13 +427,13 @@ src/engine/start-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: else failure = result.ending; if (failure) break;
-    becomes: else failure = result.ending;
+    code: await starting, notLoaded); if (failure) break;
+    becomes: await starting, notLoaded);
   retry-without-gate:
     test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: new Start(context, service, waits, together)
-    becomes: new Start(context, service, undefined, together)
+    code: new Start(context, service, waits, joint)
+    becomes: new Start(context, service, undefined, joint)
   last-service-not-verified:
     test: test/engine/verify/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
@@ -452,8 +459,8 @@ src/engine/start-service.ts:
   asked-again-unseen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const why = await this.#whyNotAgain();
-    becomes: const why = undefined as string | undefined;
+    code: const objection = await this.#objectionToRetry();
+    becomes: const objection = undefined as string | undefined;
   asked-for-apart:
     test: test/engine/start-service/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
@@ -462,8 +469,8 @@ src/engine/start-service.ts:
   stack-of-others-stopped:
     test: test/engine/bring-up/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
-    code: progress.attempts.delete(unit); return 'active';
-    becomes: return 'active';
+    code: "progress.attempts.delete(unit); return { is: 'active' };"
+    becomes: "return { is: 'active' };"
   retry-not-awaited:
     means: another attempt does not wait for the gate
     code: this.#unmet = await this.#waits?.beforeRetry();
@@ -503,10 +510,12 @@ src/engine/start-service.ts:
   found-active-started:
     test: test/engine/bring-up/found-up.test.ts
     means: what is up already is asked for, and told as started by this run
-    code: if (isUp(unitStates.get(unit)) && !this.#together?.holds(unit)) {
+    code: if (isUp(unitStates.get(unit)) && !this.#joint?.holds(unit)) {
     becomes: if (false) {
+
+src/engine/joint-start.ts:
+  test: test/engine/start-service/hopeless.test.ts
   pacemaker-without-corosync:
-    test: test/engine/start-service/hopeless.test.ts
     means: pacemaker runs above a corosync that systemd skipped
     code: if (ended === timedOut || !isUp(ended.unit)) return undefined;
     becomes: return undefined;

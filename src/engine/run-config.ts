@@ -1,0 +1,74 @@
+/** Applies the prerequisites file to a run: at its beginning, and when the file is read again during the wait. */
+import type { Config } from '../config/config.ts';
+import { behindTheGate } from '../config/plan.ts';
+import { describeSpec } from '../kinds/spec.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { isRestarted, type RunContext, type RunSettings } from './context.ts';
+import type { RunPlan } from './event.ts';
+import { sameContent, type Watchlist } from './watchlist.ts';
+
+/**
+ * Returns the changed keys that a run cannot apply. When the run began, it asked systemd about the services and their
+ * order.
+ */
+export function changedFixedKeys(before: Config, now: Config): string[] {
+  return (['services', 'stack'] as const).filter(key => !sameContent(before[key], now[key]));
+}
+
+/** Applies a file that was read again, as a whole or not at all, because nobody intends half of a file. */
+export function reload(context: RunContext, watchlist: Watchlist, config: Config): void {
+  const { config: before, emit, progress } = context;
+  const keys = changedFixedKeys(before, config);
+  if (keys.length > 0) {
+    const reason = `${keys.join(' and ')} changed, which a run in progress cannot apply, so nothing of the file was applied; to apply it: systemctl restart muster`;
+    emit({ type: 'config-kept', reason, problems: [] });
+    return;
+  }
+
+  context.config = config;
+  const old = new Map(before.prerequisites.map(each => [each.name, each]));
+  const now = new Map(config.prerequisites.map(each => [each.name, each]));
+  const added = [...now.keys()].filter(name => !old.has(name));
+  const changed = [...now.keys()].filter(name => old.has(name) && !sameContent(old.get(name), now.get(name)));
+  const removed = [...old.keys()].filter(name => !now.has(name));
+
+  emit({ type: 'config-reloaded', ...describePlan(config), added, changed, removed });
+  for (const name of removed) {
+    if (!progress.leftOut.has(name)) emit({ type: 'prerequisite-skipped', name, reason: 'no longer in the file' });
+  }
+  watchlist.replace(config.prerequisites);
+}
+
+export function describePlan(config: Config): RunPlan {
+  const behind = behindTheGate(config);
+  const prerequisites = config.prerequisites.map(({ name, description, implicit, spec, required, timeout, after }) => {
+    const requiredBy = behind.get(name) ?? [];
+    return {
+      name,
+      kind: spec.kind,
+      text: describeSpec(spec),
+      required,
+      timeout,
+      after,
+      requiredBy,
+      ...(description && !implicit && { description }),
+    };
+  });
+  return { sources: config.sources, deadline: config.deadline, prerequisites };
+}
+
+/** On a busy node, a check may take longer than a short deadline. Without this minimum, the node would never start. */
+const leastDeadline: Milliseconds = 600_000;
+
+/**
+ * A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline.
+ * Only the deadline ends such an attempt.
+ */
+export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
+  if (!isRestarted(run)) return config;
+  const behind = behindTheGate(config);
+  const prerequisites = config.prerequisites.map(each =>
+    each.required && !behind.has(each.name) ? { ...each, timeout: undefined } : each,
+  );
+  return { ...config, deadline: Math.max(config.deadline, leastDeadline), prerequisites };
+}
