@@ -18,7 +18,7 @@ import {
   serviceName,
   topFields,
 } from '../src/config/fields.ts';
-import { scenarioFields } from '../src/rehearsal/scenario-file.ts';
+import { scenarioFields } from '../src/rehearsal/scenario-fields.ts';
 import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */

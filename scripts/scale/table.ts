@@ -1,5 +1,5 @@
 /** Cold starts as one table: a row for each number of nodes and way. Pure. */
-import { quartilesOf } from '../../src/report/runs.ts';
+import { quartilesOf } from '../../src/report/quartiles.ts';
 import type { ColdStart } from './cold-start.ts';
 
 const heads = [

@@ -1,5 +1,6 @@
 import type { EventSink } from '../engine/event.ts';
-import { openScreen, startLive } from '../report/live/live.ts';
+import { startLive } from '../report/live/live.ts';
+import { openScreen } from '../report/live/screen.ts';
 import { createJournalLines, createProgressLines } from '../report/phrases/journal.ts';
 import { fitted, type Call } from './context.ts';
 

@@ -8,8 +8,10 @@ import { isAdvice, severityTones } from '../report/phrases/outcome.ts';
 import { marksOf, stateWord } from '../report/phrases/phase.ts';
 import { factOf } from '../systemd/failures.ts';
 import { total } from './axis.ts';
-import { htmlStyle, markup, nothing, svgStyle, type Markup } from './markup.ts';
-import { inlineSvg, patterns } from './svg.ts';
+import { markup, nothing, type Markup } from './markup.ts';
+import { htmlStyle, svgStyle } from './styles.ts';
+import { inlineSvg } from './svg.ts';
+import { patterns } from './shapes.ts';
 import { timelineOf, type Lane, type Timeline } from './timeline.ts';
 
 export function renderHtml(report: Report): string {

@@ -2,13 +2,15 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 import type { Report } from '../report/report.ts';
-import { present, type Tone } from '../report/text/layout.ts';
+import { present } from '../report/text/layout.ts';
 import { wrapSteps } from '../report/text/steps.ts';
-import { cut, widthOf, wrap } from '../report/text/wrap.ts';
+import { widthOf, wrap } from '../report/text/wrap.ts';
 import { isAdvice } from '../report/phrases/outcome.ts';
 import { daemonName, phaseName } from '../report/phrases/phase.ts';
 import { total } from './axis.ts';
-import { markup, nothing, svgStyle, type Markup } from './markup.ts';
+import { markup, nothing, type Markup } from './markup.ts';
+import { fit, group, labelWidth, rect, shapes, sign, text, patterns } from './shapes.ts';
+import { svgStyle } from './styles.ts';
 import { lookOf, lookWords, timelineOf, type Bar, type Lane, type Mark, type Timeline } from './timeline.ts';
 
 export function renderSvg(report: Report): string {
@@ -268,48 +270,3 @@ function drawLegend(plot: Plot): Markup {
   plot.y = y + 14;
   return group(parts);
 }
-
-// Measures and small shapes of the SVG. Its text cannot be measured where it is made: widths are of the widest usual font.
-
-/** At most as wide as this, in DejaVu Sans of 11 pixels. */
-function labelWidth(words: string): number {
-  return widthOf(words) * 11 * 0.63;
-}
-
-function fit(words: string, room: number): string {
-  return cut(words, room, { utf8: true });
-}
-
-function text(x: number, y: number, look: string, words: string): Markup {
-  return markup`<text${look && markup` class="${look}"`} x="${x}" y="${y}">${words}</text>`;
-}
-
-function rect(look: string, [x, width]: [number, number], [y, height]: [number, number], title?: string): Markup {
-  const end = title === undefined ? markup`/>` : markup`><title>${title}</title></rect>`;
-  return markup`<rect class="${look}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
-}
-
-function group(parts: readonly Markup[]): Markup {
-  return markup`<g>${parts}</g>\n`;
-}
-
-const shapes: Readonly<Record<Tone, string>> = {
-  good: 'M-5 0L-3 -2L-1.5 -0.5L3.5 -5L5 -3.5L-1.5 3Z',
-  bad: 'M-5 -3.5L-3.5 -5L0 -1.5L3.5 -5L5 -3.5L1.5 0L5 3.5L3.5 5L0 1.5L-3.5 5L-5 3.5L-1.5 0Z',
-  doubtful: 'M-1 -5.5H1L0.8 1.5H-0.8ZM-1 3H1V5H-1Z',
-  none: 'M-4 -1H4V1H-4Z',
-};
-
-/** A tick, a cross, an exclamation mark, a dash. */
-function sign(tone: Tone, x: number, y: number, size = 1): Markup {
-  return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
-}
-
-/** What fills the bars of some looks: once in a document. */
-export const patterns: Markup = markup`<defs>
-<pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="hatch" d="M0 0V6"/></pattern>
-<pattern id="slant" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><path class="slant" d="M0 0V6"/></pattern>
-<pattern id="cross" width="6" height="6" patternUnits="userSpaceOnUse"><path class="cross" d="M0 6L6 0M0 0L6 6"/></pattern>
-<pattern id="bars" width="6" height="6" patternUnits="userSpaceOnUse"><path class="bars" d="M1 0V6"/></pattern>
-<pattern id="dots" width="5" height="5" patternUnits="userSpaceOnUse"><circle class="dots" cx="2.5" cy="2.5" r="1.4"/></pattern>
-</defs>`;

@@ -3,7 +3,8 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
 import { gateWaitOf } from '../report/key-times.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import { hasFailed, spansOf, spanWords, type Span, type Spans, type RecordedCluster } from '../report/spans.ts';
+import { hasFailed, spansOf, spanWords, type Span, type Spans } from '../report/spans.ts';
+import type { RecordedCluster } from '../report/recorded-events.ts';
 import { present, timed, type Tone } from '../report/text/layout.ts';
 import { describeCluster, endedWell, headingOf, stopMeaning, toneOf, type Heading } from '../report/phrases/outcome.ts';
 import {

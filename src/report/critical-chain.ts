@@ -1,16 +1,8 @@
 /** What the run really waited for, from its start to its end: of everything that went on at once, what decided. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
-import {
-  hasFailed,
-  spansOf,
-  spanWords,
-  type Moment,
-  type Span,
-  type Spans,
-  type RecordedEvent,
-  type RecordedPrerequisite,
-} from './spans.ts';
+import { hasFailed, spansOf, spanWords, type Span, type Spans } from './spans.ts';
+import type { Moment, RecordedEvent, RecordedPrerequisite } from './recorded-events.ts';
 import { isForCorosync, queueWords, phases, type Phase } from './phrases/phase.ts';
 
 /** Times since the start of the run. */

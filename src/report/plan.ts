@@ -1,14 +1,12 @@
 /** What `muster plan` prints: text, JSON and a graph. */
 import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { count } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
-import { clean, Page, prefixed, present, safeLine, timed, type Style } from './text/layout.ts';
+import { clean, Page, prefixed, present, type Style } from './text/layout.ts';
 import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';
 import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
-import { bySeverity } from './phrases/outcome.ts';
 import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
 
 /** `findings` are those besides the reasons of `nextBoot`. */
@@ -37,7 +35,7 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   return String(page);
 }
 
-function startPhrases({
+export function startPhrases({
   attempts,
   startTimeout,
   ready,
@@ -110,7 +108,7 @@ function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Ro
   return rows;
 }
 
-function textOf({ implicit, description, text }: PlannedPrerequisite): string {
+export function textOf({ implicit, description, text }: PlannedPrerequisite): string {
   return implicit ? text : described(description, text);
 }
 
@@ -121,7 +119,7 @@ function limitOf({ timeout, latest }: PlannedPrerequisite): string {
   return `${formatDuration(timeout)}, by ${by} at the latest`;
 }
 
-function flagsOf({ required, implicit, stable }: PlannedPrerequisite): string[] {
+export function flagsOf({ required, implicit, stable }: PlannedPrerequisite): string[] {
   return present(!required && 'optional', implicit && 'implicit', stable > 0 && `stable for ${formatDuration(stable)}`);
 }
 
@@ -199,55 +197,4 @@ export function planDocument(plan: Plan, findings: readonly Finding[], ok: boole
     criticalPath,
     findings,
   };
-}
-
-// `muster plan --format dot`: the picture of what `up` would do, for Graphviz.
-
-/** An arrow goes from what is waited for to what waits. Nodes are named `prerequisite NAME`, `gate` and `service UNIT`. */
-export function planDot({ prerequisites, services, deadline, longest }: Plan, findings: readonly Finding[]): string {
-  const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
-  const service = (unit: string) => quoted(`service ${unit}`);
-  const node = (one: PlannedPrerequisite) => {
-    const text = label(one.name, textOf(one), ...present(flagsOf(one).join(', ')), timed('at most ', one.latest));
-    return `${prerequisite(one.name)} [label=${text}${one.required ? '' : ', style=dashed'}];`;
-  };
-  const atTheGate = prerequisites.filter(isForCorosync);
-  const waitedFor = new Set(atTheGate.flatMap(({ after }) => after));
-  const order = services.map(({ unit }) => service(unit));
-  const counts = bySeverity(findings).flatMap(([severity, { length }]) => (length > 0 ? count(length, severity) : []));
-  const found = counts.length === 0 ? 'No findings' : `Findings: ${counts.join(', ')} (muster plan)`;
-  const lines = [
-    'rankdir=LR;',
-    `label=${label(`Longest attempt: ${formatDuration(longest.prerequisites + longest.services)}`, found)};`,
-    'fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];',
-    'subgraph cluster_prerequisites {',
-    `  label=${label('Wait for all of these', `at most ${formatDuration(deadline)} together`)}; style=rounded;`,
-    ...atTheGate.map(one => `  ${node(one)}`),
-    '}',
-    'gate [shape=diamond, label="all are met together"];',
-    ...prerequisites.filter(one => !isForCorosync(one)).map(node),
-    ...services.map(one => `${service(one.unit)} [shape=component, label=${label(one.unit, ...startPhrases(one))}];`),
-    ...prerequisites.flatMap(one => one.after.map(before => `${prerequisite(before)} -> ${prerequisite(one.name)};`)),
-    ...atTheGate.flatMap(({ name }) => (waitedFor.has(name) ? [] : `${prerequisite(name)} -> gate;`)),
-    ...order.map((to, i) => `${order[i - 1] ?? 'gate'} -> ${to}${i === 0 ? '' : ' [penwidth=2]'};`),
-    ...services.flatMap(({ unit, requires }) =>
-      requires.map(name => `${prerequisite(name)} -> ${service(unit)} [label="requires"];`),
-    ),
-  ];
-  return `digraph muster {\n${lines.map(line => `  ${line}\n`).join('')}}\n`;
-}
-
-/** As long as a name can be. */
-const widest = 64;
-
-/** Lines of a label, in which `&` begins an entity and a backslash an escape. */
-function label(...lines: readonly string[]): string {
-  const wrapped = lines.flatMap(line => wrapWhole(safeLine(line), widest, { utf8: true }));
-  const safe = wrapped.map(line => line.replaceAll(/[\\"]/g, '\\$&').replaceAll('&', '&amp;'));
-  return `"${safe.join(String.raw`\n`)}"`;
-}
-
-/** A name between quotes stands for itself: only they are escaped there. */
-function quoted(name: string): string {
-  return `"${safeLine(name).replaceAll(/"|\\$/g, '\\$&')}"`;
 }

@@ -1,17 +1,10 @@
 /** The events of a run as stretches of time. The critical chain and the timeline are made of them. */
-import * as z from 'zod/mini';
 import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { recordedEvents, type Moment, type RecordedEvent, type RecordedPrerequisite } from './recorded-events.ts';
 import type { Report } from './report.ts';
 import { prefixed } from './text/layout.ts';
 import { isForCorosync, phases, type Phase } from './phrases/phase.ts';
-
-/** A moment of the run. Of two at the same time the order of the events decides. */
-export interface Moment {
-  readonly at: Milliseconds;
-  /** The number of the event. */
-  readonly index: number;
-}
 
 /** The time that a prerequisite or a service spent in one stage. */
 export interface Span {
@@ -207,84 +200,4 @@ function recordService(spans: Recorder, event: RecordedEvent, unit: string, atte
     close('skipped');
     begin('stop', { words: type === 'lone-corosync' ? event.detail : '' });
   } else if (type === 'lone-corosync' && open?.kind === 'stop') close(event.state === 'stopped' ? 'done' : 'failed');
-}
-
-// A report may come from a file, so the events are checked before they are used.
-
-const text = z.string();
-const names = z.array(text);
-const yesNo = z.nullish(z.boolean());
-const cluster = z.object({
-  quorate: yesNo,
-  waitForAll: yesNo,
-  standby: yesNo,
-  maintenance: yesNo,
-  dc: z.nullish(text),
-});
-
-function event<Type extends string, Shape extends z.core.$ZodShape>(type: Type, shape: Shape) {
-  return z.object({ at: z.number().check(z.nonnegative()), type: z.literal(type), ...shape });
-}
-
-const planned = z.object({
-  name: text,
-  required: z._default(z.boolean(), true),
-  after: z._default(names, []),
-  // Events of earlier versions have no such key.
-  requiredBy: z._default(names, []),
-});
-
-const told = z.discriminatedUnion('type', [
-  event('run-started', { prerequisites: z.array(planned) }),
-  event('config-reloaded', { prerequisites: z.array(planned) }),
-  event('prerequisite-watched', { name: text }),
-  event('prerequisite-observed', { name: text, status: text, reason: text }),
-  event('prerequisite-met', { name: text }),
-  event('prerequisite-lost', { name: text, reason: text }),
-  event('prerequisite-broken', { name: text, reason: text }),
-  event('prerequisite-late', { name: text, limit: text }),
-  event('prerequisite-skipped', { name: text, reason: text }),
-  event('gate-blocked', { jobs: names }),
-  event('stack-paused', { delay: z.number() }),
-  event('stack-staggered', { delay: z.number() }),
-  event('gate-passed', {}),
-  event('service-found-active', { unit: text }),
-  event('service-requested', { unit: text, attempt: z.number() }),
-  event('service-starting', { unit: text, attempt: z.number() }),
-  event('service-attempt-ended', {
-    unit: text,
-    attempt: z.number(),
-    jobResult: text,
-    active: z.boolean(),
-    detail: text,
-  }),
-  event('service-retry', { unit: text, attempt: z.number(), delay: z.number() }),
-  event('service-waiting', { unit: text, prerequisites: names }),
-  event('service-active', { unit: text }),
-  event('service-observed', { unit: text, status: text, reason: text }),
-  event('service-ready', { unit: text, detail: text }),
-  event('service-failed', { unit: text, detail: text }),
-  event('service-stopping', { unit: text }),
-  event('service-stopped', { unit: text }),
-  event('service-skipped', { unit: text, detail: text }),
-  event('stack-retry', { attempt: z.number(), of: z.number(), reason: text }),
-  event('stack-settling', { duration: z.number() }),
-  event('cluster-observed', { cluster }),
-  event('lone-corosync', { state: text, detail: text }),
-  event('diagnosis', {}),
-  event('stop-requested', { cause: text }),
-]);
-
-export type RecordedPrerequisite = z.infer<typeof planned>;
-export type RecordedCluster = z.infer<typeof cluster>;
-export type RecordedEvent = z.infer<typeof told> & Moment;
-
-/** Leaves out unknown and damaged events. Their order stays, and their times never go back or beyond the end. */
-function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
-  let at: Milliseconds = 0;
-  const known = events.flatMap(each => told.safeParse(each).data ?? []);
-  return known.map((each, index) => {
-    at = Math.min(Math.max(at, each.at), durationMs);
-    return { ...each, at, index };
-  });
 }

@@ -93,33 +93,3 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
     },
   };
 }
-
-// How `muster skip` reaches the run in progress: a request in the runtime folder that names the run it is for.
-// A file needs no socket to be served, and only root can write there.
-
-export const skipFileName = 'skip.json';
-
-/** What tells one run from all others of this boot: an older request never acts on a later run. */
-export interface RunKey {
-  readonly pid: number;
-  readonly startedAt: string;
-}
-
-export type SkipRequest = Known<z.infer<typeof skipSchema>>['requests'][number];
-
-const skipSchema = z.looseObject({
-  schema: z.literal('muster.skip/1'),
-  pid: z.number(),
-  startedAt: z.string(),
-  requests: z.array(z.looseObject({ name: z.string(), by: z.string() })),
-});
-
-export function writeSkips({ pid, startedAt }: RunKey, requests: readonly SkipRequest[]): string {
-  return `${JSON.stringify({ schema: 'muster.skip/1', pid, startedAt, requests })}\n`;
-}
-
-/** What is asked of this run: nothing in a request for another one, or one that cannot be read. */
-export function parseSkips(text: string | undefined, { pid, startedAt }: RunKey): readonly SkipRequest[] {
-  const found = text === undefined ? undefined : skipSchema.safeParse(parseJson(text)).data;
-  return found?.pid === pid && found.startedAt === startedAt ? found.requests : [];
-}

@@ -1,7 +1,7 @@
 /** The short answer to "how is it": the run in progress or the last one, and the daemons as they are now. */
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { progressLines } from '../report/live/live.ts';
+import { progressLines } from '../report/live/frame.ts';
 import type { Report } from '../report/report.ts';
 import { Page, present, type Style } from '../report/text/layout.ts';
 import { addBriefly } from '../report/text/next-boot.ts';

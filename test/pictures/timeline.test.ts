@@ -3,7 +3,8 @@ import { describe, expect, it, test } from 'vitest';
 import type { RunEvent } from '../../src/engine/event.ts';
 import { axisOf } from '../../src/pictures/axis.ts';
 import { renderHtml } from '../../src/pictures/html.ts';
-import { dark, escape, light, markup, type Palette } from '../../src/pictures/markup.ts';
+import { escape, markup } from '../../src/pictures/markup.ts';
+import { dark, light, type Palette } from '../../src/pictures/styles.ts';
 import { renderSvg } from '../../src/pictures/svg.ts';
 import { mostBars, timelineOf } from '../../src/pictures/timeline.ts';
 import {

@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { labelled, wordsOf } from '../../src/messages/catalogue.ts';
-import { addRun, findBoots, numberBoots, readBoots, readLastRun, type History } from '../../src/report/history.ts';
+import { addRun, readBoots, readLastRun, type History } from '../../src/report/history.ts';
+import { findBoots, numberBoots } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { fileEntry } from '../support/file-entry.ts';
 import * as runs from './support/runs.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { liveFrame } from '../../src/report/live/live.ts';
+import { liveFrame } from '../../src/report/live/frame.ts';
 import { renderStatus } from '../../src/status/text.ts';
 import type { BootUnit, LiveDaemon, StatusView } from '../../src/status/view.ts';
 import * as runs from '../report/support/runs.ts';

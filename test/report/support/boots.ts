@@ -1,7 +1,8 @@
 /** Records of many boots, as they lie in the history. */
-import { numberBoots, runsOf, type BootRecord, type KeptRun } from '../../../src/report/history.ts';
+import type { BootRecord } from '../../../src/report/history.ts';
+import { numberBoots, runsOf, type KeptRun } from '../../../src/report/kept-runs.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { compare, type Comparison } from '../../../src/report/runs.ts';
+import { compare, type Comparison } from '../../../src/report/compare.ts';
 import * as runs from './runs.ts';
 import { reportOf } from './stream.ts';
 

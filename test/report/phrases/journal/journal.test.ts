@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../../src/engine/event.ts';
 import { apply, initialState } from '../../../../src/engine/state.ts';
-import { liveFrame } from '../../../../src/report/live/live.ts';
+import { liveFrame } from '../../../../src/report/live/frame.ts';
 import { toReport } from '../../../../src/report/to-report.ts';
 import { createJournalLines, createProgressLines } from '../../../../src/report/phrases/journal.ts';
 import { describeNow } from '../../../../src/report/phrases/run.ts';

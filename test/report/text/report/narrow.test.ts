@@ -1,7 +1,7 @@
 /** A serial console, a phone, half of a split screen: 40 columns. */
 import { describe, expect, it } from 'vitest';
 import { planRun } from '../../../../src/config/plan.ts';
-import { numberBoots, runsOf } from '../../../../src/report/history.ts';
+import { numberBoots, runsOf } from '../../../../src/report/kept-runs.ts';
 import { renderPlan } from '../../../../src/report/plan.ts';
 import { renderRuns } from '../../../../src/report/runs.ts';
 import { renderText } from '../../../../src/report/text/report.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { openScreen } from '../../../../src/report/live/live.ts';
-import { createScreen } from '../../support/screen.ts';
+import { openScreen } from '../../../src/report/live/screen.ts';
+import { createScreen } from '../support/screen.ts';
 
 const long = (second: number) => `${second}s in progress on a node with a very long name`;
 

@@ -1,18 +1,14 @@
 import { setImmediate as drain } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import type { RunEvent } from '../../../../src/engine/event.ts';
-import { createVirtualClock } from '../../../harnesses/simulation/clock.ts';
-import {
-  openScreen,
-  startLive,
-  type FrameStyle,
-  type Live,
-  type LiveOptions,
-} from '../../../../src/report/live/live.ts';
-import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
-import * as runs from '../../support/runs.ts';
-import { createScreen } from '../../support/screen.ts';
-import { gate, prerequisite, stream } from '../../support/stream.ts';
+import type { RunEvent } from '../../../src/engine/event.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { startLive, type Live, type LiveOptions } from '../../../src/report/live/live.ts';
+import type { FrameStyle } from '../../../src/report/live/frame.ts';
+import { openScreen } from '../../../src/report/live/screen.ts';
+import { createProgressLines } from '../../../src/report/phrases/journal.ts';
+import * as runs from '../support/runs.ts';
+import { createScreen } from '../support/screen.ts';
+import { gate, prerequisite, stream } from '../support/stream.ts';
 
 const plain: FrameStyle = { columns: 80, rows: 24, colour: false, utf8: true };
 const until = (events: readonly RunEvent[], time: number) => events.filter(({ at }) => at <= time);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { RunEvent } from '../../../../src/engine/event.ts';
-import { liveFrame, type FrameStyle } from '../../../../src/report/live/live.ts';
-import * as runs from '../../support/runs.ts';
-import { corosync, fold, gate, pacemaker, pcsd, prerequisite, stream } from '../../support/stream.ts';
+import type { RunEvent } from '../../../src/engine/event.ts';
+import { liveFrame, type FrameStyle } from '../../../src/report/live/frame.ts';
+import * as runs from '../support/runs.ts';
+import { corosync, fold, gate, pacemaker, pcsd, prerequisite, stream } from '../support/stream.ts';
 
 const plain: FrameStyle = { columns: 80, rows: 24, colour: false, utf8: true };
 const until = (events: readonly RunEvent[], time: number) => events.filter(({ at }) => at <= time);

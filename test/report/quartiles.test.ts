@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isUsual, quartilesOf } from '../../../src/report/runs.ts';
+import { isUsual, quartilesOf } from '../../src/report/quartiles.ts';
 
 describe('quartiles', () => {
   test.each([

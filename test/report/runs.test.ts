@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { findBoots, numberBoots, readBootName, runsOf } from '../../../src/report/history.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { renderRuns, runsDocument } from '../../../src/report/runs.ts';
-import { bootId, inBoot, record } from '../support/boots.ts';
-import * as runs from '../support/runs.ts';
-import { reportOf } from '../support/stream.ts';
+import { findBoots, numberBoots, readBootName, runsOf } from '../../src/report/kept-runs.ts';
+import type { Report } from '../../src/report/report.ts';
+import { renderRuns, runsDocument } from '../../src/report/runs.ts';
+import { bootId, inBoot, record } from './support/boots.ts';
+import * as runs from './support/runs.ts';
+import { reportOf } from './support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: false };
 const records = [record(5), record(4), record(3)];

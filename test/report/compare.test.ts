@@ -1,17 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { numberBoots, type KeptRun } from '../../../src/report/history.ts';
-import type { Report } from '../../../src/report/report.ts';
-import {
-  compare,
-  comparisonDocument,
-  isLike,
-  renderComparison,
-  standsFor,
-  type Comparison,
-} from '../../../src/report/runs.ts';
-import { boot, bootId, held, inBoot, kept, record } from '../support/boots.ts';
-import * as runs from '../support/runs.ts';
-import { reportOf } from '../support/stream.ts';
+import { numberBoots, type KeptRun } from '../../src/report/kept-runs.ts';
+import type { Report } from '../../src/report/report.ts';
+import { comparisonDocument, renderComparison } from '../../src/report/render-comparison.ts';
+import { compare, isLike, standsFor, type Comparison } from '../../src/report/compare.ts';
+import { boot, bootId, held, inBoot, kept, record } from './support/boots.ts';
+import * as runs from './support/runs.ts';
+import { reportOf } from './support/stream.ts';
 
 const good = reportOf(runs.goodBoot());
 const style = { columns: 80, colour: false, utf8: false, all: false };

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { mostPrerequisites } from '../../../src/config/fields.ts';
-import { planRun } from '../../../src/config/plan.ts';
-import type { Finding } from '../../../src/messages/findings.ts';
-import { planDocument, renderPlan } from '../../../src/report/plan.ts';
-import { config } from '../../findings/support/node.ts';
+import { mostPrerequisites } from '../../src/config/fields.ts';
+import { planRun } from '../../src/config/plan.ts';
+import type { Finding } from '../../src/messages/findings.ts';
+import { planDocument, renderPlan } from '../../src/report/plan.ts';
+import { config } from '../findings/support/node.ts';
 
 const file = `
 prerequisites:

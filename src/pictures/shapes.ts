@@ -1,0 +1,52 @@
+/** Draws the small shapes of the SVG. muster cannot measure text, so widths are those of the widest usual font. */
+import type { Tone } from '../report/text/layout.ts';
+import { cut, widthOf } from '../report/text/wrap.ts';
+import { markup, type Markup } from './markup.ts';
+
+/** At most as wide as this, in DejaVu Sans of 11 pixels. */
+export function labelWidth(words: string): number {
+  return widthOf(words) * 11 * 0.63;
+}
+
+export function fit(words: string, room: number): string {
+  return cut(words, room, { utf8: true });
+}
+
+export function text(x: number, y: number, look: string, words: string): Markup {
+  return markup`<text${look && markup` class="${look}"`} x="${x}" y="${y}">${words}</text>`;
+}
+
+export function rect(
+  look: string,
+  [x, width]: [number, number],
+  [y, height]: [number, number],
+  title?: string,
+): Markup {
+  const end = title === undefined ? markup`/>` : markup`><title>${title}</title></rect>`;
+  return markup`<rect class="${look}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
+}
+
+export function group(parts: readonly Markup[]): Markup {
+  return markup`<g>${parts}</g>\n`;
+}
+
+export const shapes: Readonly<Record<Tone, string>> = {
+  good: 'M-5 0L-3 -2L-1.5 -0.5L3.5 -5L5 -3.5L-1.5 3Z',
+  bad: 'M-5 -3.5L-3.5 -5L0 -1.5L3.5 -5L5 -3.5L1.5 0L5 3.5L3.5 5L0 1.5L-3.5 5L-5 3.5L-1.5 0Z',
+  doubtful: 'M-1 -5.5H1L0.8 1.5H-0.8ZM-1 3H1V5H-1Z',
+  none: 'M-4 -1H4V1H-4Z',
+};
+
+/** A tick, a cross, an exclamation mark, a dash. */
+export function sign(tone: Tone, x: number, y: number, size = 1): Markup {
+  return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
+}
+
+/** What fills the bars of some looks: once in a document. */
+export const patterns: Markup = markup`<defs>
+<pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="hatch" d="M0 0V6"/></pattern>
+<pattern id="slant" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><path class="slant" d="M0 0V6"/></pattern>
+<pattern id="cross" width="6" height="6" patternUnits="userSpaceOnUse"><path class="cross" d="M0 6L6 0M0 0L6 6"/></pattern>
+<pattern id="bars" width="6" height="6" patternUnits="userSpaceOnUse"><path class="bars" d="M1 0V6"/></pattern>
+<pattern id="dots" width="5" height="5" patternUnits="userSpaceOnUse"><circle class="dots" cx="2.5" cy="2.5" r="1.4"/></pattern>
+</defs>`;

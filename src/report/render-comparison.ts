@@ -1,0 +1,112 @@
+/** Prints `muster report --compare`: first whether the run is unusual, then what took longer, then what has changed. */
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { count } from '../lib/text.ts';
+import { fewest, type Compared, type Comparison } from './compare.ts';
+import { describeBoot, shortId, type KeptRun } from './kept-runs.ts';
+import { reference } from './runs.ts';
+import { Page, timeCell, timed } from './text/layout.ts';
+import type { TextOptions } from './text/report.ts';
+import { cut, padEnd, widthOf } from './text/wrap.ts';
+import { describeStart, paintOutcome } from './phrases/outcome.ts';
+
+/** `--format json`. Keys may be added, never renamed or removed; times are milliseconds. */
+export function comparisonDocument({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
+  return {
+    schema: 'muster.comparison/1',
+    run: reference(run),
+    against: against.map(reference),
+    leftOut: leftOut.map(reference),
+    outlier,
+    outcomes,
+    measures: measures.map(({ phase, name, took, usual, quartiles, samples, change }) => {
+      const quartilesMs = quartiles && [quartiles.lower, quartiles.upper];
+      return { phase, name, tookMs: took, usualMs: usual, quartilesMs, samples, change };
+    }),
+    differences,
+  };
+}
+
+export function renderComparison(comparison: Comparison, options: TextOptions): string {
+  const page = new Page(options);
+  const many = comparison.against.length > 1;
+  const rows = comparison.measures.filter(({ phase }) => phase !== 'ready');
+  const of = (...changes: Compared['change'][]) => rows.filter(({ change }) => changes.includes(change));
+  const size = ({ took, usual }: Compared) => Math.abs((took ?? 0) - (usual ?? 0));
+  const biggestFirst = (one: Compared, other: Compared) => size(other) - size(one);
+  addHead(page, comparison);
+  addTable(page, 'Slower', of('slower').sort(biggestFirst), many);
+  addTable(page, 'Faster', of('faster').sort(biggestFirst), many);
+  const same = of('same').length;
+  if (options.all) addTable(page, 'As usual', of('same', null), many);
+  else if (same > 0) page.add('', `No notable difference: ${count(same, 'time')} (-v lists them)`);
+  for (const title of ['New', 'Gone', 'Changed']) {
+    const differences = comparison.differences.filter(({ change }) => change === title.toLowerCase());
+    if (differences.length > 0) page.section(title);
+    for (const { what, name, detail } of differences) {
+      const first = what === 'run' ? `  ${name}: ` : `  ${what} ${page.clean(name)}: `;
+      // A finding has its whole message as its name.
+      if (first.length > 40) page.say('  ', first.trimStart() + detail);
+      else page.say(first, detail);
+    }
+  }
+  return page.lines.map(line => `${line.trimEnd()}\n`).join('');
+}
+
+function addHead(page: Page, comparison: Comparison): void {
+  const { run, against, leftOut } = comparison;
+  const word = (run.report.outcome ?? '-').toUpperCase();
+  page.say(
+    `${word} `,
+    `on ${page.clean(run.report.host)}: ${describeRun(run)}`,
+    word,
+    paintOutcome(run.report.outcome),
+  );
+  page.say('  against: ', againstWords(comparison));
+  if (leftOut.length > 0)
+    page.say('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`);
+  page.say('  ready:   ', readyWords(comparison));
+  if (against.length > 1 && against.length < fewest)
+    page.say('  note:    ', `fewer than ${fewest} boots, so the usual times are unknown`);
+}
+
+function describeRun({ boot, number, report }: KeptRun): string {
+  return `run ${number} of ${describeBoot(boot)} (${shortId(boot.bootId)}), ${describeStart(report)}`;
+}
+
+function againstWords({ against: [newest, ...older], outcomes }: Comparison): string {
+  const oldest = older.at(-1);
+  if (!oldest) return `${describeRun(newest)}: ${newest.report.outcome ?? '-'}`;
+  const ended = Object.entries(outcomes).map(([outcome, times]) => `${times} ${outcome}`);
+  return `${older.length + 1} boots, ${oldest.boot.offset} to ${newest.boot.offset}: ${ended.join(', ')}`;
+}
+
+function readyWords({ measures, against, outlier }: Comparison): string {
+  const { took = null, usual = null, quartiles, change } = measures.find(({ phase }) => phase === 'ready') ?? {};
+  const many = against.length > 1;
+  const when = (time: Milliseconds | null) => timed('after ', time) || 'never';
+  const half = many && quartiles ? ` (half of them ${timeCell(quartiles.lower)} to ${timeCell(quartiles.upper)})` : '';
+  const both = `${when(took)}, ${many ? 'usually' : 'before'} ${when(usual)}${half}`;
+  if (took === null || usual === null || !change) return both;
+  if (change === 'same') return `${both}: no notable difference`;
+  return `${both}: ${formatDuration(Math.abs(took - usual))} ${change}${outlier ? ' than usual' : ''}`;
+}
+
+const phaseWords = { ready: 'ready', gate: 'wait', wait: 'wait', start: 'start', verify: 'to ready' };
+
+function addTable(page: Page, title: string, rows: readonly Compared[], many: boolean): void {
+  if (rows.length === 0) return;
+  const label = (name: string) => cut(page.clean(name || 'all prerequisites'), 24, page.style);
+  const names = Math.max(...rows.map(({ name }) => widthOf(label(name))));
+  const columns = (cells: readonly string[]) => cells.map(cell => cell.padStart(10)).join('');
+  const head = many ? ['usual', 'half from', 'to', 'now'] : ['before', 'now', 'change'];
+  page.section(title, ' '.repeat(names + 12 - title.length) + columns(head));
+  for (const { name, phase, took, usual, quartiles } of rows) {
+    const cells = (many ? [usual, quartiles?.lower, quartiles?.upper, took] : [usual, took]).map(timeCell);
+    if (!many) cells.push(took === null || usual === null ? '-' : signed(took - usual));
+    page.add(`  ${padEnd(label(name), names)}  ${phaseWords[phase].padEnd(8)}${columns(cells)}`);
+  }
+}
+
+function signed(duration: Milliseconds): string {
+  return Math.abs(duration) < 1 ? '0' : timed(duration < 0 ? '-' : '+', Math.abs(duration));
+}
