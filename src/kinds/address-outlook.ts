@@ -1,4 +1,4 @@
-/** Whether an address of this node is there again after a boot. */
+/** Predicts whether an address of this node is there again after a boot. */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { knownAddresses } from '../cluster/host-names.ts';
 import { networkOutlook, savedSettingsOf } from '../reboot/network.ts';
@@ -13,11 +13,12 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
   if (link)
     return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
 
-  // Somebody may have removed it by hand, or prepared it for the next boot.
+  // Somebody may have removed the address by hand, or prepared it for the next boot.
   for (const { name } of links) {
     if (!(await savedSettingsOf(name, node))?.addresses.includes(address)) continue;
     return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
   }
+
   return (await contradiction(address, node)) ?? notKnown(`${address} is on no interface`);
 }
 
@@ -31,7 +32,10 @@ function isSaved(address: string, link: Link, { addresses, dynamicFamilies }: Sa
   return leased.some(({ local }) => local === address);
 }
 
-/** Reports a copy of a ring address that corosync.conf does not give this node, as after a move, a restore or a clone. */
+/**
+ * Reports a prerequisite whose ring address corosync.conf does not give to this node. That happens after a move, a
+ * restore or a clone.
+ */
 async function contradiction(address: string, node: RunningNode): Promise<Lost | undefined> {
   const { files } = node.ports;
   const [conf = '', hosts = '', hostname = ''] = await Promise.all([
@@ -42,10 +46,11 @@ async function contradiction(address: string, node: RunningNode): Promise<Lost |
   const nodes = clusterNodes(conf);
   const own = nodeNamed(hostname.trim(), nodes);
   const owner = nodes.find(({ addresses }) => addresses.some(ring => knownAddresses(ring, hosts).includes(address)));
-  if (own === undefined || owner === own || (owner === undefined && !/^ring\d*$/.test(node.name))) return undefined;
+  if (own === undefined || owner === own) return undefined;
+  if (owner === undefined && !/^ring\d*$/.test(node.name)) return undefined;
 
-  const there = owner ? `gives it to ${owner.name}` : `has ${own.addresses.join(' and ')} for this node`;
-  const reason = `the prerequisites file has the ring address ${address}, but corosync.conf ${there}`;
+  const inConf = owner ? `gives it to ${owner.name}` : `has ${own.addresses.join(' and ')} for this node`;
+  const reason = `the prerequisites file has the ring address ${address}, but corosync.conf ${inConf}`;
   return lost(
     'ring-changed',
     reason,

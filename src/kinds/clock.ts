@@ -1,4 +1,4 @@
-/** `clock: synchronised`: a time daemon keeps this machine's clock. Polled. */
+/** `clock: synchronised` is met when a time daemon keeps this machine's clock. muster polls it. */
 import * as z from 'zod/mini';
 import { installHints } from '../cluster/remedies.ts';
 import { timeDaemons } from '../cluster/units.ts';
@@ -22,7 +22,7 @@ const chrony = z.literal('chrony', 'must be `chrony`: the others are asked throu
 
 const fields = z.strictObject({
   clock: noted(synchronised, { examples: ['synchronised'] }),
-  /** If undefined, muster asks the kernel, which works with any time daemon. */
+  /** The daemon to ask. Without one, muster asks the kernel, which works with any time daemon. */
   daemon: optional(chrony, '`chrony`: ask chronyd and not the kernel'),
   maxOffset: optional(duration(), 'how far the clock may be off; only with `daemon: chrony`', { examples: ['50ms'] }),
 });
@@ -35,8 +35,11 @@ export const clock = polledKind({
     if (maxOffset !== undefined && daemon === undefined)
       refuse('maxOffset', 'only chrony tells its offset: add `daemon: chrony`');
   }),
-  describe: ({ clock, daemon, maxOffset }) =>
-    `clock ${clock}${daemon ? ` by ${daemon}` : ''}${maxOffset === undefined ? '' : `, within ${formatDuration(maxOffset)}`}`,
+  describe({ clock, daemon, maxOffset }) {
+    const byDaemon = daemon ? ` by ${daemon}` : '';
+    const within = maxOffset === undefined ? '' : `, within ${formatDuration(maxOffset)}`;
+    return `clock ${clock}${byDaemon}${within}`;
+  },
   rehearsed: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
   async afterReboot({ daemon }, node) {
     const units = timeDaemons.filter(unit => unit.startsWith(daemon ?? ''));
@@ -82,18 +85,23 @@ function judgeKernel({ exitCode, stdout, stderr }: CommandResult): Observation {
   return unsynchronised;
 }
 
-/** 127.127.1.1, the reference of `local` in chrony.conf. With it, chrony calls itself synchronised. */
+/**
+ * This is 127.127.1.1, the reference of `local` in chrony.conf. With that reference, chrony calls itself synchronised.
+ */
 const ownClock = '7F7F0101';
 
-/** The fields of `tracking` in chronyc(1). The fifth is the offset in seconds, the last the leap status. */
+/**
+ * Evaluates the output of `tracking` in chronyc(1). Its fifth field is the offset in seconds, the last the leap status.
+ */
 function judgeChrony({ exitCode, stdout, stderr }: CommandResult, maxOffset: Milliseconds | undefined): Observation {
   const fields = stdout.trim().split(',');
   const offset = Math.abs(Number(fields[4])) * 1000;
   const leap = fields[13];
   if (exitCode !== 0 || leap === undefined || Number.isNaN(offset)) {
-    const said = firstLine(stdout) || firstLine(stderr) || 'it said nothing';
-    return unmet(`chronyc: ${said}`, 'chronyd is not running or does not answer; see: systemctl status chronyd');
+    const message = firstLine(stdout) || firstLine(stderr) || 'it said nothing';
+    return unmet(`chronyc: ${message}`, 'chronyd is not running or does not answer; see: systemctl status chronyd');
   }
+
   if (leap === 'Not synchronised') return chronyUnsynchronised;
   if (fields[0] === ownClock) {
     return unmet(
@@ -101,6 +109,7 @@ function judgeChrony({ exitCode, stdout, stderr }: CommandResult, maxOffset: Mil
       'no server has answered yet; see: chronyc -n sources; a node that is the time server must not wait for this',
     );
   }
+
   const shown = `${offset.toFixed(3)} ms`;
   if (maxOffset !== undefined && offset > maxOffset) {
     return unmet(

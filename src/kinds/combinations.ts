@@ -1,4 +1,4 @@
-/** The kinds that are made of other kinds. */
+/** `all`, `any`, `atLeast` and `not` are the kinds that are made of other kinds. */
 import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
@@ -17,7 +17,7 @@ import {
 import { mapped, withRules } from './fields.ts';
 
 export interface CombinedSettings {
-  /** Read one by one, as prerequisites are. */
+  /** The parts, which the loader reads one by one like prerequisites. */
   readonly parts: readonly PartSpec[];
 }
 
@@ -31,7 +31,7 @@ const listOfParts = z
 export const all = listKind('all', 'all parts are met', parts => parts);
 export const any = listKind('any', 'at least one part is met', () => 1);
 
-/** `needed`: how many of that many parts must be met. */
+/** Makes a kind with a list of parts. `needed` returns how many of them must be met. */
 function listKind(key: string, metWhen: string, needed: (parts: number) => number): Kind<CombinedSettings> {
   return {
     key,
@@ -81,25 +81,31 @@ export const not: Kind<CombinedSettings> = {
   condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), notMet, clock),
 };
 
-/** Judges the latest observations of all parts, in the order of the parts. Pure. */
+/** Combines the latest observations of all parts, in the order of the parts, into one. It has no side effects. */
 type Combine = (seen: readonly Observation[]) => Observation;
 
 const notYet = unknown('not checked yet');
 
 function atLeastMet(needed: number, seen: readonly Observation[]): Observation {
   const groups = { met: [], unmet: [], broken: [], unknown: [], ...Object.groupBy(seen, ({ status }) => status) };
-  const count = `${groups.met.length} of ${seen.length} met${needed > 1 && needed < seen.length ? `, ${needed} needed` : ''}`;
+  const neededNote = needed > 1 && needed < seen.length ? `, ${needed} needed` : '';
+  const count = `${groups.met.length} of ${seen.length} met${neededNote}`;
   if (groups.met.length >= needed) return met(`${count}: ${listed(groups.met.map(reasonOf))}`);
-  // Unknown only if an unknown part could change the result.
-  const open = groups.met.length + groups.unknown.length >= needed ? 'unknown' : 'unmet';
-  const status = seen.length - groups.broken.length < needed ? 'broken' : open;
+
+  // The result is unknown only if an unknown part could change it.
+  const pendingStatus = groups.met.length + groups.unknown.length >= needed ? 'unknown' : 'unmet';
+  const status = seen.length - groups.broken.length < needed ? 'broken' : pendingStatus;
   const decisive = [...groups[status], ...seen.filter(each => each.status !== 'met' && each.status !== status)];
   const hint = decisive.find(each => each.hint !== undefined)?.hint;
   return { status, reason: `${count}: ${listed(decisive.map(reasonOf))}`, ...withHint(hint) };
 }
 
-/** A part that cannot be checked may still be met, so `not` is unknown. A broken part will never be met. */
-function notMet([{ status, reason, hint } = notYet]: readonly Observation[]): Observation {
+/**
+ * Negates the observation of the only part. A part that cannot be checked may still be met, so `not` is unknown. A
+ * broken part will never be met.
+ */
+function notMet(seen: readonly Observation[]): Observation {
+  const { status, reason, hint } = seen[0] ?? notYet;
   if (status === 'unknown') return unknown(reason, hint);
   return status === 'met' ? unmet(`must not be met, but is: ${reason}`) : met(`not met, as required: ${reason}`);
 }
@@ -108,28 +114,31 @@ function reasonOf({ reason }: Observation): string {
   return reason.includes('; ') ? `(${reason})` : reason;
 }
 
-/** The first entries of a list, for one line. */
+/** Joins the first entries of a list, so that they fit on one line. */
 function listed(texts: readonly string[], separator = '; '): string {
   return (texts.length > 5 ? [...texts.slice(0, 4), `and ${texts.length - 4} more`] : texts).join(separator);
 }
 
-/** One condition that watches and checks several together. */
+/** Makes one condition that watches and checks several conditions together. */
 function combined(parts: readonly Condition[], combine: Combine, clock: Clock): Condition {
   const catchUps = parts.flatMap(({ catchUp }) => catchUp ?? []);
   const freshFors = parts.flatMap(({ freshFor }) => freshFor ?? []);
+
   return {
-    look: signal => lookAtAll(parts, combine, signal),
-    watch(tell, signal) {
+    look: signal => checkAll(parts, combine, signal),
+    watch(report, signal) {
       const seen = parts.map(() => notYet);
-      // Infinity stays for parts that live on events, because their last observation is always current.
+      // An event-driven part keeps the time Infinity, because its last observation is always current.
       const times = parts.map(() => Infinity);
+
       parts.forEach((each, index) =>
-        each.watch((observation, lookedAt = clock.now()) => {
+        each.watch((observation, checkedAt = clock.now()) => {
           seen[index] = observation;
-          if (each.freshFor !== undefined) times[index] = lookedAt;
-          const together = combine(seen);
-          const mayChangeAtOnce = together.status === 'unknown' && seen.includes(notYet);
-          if (!mayChangeAtOnce) tell(together, Math.min(clock.now(), oldestNeeded(seen, times, combine)));
+          if (each.freshFor !== undefined) times[index] = checkedAt;
+
+          const overall = combine(seen);
+          const mayChangeAtOnce = overall.status === 'unknown' && seen.includes(notYet);
+          if (!mayChangeAtOnce) report(overall, Math.min(clock.now(), oldestNeeded(seen, times, combine)));
         }, signal),
       );
     },
@@ -140,25 +149,27 @@ function combined(parts: readonly Condition[], combine: Combine, clock: Clock): 
   };
 }
 
-/** Stops checking the other parts as soon as the result is known. */
-async function lookAtAll(parts: readonly Condition[], combine: Combine, signal: AbortSignal): Promise<Observation> {
+/** Checks all parts at once, and stops checking the other parts as soon as the result is known. */
+async function checkAll(parts: readonly Condition[], combine: Combine, signal: AbortSignal): Promise<Observation> {
   const enough = new AbortController();
-  const looking = AbortSignal.any([signal, enough.signal]);
+  const checking = AbortSignal.any([signal, enough.signal]);
   const seen = parts.map(() => notYet);
-  const looks = parts.map(async (each, index) => {
+
+  const checks = parts.map(async (each, index) => {
     try {
-      seen[index] = await each.look(looking);
+      seen[index] = await each.look(checking);
       if (combine(seen).status === 'met') enough.abort(new Error('enough is known'));
     } catch (error) {
       if (signal.aborted || !enough.signal.aborted) throw error;
     }
   });
-  await Promise.all(looks).finally(() => enough.abort(new Error('over')));
+
+  await Promise.all(checks).finally(() => enough.abort(new Error('over')));
   signal.throwIfAborted();
   return combine(seen);
 }
 
-/** The time of the oldest check that a met observation needs. Later checks alone would not make it met. */
+/** Returns the time of the oldest check that a met observation needs. Later checks alone would not make it met. */
 function oldestNeeded(seen: readonly Observation[], times: readonly Milliseconds[], combine: Combine): Milliseconds {
   const since = (time: Milliseconds) => seen.map((each, index) => ((times[index] ?? 0) < time ? notYet : each));
   return [...new Set(times)].sort((a, b) => b - a).find(time => combine(since(time)).status === 'met') ?? Infinity;

@@ -1,4 +1,7 @@
-/** `command: [ARGV]`: a command exits as wanted. Polled, without a shell. Its whole process group ends with the try. */
+/**
+ * `command: [ARGV]` is met when a command exits as wanted. muster polls it, and runs it without a shell. The whole
+ * process group of the command ends with each try.
+ */
 import * as z from 'zod/mini';
 import { formatDuration } from '../lib/duration.ts';
 import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
@@ -29,13 +32,14 @@ const argv = noted(
 
 const schema = z.strictObject({
   command: mapped(argv, ([program = '', ...rest]) => [program, ...rest] as const),
-  /** The common field `timeout` is the limit of the whole prerequisite. */
+  /** The limit of one try has its own name, because the common field `timeout` limits the whole prerequisite. */
   tryTimeout: noted(z._default(duration(), 10_000), {
     description: 'time limit of one try, after which muster kills the whole process group',
   }),
   exit: mapped(exit, (codes): readonly number[] => [codes].flat()),
   contains: containsField('its standard output', '^Leap status *: Normal'),
 });
+type Settings = z.infer<typeof schema>;
 
 export const command = polledKind({
   key: 'command',
@@ -47,7 +51,10 @@ export const command = polledKind({
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
 });
 
-/** Without commas, YAML makes one word of the whole list, so the program ends where a usual path does. */
+/**
+ * Conceals all but the program. Without commas, YAML makes one word of the whole list, so the program ends where a
+ * usual path does.
+ */
 function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
   const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, placeholder);
   return rest.length === 0 ? [program] : [program, placeholder];
@@ -61,10 +68,10 @@ function badCommand(input: unknown): string {
   return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
 }
 
-async function look(settings: z.infer<typeof schema>, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
+async function look(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const { command, tryTimeout, exit, contains } = settings;
   const real = realOf(settings);
-  // It is the administrator's own program. In the sandbox, a check that passes in a shell could fail at boot.
+  // The administrator's own program runs outside the sandbox, where a check that passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
   const name = shorten(redactWords(command).join(' '), 40);
   if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
@@ -74,21 +81,30 @@ async function look(settings: z.infer<typeof schema>, { commands }: Ports, signa
       'if it needs more time, raise `tryTimeout`',
     );
   }
-  const lastLine = (text: string) => {
-    const line = redactOutput(text.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
-    const unshown = real.command.filter((word, index) => word !== command[index]);
-    return real === settings ? line : withoutPiecesOf(unshown, shorten(line, 1000));
-  };
-  const said = shorten(lastLine(result.stderr) || lastLine(result.stdout), 120);
-  const told = said ? `: ${said}` : '';
-  if (result.exitCode === undefined) return unmet(`${name} was killed by ${result.signal ?? 'a signal'}${told}`);
-  if (!exit.includes(result.exitCode)) return unmet(`${name} exited with ${result.exitCode}${told}`);
+
+  const output = shorten(lastLineOf(result.stderr, settings) || lastLineOf(result.stdout, settings), 120);
+  const suffix = output ? `: ${output}` : '';
+  if (result.exitCode === undefined) return unmet(`${name} was killed by ${result.signal ?? 'a signal'}${suffix}`);
+  if (!exit.includes(result.exitCode)) return unmet(`${name} exited with ${result.exitCode}${suffix}`);
   if (contains === undefined || matches(real.contains ?? contains, result.stdout))
     return met(`${name} exited with ${result.exitCode}`);
-  return unmet(`the output of ${name} does not match /${shorten(contains, 40)}/${told}`);
+  return unmet(`the output of ${name} does not match /${shorten(contains, 40)}/${suffix}`);
 }
 
-/** A program with a path may still be mounted. One that is not in PATH will not appear. */
+/** Returns the last line of the output, without secrets and without any argument that is concealed. */
+function lastLineOf(output: string, settings: Settings): string {
+  const real = realOf(settings);
+  const line = redactOutput(output.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
+  if (real === settings) return line;
+
+  const concealedWords = real.command.filter((word, index) => word !== settings.command[index]);
+  return withoutPiecesOf(concealedWords, shorten(line, 1000));
+}
+
+/**
+ * Explains a program that did not start. One with a path may still be mounted, but one that is not in PATH will not
+ * appear.
+ */
 function notStarted(program: string, error: string): Observation {
   if (error === 'EACCES')
     return unmet(`${program} is not executable`, `make it executable: chmod +x ${shellQuote(program)}`);

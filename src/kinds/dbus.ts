@@ -1,4 +1,7 @@
-/** `dbus: NAME`: that name on the bus of systemd has an owner. Lives on D-Bus signals, and never activates the name. */
+/**
+ * `dbus: NAME` is met when that name on the bus of systemd has an owner. muster follows D-Bus signals, and never
+ * activates the name.
+ */
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
@@ -6,11 +9,11 @@ import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
 import { startsAtBoot, unitOutlook } from '../reboot/units.ts';
 import { isUnitName, shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
-import { askWhy, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
+import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
 const example = 'org.freedesktop.NetworkManager';
-/** D-Bus Specification, "Message Protocol", "Bus names". */
+/** The pattern follows the D-Bus Specification, "Message Protocol", "Bus names". */
 const busName = /^(?!.{256})[A-Za-z_-][A-Za-z0-9_-]*(\.[A-Za-z_-][A-Za-z0-9_-]*)+$/;
 /** The bus would take `sshd.service`, but nobody asks for such a name. */
 const looksLikeUnit = (text: string) => isUnitName(text) && text.split('.').length === 2;
@@ -42,14 +45,15 @@ export const dbus = eventKind({
   condition({ dbus: name }, ports) {
     const look = () =>
       observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));
+
     return {
       look: signal => untilAborted(look(), signal),
-      watch(tell, signal) {
+      watch(report, signal) {
         let isOwned = false;
         const changed = (owned: boolean) => {
           isOwned = owned;
-          if (owned) tell(met(`${name} has an owner`));
-          else void askWhy({ look, tell, isCurrent: () => !isOwned }, ports.clock, signal);
+          if (owned) report(met(`${name} has an owner`));
+          else void askForReason({ look, report, isCurrent: () => !isOwned }, ports.clock, signal);
         };
         ports.systemd.watchName(name, changed, signal);
       },
@@ -60,32 +64,40 @@ export const dbus = eventKind({
 async function observe(name: string, ports: Ports): Promise<Observation> {
   const { owned, activatable } = await ports.systemd.name(name);
   if (owned) return met(`${name} has an owner`);
-  if (activatable) return unmet(`${name} has no owner`, await howItComes(name, ports));
+  if (activatable) return unmet(`${name} has no owner`, await activationHint(name, ports));
   return unmet(`${name} has no owner`, 'its service is not running, or uses another name; see: busctl list');
 }
 
-async function howItComes(name: string, ports: Ports): Promise<string> {
+async function activationHint(name: string, ports: Ports): Promise<string> {
   const unit = await activatedUnit(name, ports.files);
   const [state] = unit === undefined ? [] : await ports.systemd.list([unit]);
   if (!state) return 'its service starts when a program calls it, but muster does not call it';
+
   const { id, loadState, activeState } = state;
   if (loadState === 'not-found')
     return `it comes with ${id}, which does not exist; enable the service that it is an alias of`;
-  const why = whyNotLoaded(id, state);
-  if (why) return `it comes with ${id}, which ${why.fact}; ${why.remedy}`;
+
+  const problem = whyNotLoaded(id, state);
+  if (problem) return `it comes with ${id}, which ${problem.fact}; ${problem.remedy}`;
   if (activeState === 'failed')
     return `it comes with ${id}, which failed; ${inspectUnitRemedy(id)}; then: systemctl restart ${shellQuote(id)}`;
   if (activeState === 'activating') return `it comes with ${id}, which is starting`;
   return `it comes with ${id}; start it: systemctl start ${shellQuote(id)}`;
 }
 
-/** Their files say which unit an activation starts: first for the system's bus, then for a user's. */
+/**
+ * The files in these folders say which unit an activation starts. The folders of the system bus come before those of a
+ * user's bus.
+ */
 const folders = [
   ...['/etc', '/run', '/usr/local/share', '/usr/share', '/lib'].map(folder => `${folder}/dbus-1/system-services`),
   ...['/usr/local/share', '/usr/share'].map(folder => `${folder}/dbus-1/services`),
 ];
 
-/** Undefined if no file can be read. That is no error, because only a hint needs it. */
+/**
+ * Returns the unit that an activation of the name starts. An unreadable file gives undefined and no error, because only
+ * a hint needs the unit.
+ */
 async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {
     const text = await files.read(`${folder}/${name}.service`).catch(() => undefined);

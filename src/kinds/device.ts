@@ -1,4 +1,7 @@
-/** `device: PATH`: a block device is there, and udev is done with it. Lives on D-Bus signals and inotify. */
+/**
+ * `device: PATH` is met when a block device exists and udev has finished with it. muster follows D-Bus signals and
+ * inotify.
+ */
 import * as z from 'zod/mini';
 import { nameByUdev } from '../cluster/fstab.ts';
 import { iscsiSessions } from '../cluster/iscsi.ts';
@@ -12,7 +15,7 @@ import { textField, withRules } from './fields.ts';
 import { multipathMapOf } from './multipath.ts';
 import { countField, describePattern, matchesOutlook, needsPattern, pathsOf } from './path.ts';
 
-/** The socket of udev. Containers have no udev, and systemd has no device units there. */
+/** This socket exists where udev runs. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
 const noDisk = 'its disk or the path to it is missing; see: lsblk';
 
@@ -43,8 +46,9 @@ export const device = eventKind({
   afterReboot: ({ device, count }, node) =>
     count === undefined ? deviceOutlook(device, node) : matchesOutlook(device, count, node, deviceOutlook),
   condition({ device, count }, ports) {
-    // No event tells when the last path of a map dies or the first one returns, so a map is checked again and again.
+    // No event reports when the last path of a map dies or the first one returns, so a map is checked again and again.
     let hasMap = false;
+
     const { look, watchEach } = pathsOf(device, count, ports.files, async path => {
       const seen = await observe(path, ports);
       const map = seen.status === 'met' ? await multipathMapOf(path, ports) : undefined;
@@ -52,11 +56,12 @@ export const device = eventKind({
       if (map?.hasPath !== false) return seen;
       return unmet(`${path} exists, but the multipath map ${map.name} has no working path`, 'see: multipath -ll');
     });
+
     const needsRetry = (seen: Observation) => hasMap || seen.status === 'unknown';
     return {
       look: signal => untilAborted(look(), signal),
-      watch(tell, signal) {
-        const check = checker({ look, tell, needsRetry }, ports.clock, signal);
+      watch(report, signal) {
+        const check = checker({ look, report, needsRetry }, ports.clock, signal);
         ports.files.watch(udevSocket, check, signal);
         watchEach((path, until) => {
           const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
@@ -83,6 +88,7 @@ async function observe(path: string, { files, systemd }: Ports): Promise<Observa
   if (type !== 'block') return unmet(`${path} is a ${type}, not a block device`);
   if ((await files.type(udevSocket)) === undefined)
     return met(`${path} exists (there is no udev to say whether it is ready)`);
+
   // A match of a pattern may be too long for the name of a unit.
   const unit = deviceUnitName(path);
   if (unit === undefined || isUp((await systemd.list([unit]))[0])) return met(`${path} exists`);

@@ -1,4 +1,4 @@
-/** What kinds build their fields from, and how they show values in a line. */
+/** Provides the building blocks for the fields of kinds, and helpers that show a value in one line. */
 import * as z from 'zod/mini';
 import { writeDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
@@ -9,7 +9,7 @@ import { simplifyPath, unitTypes } from '../systemd/unit-name.ts';
 interface TextField<Value> extends SchemaNote {
   /** The message for a value that is no text, and for wrong text that `explain` says nothing about. */
   readonly error: string;
-  /** The value for the settings. Undefined if the text is wrong. */
+  /** Returns the value for the settings, or undefined if the text is wrong. */
   readonly read: (text: string) => Value | undefined;
   /** Says why `read` has refused the text. `shown` is as much of it as a message may repeat. */
   readonly explain?: (text: string, shown: string) => string | undefined;
@@ -22,7 +22,7 @@ export function textField<Value>({ error, read, explain, ...note }: TextField<Va
   return mapped(noted(z.string({ error }).check(isReadable), note), text => read(text) ?? z.NEVER);
 }
 
-/** The same definition, with `map` applied to its valid values. */
+/** Returns the same definition, with `map` applied to its valid values. */
 export function mapped<From, To>(schema: z.ZodMiniType<From>, map: (value: From) => To): z.ZodMiniType<To> {
   return z.pipe(schema, z.transform(map));
 }
@@ -48,12 +48,12 @@ export function withRules<Settings>(
   return fields.check(check);
 }
 
-/** For kinds that ask another machine or program. `normally` applies without the field. */
+/** Defines `tryTimeout` for kinds that ask another machine or program. `normally` applies without the field. */
 export function tryTimeoutField(normally: Milliseconds): Optional<Milliseconds> {
   return optional(duration(), 'time limit of one try', { default: writeDuration(normally), examples: ['30s'] });
 }
 
-/** The value has no doubled or trailing slashes. `own` replaces what differs for a field. */
+/** Defines a path field, whose value has no doubled or trailing slashes. `own` overrides parts of the definition. */
 export function absolutePath(example: string, own?: Partial<TextField<string>>): z.ZodMiniType<string> {
   return textField({
     error: `must be a path from the root, such as \`${example}\``,
@@ -66,7 +66,7 @@ export function absolutePath(example: string, own?: Partial<TextField<string>>):
   });
 }
 
-/** `contains:` is a regular expression whose `^` and `$` match at lines. */
+/** Defines `contains:`, which is a regular expression whose `^` and `$` match at lines. */
 export function containsField(subject: string, example: string): Optional<string> {
   const expression = textField({
     error: `must be a regular expression, such as \`"${example}"\``,
@@ -91,30 +91,34 @@ function problemOf(source: string): string | undefined {
   }
 }
 
-/** An IPv6 address in its canonical form. A link-local one needs its interface: `fe80::1%eth1`. */
+/**
+ * Returns an IPv6 address in its canonical form, or undefined for other text. A link-local address needs its interface:
+ * `fe80::1%eth1`.
+ */
 export function scopedIPv6(text: string): string | undefined {
   const [address = '', zone, ...more] = text.split('%');
   const canonical = address.includes(':') ? canonicalAddress(address) : undefined;
   if (canonical === undefined || more.length > 0) return undefined;
-  return zone === undefined ? canonical : /^[\w.-]+$/.test(zone) ? `${canonical}%${zone}` : undefined;
+  if (zone === undefined) return canonical;
+  return /^[\w.-]+$/.test(zone) ? `${canonical}%${zone}` : undefined;
 }
 
 export function shorten(text: string, most: number): string {
   return text.length > most ? `${text.slice(0, most - 1)}…` : text;
 }
 
-/** `a, b, …` */
+/** Joins at most `most` items with commas, and ends with `…` if there are more. */
 export function firstOf(items: readonly string[], most: number): string {
   return `${items.slice(0, most).join(', ')}${items.length > most ? ', …' : ''}`;
 }
 
-// Patterns for editors. The schema checks more and decides.
+// The following patterns give hints in editors. The schema checks more, and it alone decides.
 
 const characters = String.raw`[A-Za-z0-9:_.\\@-]`;
 const noTemplate = String.raw`(?!.*@(\.service)?$)`;
 const otherTypes = unitTypes.filter(type => type !== 'service').join('|');
 
-/** Without a suffix it is a service; a template needs its instance. */
+/** A unit name without a suffix is a service. A template needs its instance. */
 export const unitPattern = `^${noTemplate}(?!@)${characters}{1,255}$`;
 export const servicePattern = `^${noTemplate}(?!@)(?!.*\\.(${otherTypes})$)${characters}{1,255}$`;
 

@@ -1,6 +1,6 @@
 /**
- * `http: URL`: a server answers as wanted. Polled. No text of this kind contains the user, password or query of the
- * URL, a header, or what the server says.
+ * `http: URL` is met when a server answers as wanted. muster polls it. No text of this kind contains the user, password
+ * or query of the URL, a header, or what the server says.
  */
 import * as z from 'zod/mini';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
@@ -10,10 +10,10 @@ import { asUnknown, met, polledKind, unmet, type Observation } from './condition
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
 import { noAnswer, serverOutlook, unanswered } from './network.ts';
 
-const normally = 10_000;
+const defaultTimeout = 10_000;
 const example = '`https://nas.example.com:8443/health`';
 
-/** The value includes its secrets. */
+/** The value of this field still includes the secrets of the URL. */
 const url = textField({
   error: `must be a URL, such as ${example}`,
   read: text => (problemOf(text) === undefined ? new URL(text).href : undefined),
@@ -27,7 +27,10 @@ const isStatus = (code: number) => Number.isInteger(code) && code >= 100 && code
 const status = z.number(badStatus).check(z.refine(isStatus, badStatus));
 const statuses = mapped(z.union([status, z.array(status).check(z.minLength(1))], badStatus), codes => [codes].flat());
 
-/** A token of RFC 9110. With a length of its own, the server would wait for a body. */
+/**
+ * A header name is a token of RFC 9110. Headers that set a length are refused, because the server would wait for a
+ * body.
+ */
 const headerName = /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i;
 const badName =
   'a name cannot be sent: write `Name: value` with a space, and leave the length of the request to muster';
@@ -61,11 +64,11 @@ const fields = z.strictObject({
   headers: optional(headers, 'headers of the request', { examples: [{ Metadata: 'true' }] }),
   status: optional(statuses, 'the expected status, or a list; without it 200 to 299', { examples: [[200, 401]] }),
   contains: containsField('the first MiB of the body', '^state: green$'),
-  /** With it, only these authorities are trusted. */
+  /** If `ca` is set, muster trusts only the authorities in that file. */
   ca: optional(pemPath, 'a PEM file with the authorities to trust; without it, those of the system', {
     examples: ['/etc/ssl/site-ca.pem'],
   }),
-  tryTimeout: tryTimeoutField(normally),
+  tryTimeout: tryTimeoutField(defaultTimeout),
 });
 type Settings = z.infer<typeof fields>;
 
@@ -80,33 +83,41 @@ export const http = polledKind({
   }),
   describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
   conceal: settings => concealed(settings, { http: serverOnly(settings.http), headers: undefined }),
-  rehearsed: given => [`${shown(given.http)} answered`, judgeAnswer(given, noAnswer), given.tryTimeout ?? normally],
+  rehearsed: given => [
+    `${shown(given.http)} answered`,
+    judgeAnswer(given, noAnswer),
+    given.tryTimeout ?? defaultTimeout,
+  ],
   afterReboot(settings, node) {
     const { hostname, port, protocol } = new URL(realOf(settings).http);
     const usualPort = protocol === 'https:' ? 443 : 80;
     return serverOutlook({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort }, node);
   },
-  poll: ({ tryTimeout = normally, ...settings }, ports) => ({
+  poll: ({ tryTimeout = defaultTimeout, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {
       const { http: url, method, headers, contains } = realOf(settings);
-      const ca = settings.ca && (await readAuthorities(settings.ca, ports));
-      if (typeof ca === 'object') return ca;
+      const authorities = settings.ca ? await readAuthorities(settings.ca, ports) : undefined;
+      if (authorities?.type === 'unusable') return authorities.observation;
+
+      const ca = authorities?.pem;
       const request = { url, method, headers, ca, wantsBody: contains !== undefined };
       return judgeAnswer(settings, await ports.network.get(request, tryTimeout, signal));
     },
   }),
 });
 
-/** No message repeats the URL: there may be a password in it. */
+/** Says what is wrong with a URL, if anything. No message repeats the URL, because it may contain a password. */
 function problemOf(text: string): string | undefined {
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(text)?.[1]?.toLowerCase();
   if (scheme === undefined) return `must be a URL that begins with \`https://\` or \`http://\`, such as ${example}`;
   if (scheme !== 'http' && scheme !== 'https')
     return `\`${scheme.slice(0, 20)}://\` cannot be asked: only \`https://\` and \`http://\`, such as ${example}`;
+
   const parsed = URL.parse(text);
   if (parsed === null || /\s/.test(text))
     return `is not a URL: look at the host, the port (1 to 65535) and for spaces; ${example} is one`;
+
   try {
     // To send user and password, muster must decode them.
     decodeURIComponent(`${parsed.username}:${parsed.password}`);
@@ -116,7 +127,7 @@ function problemOf(text: string): string | undefined {
   }
 }
 
-/** The path may be a token, as in the URL of a webhook. */
+/** Hides all of the URL but its server. The path may be a token, as in the URL of a webhook. */
 function serverOnly(url: string): string {
   const { origin, pathname, search } = new URL(url);
   return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;
@@ -127,12 +138,20 @@ function shown(url: string): string {
   return `${shorten(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
 }
 
-/** The text of the file, or why there is none. It is read at each check, because it may come with a mount. */
-async function readAuthorities(path: string, { files }: Ports): Promise<string | Observation> {
-  const pem = await files.read(path).catch(asUnknown(`${path} cannot be read`));
-  if (typeof pem !== 'string') return pem ?? unmet(`${path} does not exist`, 'copy it there, or correct `ca`');
-  if (pem.includes('-----BEGIN CERTIFICATE-----')) return pem;
-  return unmet(`${path} contains no certificate`, '`ca` must name a PEM file');
+type Authorities =
+  { readonly type: 'read'; readonly pem: string } | { readonly type: 'unusable'; readonly observation: Observation };
+
+/** Reads the PEM file of `ca`. Each check reads it again, because the file may come with a mount. */
+async function readAuthorities(path: string, { files }: Ports): Promise<Authorities> {
+  const unusable = (observation: Observation): Authorities => ({ type: 'unusable', observation });
+  try {
+    const pem = await files.read(path);
+    if (pem === undefined) return unusable(unmet(`${path} does not exist`, 'copy it there, or correct `ca`'));
+    if (pem.includes('-----BEGIN CERTIFICATE-----')) return { type: 'read', pem };
+    return unusable(unmet(`${path} contains no certificate`, '`ca` must name a PEM file'));
+  } catch (error) {
+    return unusable(asUnknown(`${path} cannot be read`)(error));
+  }
 }
 
 const certificateHints: Readonly<Record<CertificateProblem, string>> = {
@@ -142,22 +161,29 @@ const certificateHints: Readonly<Record<CertificateProblem, string>> = {
   'other-name': 'use a name in the URL that the certificate covers',
 };
 
+function judgeFailure({ http, ca }: Settings, failure: HttpFailure): Observation {
+  const seen = unanswered(shown(http), failure, new URL(http).hostname);
+  if (failure.certificate === 'untrusted' && ca !== undefined)
+    return { ...seen, hint: `${ca} does not contain the authority that signed it` };
+  return failure.certificate ? { ...seen, hint: certificateHints[failure.certificate] } : seen;
+}
+
 function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
-  const { http, status: wanted, contains, ca } = settings;
-  const name = shown(http);
-  if ('reason' in answer) {
-    const seen = unanswered(name, answer, new URL(http).hostname);
-    if (answer.certificate === 'untrusted' && ca !== undefined)
-      return { ...seen, hint: `${ca} does not contain the authority that signed it` };
-    return answer.certificate ? { ...seen, hint: certificateHints[answer.certificate] } : seen;
-  }
+  if ('reason' in answer) return judgeFailure(settings, answer);
+
+  const { http, status: wanted, contains } = settings;
   const { status, body } = answer;
+  const name = shown(http);
   const answered = `${name} answered with status ${status}`;
-  if (wanted?.includes(status) ?? (status >= 200 && status <= 299)) {
+  const isWanted = wanted ? wanted.includes(status) : status >= 200 && status <= 299;
+  if (isWanted) {
     if (contains === undefined || matches(realOf(settings).contains ?? contains, body)) return met(answered);
     return unmet(`${answered}, but the body does not match /${shorten(contains, 40)}/`);
   }
-  if (status < 300 || status > 399 || status === 304) return unmet(answered);
+
+  const isRedirect = status >= 300 && status <= 399 && status !== 304;
+  if (!isRedirect) return unmet(answered);
+
   const hint = `muster does not follow redirects; give the final URL, or set \`status: ${status}\``;
   return unmet(`${name} answered with a redirect (status ${status})`, hint);
 }

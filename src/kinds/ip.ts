@@ -7,8 +7,8 @@ import type { Commands, Ports } from '../ports.ts';
 import type { RunningNode } from '../reboot/outlook.ts';
 import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
-// One `ip monitor` for all prerequisites about links, addresses and routes. Any line, also one about lost lines (`No
-// buffer space available`), only means that something changed. muster then reads the whole state again.
+// One `ip monitor` serves all prerequisites about links, addresses and routes. Any line, also one about lost lines
+// (`No buffer space available`), only means that something changed. muster then reads the whole state again.
 
 /** The monitor does not say when it begins to listen, so muster reads again after these delays. */
 const readAgainAfter = [1000, 5000];
@@ -16,29 +16,33 @@ const restartAfter = 1000;
 
 /** A route disappears without a line of its own when its nexthop object, link or address does. */
 const monitorArgv = ['ip', 'monitor', 'label', 'link', 'address', 'route', 'nexthop'];
-/** A routing daemon can cause many lines that change no link. */
+/** A routing daemon can cause many of these lines, which change no link. */
 const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
 
-/** Before Linux 5.3, the monitor fails because of `nexthop`. Its restarts then have everything read each second. */
-async function monitor({ commands, clock }: Ports, tell: (line: string) => void, signal: AbortSignal): Promise<void> {
+/**
+ * Runs `ip monitor` until abort, and restarts it when it ends. Before Linux 5.3, it fails because of `nexthop`. The
+ * restarts then make muster read everything once a second.
+ */
+async function monitor({ commands, clock }: Ports, report: (line: string) => void, signal: AbortSignal): Promise<void> {
   const readAll = async (until: AbortSignal) => {
-    tell('');
+    report('');
     for (const delay of readAgainAfter) {
       await clock.sleep(delay, until).catch(ignoreAbort(until));
       if (until.aborted) return;
-      tell('');
+      report('');
     }
   };
+
   while (!signal.aborted) {
     const stream = new AbortController();
-    const ended = commands.follow(monitorArgv, tell, signal).then(() => stream.abort());
+    const ended = commands.follow(monitorArgv, report, signal).then(() => stream.abort());
     void readAll(AbortSignal.any([signal, stream.signal]));
     await ended;
     await clock.sleep(restartAfter, signal).catch(ignoreAbort(signal));
   }
 }
 
-const watchMonitor = watchedTogether<string>((ports, tell, signal) => void monitor(ports, tell, signal));
+const watchMonitor = sharedWatch<string>((ports, report, signal) => void monitor(ports, report, signal));
 
 type About = 'network interfaces' | 'routes';
 
@@ -54,58 +58,66 @@ export function cannotSee({ problem, hint }: IpProblem, about: About): Observati
 export interface Subject<Known> {
   /** Reports the current reading, and again after each possible change, until abort. */
   readonly watch: Watch<Known | IpProblem>;
-  /** A condition that judges the whole reading. */
-  condition(ports: Ports, judge: (known: Known) => Observation): Condition;
+  /** Makes a condition that evaluates each complete reading. */
+  condition(ports: Ports, evaluate: (known: Known) => Observation): Condition;
 }
 
-/** A reading that all its watchers share. `read` rejects only on abort. */
+/** Makes a subject, such as the links of this node, whose watchers share each reading. `read` rejects only on abort. */
 export function subject<Known extends object>(about: About, read: Ask<Ports, Known | IpProblem>): Subject<Known> {
   const hasFailed = (reading: Known | IpProblem): reading is IpProblem => 'problem' in reading;
-  const watch = watchedTogether<Known | IpProblem>((ports, tell, signal) => {
-    const check = checker({ look: () => read(ports, signal), tell, needsRetry: hasFailed }, ports.clock, signal);
+  const watch = sharedWatch<Known | IpProblem>((ports, report, signal) => {
+    const check = checker({ look: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
     // A watch that joins a running monitor needs one reading of its own, and takes part in the repeated ones.
     const changed: Listener<string> = (line, hasJoined) => {
       if (hasJoined || about === 'routes' || !ofRoutesAlone.test(line)) check();
     };
     watchMonitor(ports, changed, signal);
   });
+
   return {
     watch,
-    condition(ports, judge) {
-      const observe = (reading: Known | IpProblem) => (hasFailed(reading) ? cannotSee(reading, about) : judge(reading));
+    condition(ports, evaluate) {
+      const observe = (reading: Known | IpProblem) =>
+        hasFailed(reading) ? cannotSee(reading, about) : evaluate(reading);
       return {
         look: async signal => observe(await untilAborted(read(ports, signal), signal)),
-        watch: (tell, signal) => watch(ports, reading => tell(observe(reading)), signal),
+        watch: (report, signal) => watch(ports, reading => report(observe(reading)), signal),
       };
     },
   };
 }
 
 type Listener<Value> = (value: Value, hasJoined?: true) => void;
-type Watch<Value> = (ports: Ports, tell: Listener<Value>, signal: AbortSignal) => void;
+type Watch<Value> = (ports: Ports, report: Listener<Value>, signal: AbortSignal) => void;
 
-/** Runs one `watch` for all listeners on a node, until the last has left. One that joins gets the latest value. */
-function watchedTogether<Value>(watch: Watch<Value>): Watch<Value> {
-  type Shared = { listeners: Set<Listener<Value>>; over: AbortController; latest?: Value };
+/**
+ * Runs one `watch` for all listeners on a node, until the last has left. A listener that joins gets the latest value.
+ */
+function sharedWatch<Value>(watch: Watch<Value>): Watch<Value> {
+  type Shared = { listeners: Set<Listener<Value>>; finished: AbortController; latest?: Value };
   const running = new WeakMap<Commands, Shared>();
-  return (ports, tell, signal) => {
+
+  return (ports, report, signal) => {
     if (signal.aborted) return;
-    const shared: Shared = running.get(ports.commands) ?? { listeners: new Set(), over: new AbortController() };
-    const tellAll = (value: Value) => {
+    const shared: Shared = running.get(ports.commands) ?? { listeners: new Set(), finished: new AbortController() };
+
+    const reportToAll = (value: Value) => {
       shared.latest = value;
       for (const listener of [...shared.listeners]) listener(value);
     };
+
     const leave = () => {
-      shared.listeners.delete(tell);
+      shared.listeners.delete(report);
       if (shared.listeners.size > 0) return;
       running.delete(ports.commands);
-      shared.over.abort();
+      shared.finished.abort();
     };
+
     running.set(ports.commands, shared);
-    shared.listeners.add(tell);
+    shared.listeners.add(report);
     signal.addEventListener('abort', leave, { once: true });
-    if (shared.listeners.size === 1) watch(ports, tellAll, shared.over.signal);
-    else if (shared.latest !== undefined) tell(shared.latest, true);
+    if (shared.listeners.size === 1) watch(ports, reportToAll, shared.finished.signal);
+    else if (shared.latest !== undefined) report(shared.latest, true);
   };
 }
 
@@ -115,30 +127,32 @@ type Ask<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answ
  * Callers that ask the same `Source` at the same time share one answer. A later caller asks again. The question is
  * aborted when all callers have given up.
  */
-export function askedTogether<Source extends object, Answer>(ask: Ask<Source, Answer>): Ask<Source, Answer> {
+export function sharedQuestion<Source extends object, Answer>(ask: Ask<Source, Answer>): Ask<Source, Answer> {
   const open = new WeakMap<Source, ReturnType<typeof begin>>();
   const begin = (source: Source) => {
-    const over = new AbortController();
-    const question = { answer: ask(source, over.signal), over, waiting: 0 };
+    const finished = new AbortController();
+    const question = { answer: ask(source, finished.signal), finished, waiting: 0 };
     open.set(source, question);
     queueMicrotask(() => open.delete(source));
     return question;
   };
+
   return async (source, signal) => {
     signal.throwIfAborted();
     const question = open.get(source) ?? begin(source);
     question.waiting += 1;
+
     try {
       return await untilAborted(question.answer, signal);
     } finally {
       question.waiting -= 1;
-      if (question.waiting === 0) question.over.abort(new Error('nobody waits for it'));
+      if (question.waiting === 0) question.finished.abort(new Error('nobody waits for it'));
     }
   };
 }
 
 const timeout = 10_000;
-/** Enough for tens of thousands of routes. */
+/** This is enough for tens of thousands of routes. */
 const maxOutput = 16 * 1024 * 1024;
 
 /** Asks `ip -json`, whose output does not depend on the version as its text does. Rejects only on abort. */
@@ -155,6 +169,7 @@ export async function askIp<Row>(
   if (result.timedOut) return { problem: `\`ip ${name}\` did not answer` };
   if (result.exitCode !== 0) return { problem: `\`ip ${name}\` failed: ${result.stderr.trim().split('\n')[0] ?? ''}` };
   if (result.stdout.length >= maxOutput) return { problem: `\`ip ${name}\` printed more than 16 MiB` };
+
   try {
     const rows = z.array(row).safeParse(JSON.parse(result.stdout.trim() || '[]'));
     return rows.data ?? { problem: `\`ip -json ${name}\` answered in an unknown format` };
@@ -163,16 +178,16 @@ export async function askIp<Row>(
   }
 }
 
-// What `ip -json address show` says, reduced to what prerequisites ask.
+// The following types hold the part of `ip -json address show` that prerequisites need.
 
 const addressRow = z.object({
   local: z.optional(z.string()),
   prefixlen: z.optional(z.int()),
-  /** It has a lifetime, as one from DHCP or from a router has. */
+  /** True if the address has a lifetime, as one from DHCP or from a router has. */
   dynamic: z.optional(z.boolean()),
-  /** Duplicate address detection is not over. */
+  /** True if duplicate address detection is not over. */
   tentative: z.optional(z.boolean()),
-  /** Duplicate address detection found another owner. */
+  /** True if duplicate address detection found another owner. */
   dadfailed: z.optional(z.boolean()),
 });
 
@@ -188,41 +203,45 @@ export type LinkAddress = z.infer<typeof addressRow> & { readonly local: string 
 
 export interface Link {
   readonly name: string;
-  /** Includes the alternative names. */
+  /** All names of the interface, including the alternative ones. */
   readonly names: readonly string[];
-  /** Switched on by the administrator. */
+  /** True if the administrator has switched the interface on. */
   readonly up: boolean;
   readonly carrier: boolean;
-  /** `UP`, `DOWN`, `UNKNOWN` (loopback and tunnels), `DORMANT`, `LOWERLAYERDOWN`, … */
+  /** The operational state, such as `UP`, `DOWN`, `UNKNOWN` (loopback and tunnels), `DORMANT` or `LOWERLAYERDOWN`. */
   readonly operstate: string;
   readonly addresses: readonly LinkAddress[];
 }
 
-/** Older versions print an empty object for a link they filtered out. */
+/**
+ * Converts a row to a link, or to none. Older versions of `ip` print an empty object for a link that they filtered out.
+ */
 function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typeof linkRow>): Link[] {
   if (name === undefined) return [];
   const addresses = (row.addr_info ?? []).flatMap(({ local, ...address }) =>
     local === undefined ? [] : { ...address, local: canonical(local) },
   );
+
   const state = {
     up: flags.includes('UP'),
     carrier: flags.includes('LOWER_UP'),
     operstate: row.operstate ?? 'UNKNOWN',
   };
+
   return [{ name, names: [name, ...altnames], ...state, addresses }];
 }
 
-const askLinks = askedTogether(async (commands: Commands, signal) => {
+const askLinks = sharedQuestion(async (commands: Commands, signal) => {
   const rows = await askIp('address show', linkRow, commands, signal);
   return 'problem' in rows ? rows : { links: rows.flatMap(toLink) };
 });
 
-/** All links, or why they could not be read. Rejects only on abort. */
+/** Returns all links, or why they could not be read. Rejects only on abort. */
 export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof askLinks> {
   return askLinks(commands, signal);
 }
 
-/** Throws if they cannot be read. */
+/** Returns the links, which are read once for all prerequisites. Throws if they cannot be read. */
 export async function linksNow(node: RunningNode): Promise<readonly Link[]> {
   const reading = await node.once('links', () => readLinks(node.ports, node.signal));
   if ('problem' in reading) throw new Error(reading.problem);
@@ -233,10 +252,13 @@ export const localLinks = subject<{ links: Link[] }>('network interfaces', readL
 
 export const isUsable = ({ tentative, dadfailed }: LinkAddress): boolean => !tentative && !dadfailed;
 export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4);
-/** For addresses that the system reports. One in an unknown form stays as it is. */
+/** Returns the canonical form of an address that the system reports. An address in an unknown form stays as it is. */
 export const canonical = (address: string): string => canonicalAddress(address) ?? address;
 
-/** `network`: its address, or any address in it. The interface knows its length, if `ip` shows it. */
+/**
+ * True if the address lies in `network`, which may be any address of that network. The prefix length comes from the
+ * interface. If `ip` shows none, only the family must match.
+ */
 export function isInNetwork({ local, prefixlen }: LinkAddress, network: string): boolean {
   if (familyOf(local) !== familyOf(network)) return false;
   return prefixlen === undefined || networkAddress(local, prefixlen) === networkAddress(network, prefixlen);

@@ -1,5 +1,5 @@
 /**
- * `iscsi: TARGET` or `iscsi: any`: this node is logged in and sees a disk. Polled.
+ * `iscsi: TARGET` or `iscsi: any` is met when this node is logged in and sees a disk. muster polls it.
  *
  * The login unit of a distribution cannot do this job. It tries once, it lasts two minutes if one path is dead, and on
  * RHEL it stays active after a failure.
@@ -10,12 +10,12 @@ import { within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { recordsOf, toLogInAtBoot } from '../reboot/devices.ts';
-import { lost, lostUnlessUnchanged, returns } from '../reboot/outlook.ts';
+import { lost, lostUnlessUnchanged, returns, type Lost } from '../reboot/outlook.ts';
 import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
 const anyTarget = 'any';
-/** RFC 3720 and RFC 3980. */
+/** RFC 3720 and RFC 3980 define the names of targets. */
 const targetName = /^(iqn|eui|naa)\.[\w.:-]{1,219}$/i;
 
 const target = textField({
@@ -45,10 +45,7 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
     const records = await recordsOf(node);
     const isAny = iscsi === anyTarget;
     if (records.some(({ name, hosts }) => (isAny ? hosts.length > 0 : isSame(name, iscsi)))) return returns;
-    const reason = isAny ? 'no iSCSI login is automatic' : `open-iscsi has no record of ${iscsi}`;
-    const known = isAny ? records[0]?.name : undefined;
-    const remedy = toLogInAtBoot(known ?? (isAny ? 'TARGET' : iscsi), known !== undefined);
-    return lostUnlessUnchanged(node, lost('login-not-at-boot', reason, remedy), recordFolders);
+    return lostUnlessUnchanged(node, missingLogin(iscsi, records[0]?.name), recordFolders);
   },
   condition({ iscsi }, ports, polling) {
     const initiator = new Initiator(iscsi, ports);
@@ -61,6 +58,15 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
     return { ...pollingCondition({ look, tryTimeout: 5000 }, polling, ports), actions };
   },
 };
+
+/** Describes a login that the next boot lacks. `recorded` is the first target of which open-iscsi has a record. */
+function missingLogin(wanted: string, recorded: string | undefined): Lost {
+  if (wanted !== anyTarget)
+    return lost('login-not-at-boot', `open-iscsi has no record of ${wanted}`, toLogInAtBoot(wanted, false));
+
+  const remedy = toLogInAtBoot(recorded ?? 'TARGET', recorded !== undefined);
+  return lost('login-not-at-boot', 'no iSCSI login is automatic', remedy);
+}
 
 function named(wanted: string): string {
   return wanted === anyTarget ? 'any iSCSI target' : wanted;
@@ -83,18 +89,24 @@ function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusa
   return unmet(`not logged in to ${named(wanted)}${refusal && `: ${refusal}`}`, seeLogin);
 }
 
-/** iscsiadm waits for the slowest path, so the next round begins without it. That round skips each login that is on its way. */
+/**
+ * iscsiadm waits for the slowest path, so after this time the next round begins without it. That round skips each login
+ * that is in progress.
+ */
 const roundLimit: Milliseconds = 5000;
-/** Longer than iscsid tries. An iscsiadm that is killed may leave the lock of its records behind, so muster lets it end. */
+/**
+ * This limit is longer than iscsid tries. An iscsiadm that is killed may leave the lock of its records behind, so
+ * muster lets it end.
+ */
 const callLimit: Milliseconds = 180_000;
 
 /** Logs in and scans. It never logs out, and a scan removes no disk. */
 class Initiator {
-  /** Why the last login has failed. Empty if iscsiadm has not said so. */
+  /** The reason why the last login failed. It is empty if iscsiadm gave none. */
   refusal = '';
   readonly #wanted: string;
   readonly #ports: Ports;
-  readonly #scansOnTheirWay = new Set<string>();
+  readonly #runningScans = new Set<string>();
 
   constructor(wanted: string, ports: Ports) {
     this.#wanted = wanted;
@@ -107,7 +119,10 @@ class Initiator {
     await within(Promise.all([this.#logIn(), this.#scan()]), roundLimit, this.#ports.clock, signal);
   }
 
-  /** That unit would find muster's sessions half made and end at once, and what comes after it would run too early. */
+  /**
+   * True if the distribution's login unit is queued. It would find muster's sessions half made and end at once, so the
+   * units after it would run too early.
+   */
   async #isLoginOfBootQueued(): Promise<boolean> {
     const states = await this.#ports.systemd.list(loginUnits).catch(() => []);
     return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
@@ -122,7 +137,7 @@ class Initiator {
     this.refusal = refusalIn(await this.#iscsiadm('node', which));
   }
 
-  /** Linux does not notice a LUN that the array maps after the login. */
+  /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */
   async #scan(): Promise<void> {
     const sessions = await sessionsTo(this.#wanted, this.#ports).catch(() => []);
     const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
@@ -130,15 +145,15 @@ class Initiator {
     // One call is cheaper, but it may hang at a session whose path is dead.
     const isOneCall = this.#wanted === anyTarget && working.length === sessions.length;
     const scopes = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
-    await Promise.all(scopes.map(scope => this.#scanUnlessOnItsWay(scope)));
+    await Promise.all(scopes.map(scope => this.#scanUnlessRunning(scope)));
   }
 
-  async #scanUnlessOnItsWay(scope: readonly string[]): Promise<void> {
+  async #scanUnlessRunning(scope: readonly string[]): Promise<void> {
     const key = scope.join();
-    if (this.#scansOnTheirWay.has(key)) return;
-    this.#scansOnTheirWay.add(key);
+    if (this.#runningScans.has(key)) return;
+    this.#runningScans.add(key);
     await this.#iscsiadm('session', [...scope, '--rescan']);
-    this.#scansOnTheirWay.delete(key);
+    this.#runningScans.delete(key);
   }
 
   #iscsiadm(mode: 'node' | 'session', args: readonly string[]): Promise<CommandResult> {
@@ -147,13 +162,13 @@ class Initiator {
   }
 }
 
-/** iscsiadm(8): ISCSI_ERR_NO_OBJS_FOUND. */
+/** iscsiadm(8) calls this exit status ISCSI_ERR_NO_OBJS_FOUND. */
 const noRecord = 21;
 
-/** Empty if iscsiadm has not said why. */
+/** Returns the reason why a login failed, or an empty string if iscsiadm gave none. */
 function refusalIn({ spawnError, exitCode, stderr }: CommandResult): string {
   if (spawnError !== undefined) return `iscsiadm cannot be run (${spawnError})`;
   if (exitCode === noRecord) return 'iscsiadm has no record to log in with';
-  // 15 only says that a login is on its way.
+  // Error 15 only says that a login is in progress.
   return /initiator reported error \((?!15 )\d+ - (.*)\)/.exec(stderr)?.[1] ?? '';
 }

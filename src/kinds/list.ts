@@ -1,6 +1,6 @@
 /**
- * All kinds of prerequisites, each exported under its key in the file. A new kind needs one line here.
- * Its own file says whether its thing is there again after a reboot, with the help of reboot/.
+ * Exports each kind of prerequisite under its key in the prerequisites file. A new kind needs one line here. The kind's
+ * own file predicts whether it is met again after a reboot, with the help of reboot/.
  *
  * `muster plan` can also warn that the program of a kind is missing (findings/programs.ts), or that only the cluster
  * provides what it waits for (findings/circular.ts).
@@ -13,12 +13,15 @@ export { dbus } from './dbus.ts';
 export { device } from './device.ts';
 export { http } from './http.ts';
 export { iscsi } from './iscsi.ts';
-export { address, link, route } from './links.ts';
+export { address, link } from './links.ts';
 export { mount } from './mount.ts';
-export { ping, resolve, tcp, unix } from './network.ts';
+export { tcp, unix } from './network.ts';
 export { path } from './path.ts';
 export { peers } from './peers.ts';
+export { ping } from './ping.ts';
+export { resolve } from './resolve.ts';
 export { resource } from './resource.ts';
+export { route } from './route.ts';
 export { sbd } from './sbd.ts';
 export { space } from './space.ts';
 export { unit } from './unit.ts';

@@ -1,5 +1,6 @@
 /**
- * `mount: PATH`: something is mounted exactly there. muster watches systemd's .mount unit, which follows the kernel.
+ * `mount: PATH` is met when something is mounted exactly there. muster watches systemd's .mount unit, which follows the
+ * kernel.
  *
  * The watch goes on after the mount is met. If the mount is lost, systemd signals that the unit is inactive, and
  * `judgeMount` reports it as unmet, so the engine waits for it again. muster itself mounts nothing.
@@ -15,9 +16,9 @@ import { mountUnitName, pathOfUnit, simplifyPath, shellQuote } from '../systemd/
 import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
 import { asUnknown, broken, checker, eventKind, met, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, optional } from './fields.ts';
-import { seeJobsBefore, unitCondition, type UnitContext, type UnitJudge } from './unit.ts';
+import { seeJobsBefore, unitCondition, type UnitContext, type UnitRules } from './unit.ts';
 
-/** Something that is mounted, not a mount point. */
+/** Matches the path of a device, which somebody may write in place of its mount point. */
 const devicePath = /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/;
 
 const mountPoint = absolutePath('/srv/data', {
@@ -38,7 +39,7 @@ const mountPoint = absolutePath('/srv/data', {
 const badType = 'must be the type of a file system, such as `xfs` or `nfs4`';
 const fileSystemType = z.string(badType).check(z.refine(text => /^[\w.-]{1,64}$/.test(text), badType));
 
-/** Options that mount(8) and systemd keep to themselves. */
+/** mount(8) and systemd keep these options to themselves, so the kernel never shows them. */
 const notOfTheKernel = /^(defaults|_netdev|nofail|(no)?auto|(no)?users?|owner|group|(X|x)-.*|comment=.*)$/;
 
 const option = z.string({ error: 'must be a mount option, such as `noatime`' }).check(
@@ -52,7 +53,7 @@ const schema = z.strictObject({
   mount: mountPoint,
   fstype: optional(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
   options: optional(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
-  /** Judged by the flags of the mount, because muster does not write to it. */
+  /** muster decides this by the flags of the mount, because it does not write to the file system. */
   writable: optional(z.boolean(), '`true`: it must not be read-only', { default: false }),
 });
 type Settings = z.infer<typeof schema>;
@@ -70,11 +71,16 @@ export const mount = eventKind({
     const unit = mountUnitName(mount);
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
     const mounted = withResourceHint(mount, unitCondition(unit, judgeMount(mount), ports), ports);
-    return fstype === undefined && options.length === 0 && !writable ? mounted : asWanted(settings, mounted, ports);
+    return fstype === undefined && options.length === 0 && !writable
+      ? mounted
+      : withTableCheck(settings, mounted, ports);
   },
 });
 
-/** A file system of the cluster has no line in /etc/fstab, and must not get one. */
+/**
+ * Corrects the hint if a cluster resource mounts the path. Such a file system has no line in /etc/fstab, and must not
+ * get one.
+ */
 function withResourceHint(path: string, mounted: Condition, { files }: Ports): Condition {
   const mountsIt = ({ agent, parameters }: Resource) =>
     agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
@@ -85,31 +91,40 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
       cib => (resource = cib?.resources.find(mountsIt)),
       () => undefined,
     ));
+
   const corrected = (seen: Observation): Observation => {
     if (seen.reasonCode !== 'no-mount-unit' || resource === undefined) return seen;
     return unmet(seen.reason, `the cluster resource ${resource.id} mounts it; see: crm_mon -1 --inactive`);
   };
+
   return {
     async look(signal) {
       const seen = await mounted.look(signal);
       if (seen.reasonCode === 'no-mount-unit') await untilAborted(readOnce(), signal);
       return corrected(seen);
     },
-    watch(tell, signal) {
+    watch(report, signal) {
       let latest: Observation | undefined;
+      const reportIfCurrent = (seen: Observation): void => {
+        if (latest === seen && !signal.aborted) report(corrected(seen));
+      };
+
       mounted.watch(seen => {
         // A mount that is lost has to count at once, so only the very first observation waits for the CIB.
         const mayWait = latest === undefined && seen.reasonCode === 'no-mount-unit';
         latest = seen;
-        if (!mayWait) tell(corrected(seen));
-        else void readOnce().then(() => latest === seen && !signal.aborted && tell(corrected(seen)));
+        if (!mayWait) report(corrected(seen));
+        else void readOnce().then(() => reportIfCurrent(seen));
       }, signal);
     },
   };
 }
 
-/** What the state of the .mount unit means. Pure. Few states count as broken, since one can mount by hand. */
-export function judgeMount(path: string): UnitJudge {
+/**
+ * Says what the state of the .mount unit means, without side effects. Few states count as broken, because somebody can
+ * still mount by hand.
+ */
+export function judgeMount(path: string): UnitRules {
   return {
     byState(state) {
       const { name, activeState } = state;
@@ -122,15 +137,16 @@ export function judgeMount(path: string): UnitJudge {
           'no-mount-unit',
         );
       }
+
       if (activeState === 'activating') return unmet(`${path} is being mounted`);
       if (activeState === 'deactivating') return unmet(`${path} is being unmounted`);
       return undefined;
     },
-    byDetails: (details, context) => notLoaded(path, details) ?? whyNotMounted(path, details, context),
+    byDetails: (details, context) => notLoaded(path, details) ?? explainUnmounted(path, details, context),
   };
 }
 
-function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
+function explainUnmounted(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
   const { name } = details;
   const absent = `${path} is not mounted`;
   const start = `systemctl start ${shellQuote(name)}`;
@@ -139,26 +155,31 @@ function whyNotMounted(path: string, details: UnitDetails, { starters, lacking }
     const hint = 'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk';
     return unmet(`${absent} yet, because its mount waits for the device ${pathOfUnit(device.name)}`, hint);
   }
+
   if (startIsQueued(details)) return unmet(`${absent} yet, because its mount is queued`, seeJobsBefore(name));
   if (details.activeState === 'failed') {
     const hint = `systemd does not try again; ${inspectUnitRemedy(name)}; then: systemctl restart ${shellQuote(name)}`;
     return unmet(`${path} could not be mounted`, hint);
   }
+
   const automount = starters.find(starter => starter.endsWith('.automount'));
   if (automount) return unmet(absent, `${automount} mounts it only at the first access; to mount it now: ${start}`);
-  const skipped = unmetConditions(details) !== '' && whySkipped(details);
+
+  const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
   if (skipped) return unmet(`${absent}, because ${name} ${skipped.fact}`, skipped.remedy);
+
   const check = lacking.find(state => !isDevice(state));
   if (check) {
     const hint = `see why: journalctl -b -u ${shellQuote(check.name)}; after the repair: ${start}`;
     return unmet(`${absent}, because the check of its file system failed`, hint);
   }
-  if (!device) return unmet(absent, `${whyNone(details)}; to mount it: ${start}`);
+  if (!device) return unmet(absent, `${unmountedReason(details)}; to mount it: ${start}`);
+
   const hint = `systemd will not mount it by itself; once the device is there: ${start}`;
   return unmet(`${absent}, because its device ${pathOfUnit(device.name)} is not there`, hint);
 }
 
-function whyNone({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, activeExitAt }: UnitDetails): string {
+function unmountedReason({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, activeExitAt }: UnitDetails): string {
   const [puller] = [...requiredBy, ...wantedBy, ...boundBy, ...upheldBy];
   const isInFstab = fragmentPath.startsWith('/run/systemd/generator');
   if (puller === undefined)
@@ -169,23 +190,28 @@ function whyNone({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, active
 }
 
 function notLoaded(path: string, unit: UnitState & { readonly loadError?: string }): Observation | undefined {
-  const why = whyNotLoaded(unit.name, unit);
-  if (!why) return undefined;
-  const fstab = why.code === 'unit-bad' ? '; if it comes from /etc/fstab, correct its line there' : '';
-  return broken(`${path} is not mounted, because ${unit.name} ${why.fact}`, why.remedy + fstab);
+  const problem = whyNotLoaded(unit.name, unit);
+  if (!problem) return undefined;
+  const fstab = problem.code === 'unit-bad' ? '; if it comes from /etc/fstab, correct its line there' : '';
+  return broken(`${path} is not mounted, because ${unit.name} ${problem.fact}`, problem.remedy + fstab);
 }
 
-/** systemd reports whether it is mounted. The kernel's table shows its options, also after a remount. */
-function asWanted(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
+/**
+ * Adds the check of type and options. systemd reports only whether the path is mounted. The kernel's table shows its
+ * options, also after a remount.
+ */
+function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
   const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
   const inspect = (seen: Observation) =>
     seen.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(seen);
   let check: OneAtATime | undefined;
+
   return {
     look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
-    watch(tell, signal) {
+    watch(report, signal) {
       let seen: Observation | undefined;
-      const changed = checker({ look: async () => seen && (await inspect(seen)), tell }, clock, signal);
+      const changed = checker({ look: async () => seen && (await inspect(seen)), report }, clock, signal);
+
       mounted.watch(observation => {
         seen = observation;
         changed();
@@ -200,17 +226,23 @@ function asWanted(wanted: Settings, mounted: Condition, { files, clock }: Ports)
 async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, files: Files): Promise<Observation> {
   const found = (await readMountTable(files)).findLast(mount => mount.path === path);
   if (!found) return unmet(`${path} is mounted, but not in the table of mounts`);
+
   const { type: fstype, options: present } = found;
   if (wanted.fstype !== undefined && !isCalled(wanted.fstype, fstype)) {
     const hint = `mount the right file system there, or correct the prerequisite to \`fstype: ${fstype}\``;
     return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
   }
-  if ((wanted.writable || options.includes('rw')) && (present.includes('ro') || present.includes('emergency_ro'))) {
+
+  const mustBeWritable = wanted.writable === true || options.includes('rw');
+  const isReadOnly = present.includes('ro') || present.includes('emergency_ro');
+  if (mustBeWritable && isReadOnly) {
     const hint = `the kernel does that after a disk error, so see: journalctl -k; if there was none: mount -o remount,rw ${shellQuote(path)}`;
     return unmet(`${path} is mounted read-only`, hint);
   }
+
   const missing = options.filter(option => !present.includes(option));
   if (missing.length === 0) return met(`${path} is mounted (${fstype})`);
+
   const hint = `correct its options in /etc/fstab, then: mount -o remount ${shellQuote(path)}; to see the present ones: findmnt ${shellQuote(path)}`;
   return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
 }

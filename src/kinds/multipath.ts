@@ -1,4 +1,7 @@
-/** Whether a block device lies on a multipath map without a working path. Such a map exists, but all I/O to it hangs or fails. */
+/**
+ * Finds out whether a block device lies on a multipath map without a working path. Such a map exists, but all I/O to it
+ * hangs or fails.
+ */
 import { basename } from 'node:path';
 import type { Ports } from '../ports.ts';
 
@@ -6,17 +9,24 @@ type MapPorts = Pick<Ports, 'files' | 'commands'>;
 
 export interface MultipathMap {
   readonly name: string;
-  /** Also true in case of doubt, because a wrong no would keep the node down. */
+  /**
+   * True if the map has a working path. It is also true in case of doubt, because a wrong "no" would keep the node
+   * down.
+   */
   readonly hasPath: boolean;
 }
 
-/** Of SCSI and NVMe devices. */
+/** A SCSI or NVMe device in one of these states is no working path. */
 const deadStates = /^(offline|transport-offline|blocked|deleted|cancel|connecting|deleting|dead)\b/;
 
-/** The map that the device is, or that alone carries it, as for a partition. Undefined if there is none, or nobody knows. */
+/**
+ * Returns the map that the device is, or that alone carries it, as for a partition. Returns undefined if there is no
+ * map, or if muster cannot find out.
+ */
 export async function multipathMapOf(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {
   const { files } = ports;
   const read = async (file: string) => ((await files.read(`/sys/block/${file}`)) ?? '').trim();
+
   try {
     let device = basename((await files.realPath(path)) ?? '');
     while (device.startsWith('dm-')) {
@@ -27,17 +37,19 @@ export async function multipathMapOf(path: string, ports: MapPorts): Promise<Mul
         if (states.every(state => deadStates.test(state))) return { name, hasPath: false };
         return { name, hasPath: !(await haveAllPathsFailed(name, await read(`${device}/dev`), ports)) };
       }
+
       device = below.length === 1 ? (below[0] ?? '') : '';
     }
   } catch {
-    // The device has just gone, which the next event tells.
+    // The device has just gone, which the next event reports.
   }
+
   return undefined;
 }
 
 /**
- * multipathd also fails paths that are connected, as when the array has unmapped the LUN. udev notes that for free, and
- * the kernel is asked only then, because that takes a process.
+ * True if multipathd has failed all paths. It also fails connected paths, as when the array has unmapped the LUN.
+ * muster reads udev's note of that first, because asking the kernel takes a process.
  */
 async function haveAllPathsFailed(name: string, number: string, ports: MapPorts): Promise<boolean> {
   const noted = (await ports.files.read(`/run/udev/data/b${number}`)) ?? '';

@@ -1,4 +1,7 @@
-/** `path: PATH`: it exists, with `type:` as that type, or with `absent: true` it does not. Lives on inotify. */
+/**
+ * `path: PATH` is met when the path exists, and has the `type:` if one is given. With `absent: true`, it must not
+ * exist. muster follows inotify.
+ */
 import * as z from 'zod/mini';
 import { lookAgain, timedOut, within, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -10,11 +13,11 @@ import { concealed, realOf } from './concealed.ts';
 import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
 
-/** Each match of a pattern needs its own watch. */
+/** The matches of a pattern are limited, because each needs its own watch. */
 export const mostMatches = 5000;
-/** Of a file with `contains`. */
+/** muster reads at most this many bytes of a file for `contains`. */
 const mostRead = 1024 * 1024;
-/** How long a disk or network file system may take before muster reports that it does not answer. */
+/** A disk or network file system may take this long before muster reports that it does not answer. */
 const patience: Milliseconds = 5000;
 
 export const countField = noted(z.optional(z.int().check(z.gte(1), z.lte(mostMatches))), {
@@ -43,15 +46,20 @@ export const path = eventKind({
       refuse('contains', 'only a file that is there contains anything: leave out `contains`, `type` or `absent`');
     if (absent && type) refuse('type', 'a path that must be absent has no type: leave out `type` or `absent`');
   }),
-  describe: ({ path, absent, type, contains, count }) =>
-    `path ${describePattern(path, count)}${absent ? ' absent' : ''}${type ? ` (${type})` : ''}${contains === undefined ? '' : ` with /${shorten(contains, 40)}/`}`,
+  describe({ path, absent, type, contains, count }) {
+    const words = ['path', describePattern(path, count)];
+    if (absent) words.push('absent');
+    if (type) words.push(`(${type})`);
+    if (contains !== undefined) words.push(`with /${shorten(contains, 40)}/`);
+    return words.join(' ');
+  },
   conceal: settings => (settings.contains === undefined ? settings : concealed(settings)),
   rehearsed: ({ path, absent, type = 'file' }) =>
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
   afterReboot({ path, absent, count }, node) {
-    // The running cluster itself may have made it.
+    // The running cluster itself may have made the path.
     if (absent) return unlessLost(returns, 'doubtful');
     return count === undefined ? pathOutlook(path, node) : matchesOutlook(path, count, node, pathOutlook);
   },
@@ -59,33 +67,38 @@ export const path = eventKind({
 });
 
 function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
-  /** A check that hangs blocks a thread of this process, so there is never a second one. */
+  /** The check that hangs, if any. It blocks a thread of this process, so muster never starts a second one. */
   let hanging: Promise<Observation> | undefined;
   let check: OneAtATime | undefined;
   const paths = pathsOf(settings.path, settings.count, files, path => observe(path, settings, files));
+
   const look = async (signal: AbortSignal): Promise<Observation> => {
-    const looking = hanging ?? paths.look();
-    const seen = await within(looking, patience, clock, signal);
+    const checking = hanging ?? paths.look();
+    const seen = await within(checking, patience, clock, signal);
     if (seen !== timedOut) return seen;
-    hanging ??= looking.finally(() => {
+
+    hanging ??= checking.finally(() => {
       hanging = undefined;
       check?.();
     });
+
     const hint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
     return unknown(`${settings.path} did not answer within ${formatDuration(patience)}`, hint);
   };
+
   return {
     look,
-    watch(tell, signal) {
+    watch(report, signal) {
       let isFirst = true;
-      const lookForNews = () => {
-        // The watch has reported that it hangs. Its answer leads to the next check.
+      const checkUnlessHanging = () => {
+        // The watch has already reported the hanging check. When that one answers, the next check follows.
         if (hanging && !isFirst) return Promise.resolve(undefined);
         isFirst = false;
         return look(signal);
       };
+
       const needsRetry = ({ status }: Observation) => status === 'unknown' && !hanging;
-      const changed = checker({ look: lookForNews, tell, needsRetry }, clock, signal);
+      const changed = checker({ look: checkUnlessHanging, report, needsRetry }, clock, signal);
       check = changed;
       paths.watchEach((path, until) => files.watch(path, changed, until), signal);
       check();
@@ -97,14 +110,16 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
 async function observe(path: string, settings: Settings, files: Files): Promise<Observation> {
   const { absent, type, contains } = settings;
   const found = await files.type(path);
-  if (found === undefined) return (absent ? met : unmet)(`${path} does not exist`);
+  if (found === undefined) return absent ? met(`${path} does not exist`) : unmet(`${path} does not exist`);
   if (absent) return unmet(`${path} still exists (${found})`);
   if (contains === undefined) {
     if (type === undefined || type === found) return met(`${path} exists (${found})`);
     return unmet(`${path} is a ${found}, not a ${type}`, `replace it, or set \`type: ${found}\``);
   }
+
   // Only files are read, because a pipe or a device could block the reader forever.
   if (found !== 'file') return unmet(`${path} is a ${found}, not a file`, 'replace it');
+
   const text = await files.read(path, mostRead);
   if (text === undefined) return unmet(`${path} does not exist`);
   if (matches(realOf(settings).contains ?? contains, text))
@@ -112,44 +127,55 @@ async function observe(path: string, settings: Settings, files: Files): Promise<
   return unmet(`${path} exists, but does not match /${shorten(contains, 40)}/`);
 }
 
-// `count:` of `device` and `path`: the path is a pattern, and that many of its matches must be met.
+// With `count:`, the path of `device` or `path` is a pattern, and that many of its matches must be met.
 
-/** `60 of /dev/mapper/*`. */
+/** Names a path, or a pattern with its count: `60 of /dev/mapper/*`. */
 export function describePattern(path: string, count: number | undefined): string {
   return count === undefined ? path : `${count} of ${path}`;
 }
 
-/** One path, or the matches of a pattern. */
+/** Checks and watches either one path or all matches of a pattern. */
 interface Paths {
   readonly look: () => Promise<Observation>;
-  /** Calls `one` for each path that an observation depends on. A last name `*` stands for all names in its folder. */
-  readonly watchEach: (one: (path: string, signal: AbortSignal) => void, signal: AbortSignal) => void;
+  /**
+   * Calls `watchOne` for each path that an observation depends on. A last name `*` stands for all names in its folder.
+   */
+  readonly watchEach: (watchOne: (path: string, signal: AbortSignal) => void, signal: AbortSignal) => void;
 }
 
 type Observe = (path: string) => Promise<Observation>;
 
 export function pathsOf(pattern: string, count: number | undefined, files: Files, observe: Observe): Paths {
-  const lookAt = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
-  if (count === undefined) return { look: () => lookAt(pattern), watchEach: (one, signal) => one(pattern, signal) };
+  const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
+  if (count === undefined)
+    return { look: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
+
   let follow: ((paths: ReadonlySet<string>) => void) | undefined;
-  const lookAtAll = async () => {
+  const checkAll = async () => {
     const { listed, matches } = await expand(pattern, files);
     follow?.(new Set([...listed, ...matches]));
-    return tally(pattern, count, await Promise.all(matches.map(lookAt)));
+    return tally(pattern, count, await Promise.all(matches.map(checkOne)));
   };
+
   return {
-    look: () => lookAtAll().catch(asUnknown(`${pattern} cannot be checked`)),
-    watchEach(one, signal) {
+    look: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
+    watchEach(watchOne, signal) {
       const watches = new Map<string, AbortController>();
       follow = paths => {
-        for (const [path, watch] of watches) if (!paths.has(path) && watches.delete(path)) watch.abort();
+        for (const [path, watch] of watches) {
+          if (paths.has(path)) continue;
+          watches.delete(path);
+          watch.abort();
+        }
+
         for (const path of paths) {
           if (signal.aborted || watches.has(path)) continue;
           const watch = new AbortController();
           watches.set(path, watch);
-          one(path, watch.signal);
+          watchOne(path, watch.signal);
         }
       };
+
       signal.addEventListener('abort', () => follow?.(new Set()), { once: true });
     },
   };
@@ -169,6 +195,7 @@ export async function matchesOutlook(
 async function expand(pattern: string, files: Pick<Files, 'list'>): Promise<{ listed: string[]; matches: string[] }> {
   const listed: string[] = [];
   let matches = [''];
+
   for (const part of pattern.split('/').slice(1)) {
     const below = matches.map(async folder => {
       if (!part.includes('*')) return [`${folder}/${part}`];
@@ -178,19 +205,25 @@ async function expand(pattern: string, files: Pick<Files, 'list'>): Promise<{ li
     });
     matches = (await Promise.all(below)).flat().sort().slice(0, mostMatches);
   }
+
   return { listed, matches };
 }
 
-/** As in a shell, `*` does not match a leading dot. udev makes its links under such names first. */
+/**
+ * True if the name matches the pattern. As in a shell, `*` does not match a leading dot. udev makes its links under
+ * such names first.
+ */
 function fits(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*');
   const last = middle.pop() ?? '';
   if (!name.startsWith(first) || (first === '' && name.startsWith('.'))) return false;
+
   let rest = name.slice(first.length);
   for (const piece of middle) {
     if (!rest.includes(piece)) return false;
     rest = rest.slice(rest.indexOf(piece) + piece.length);
   }
+
   return rest.endsWith(last);
 }
 
@@ -200,5 +233,6 @@ function tally(pattern: string, count: number, seen: readonly Observation[]): Ob
   if (found.length >= count) return met(share);
   const other = unchecked[0] ?? wrong[0];
   const reason = other ? `${share}; ${other.reason}` : share;
-  return (found.length + unchecked.length >= count ? unknown : unmet)(reason, other?.hint);
+  const mayBeMet = found.length + unchecked.length >= count;
+  return mayBeMet ? unknown(reason, other?.hint) : unmet(reason, other?.hint);
 }

@@ -1,7 +1,7 @@
 /**
- * `peers: N|all`: that many other nodes of corosync.conf answer on the network. Polled, and checked again when the file
- * changes. It never asks a daemon that muster starts: every waiting node has those down, and all would wait for each
- * other. A refused connection is an answer too.
+ * `peers: N|all` is met when that many other nodes of corosync.conf answer on the network. muster polls them, and
+ * checks again when the file changes. It never asks a daemon that it starts itself, because every waiting node has
+ * those down, and all would wait for each other. A refused connection is an answer too.
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
@@ -15,7 +15,7 @@ import type { Ports } from '../ports.ts';
 import { returns } from '../reboot/outlook.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { canonical, readLinks, cannotSee } from './ip.ts';
-import { echo } from './network.ts';
+import { echo } from './ping.ts';
 
 const nameTimeout = 5000;
 const connectTimeout = 2000;
@@ -44,12 +44,15 @@ export const peers = polledKind({
     async look(signal) {
       const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
       if ('status' in nodes) return nodes;
+
       const named = await nodeByHostname(nodes, ports);
       const unnamed = nodes.filter(node => node !== named);
       const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
-      // Read after the probes, because an address of this node that appeared meanwhile has answered too.
+      // muster reads the links after the probes, because an address of this node that appeared meanwhile has answered
+      // too.
       const reading = await readLinks(ports, signal);
       if ('problem' in reading) return cannotSee(reading, 'network interfaces');
+
       const local = reading.links.flatMap(({ addresses }) => addresses.map(address => address.local));
       const isOwn = (address: string) => local.includes(address) || isLoopback(address);
       const others = probes.filter(({ addresses }) => !addresses.some(isOwn));
@@ -71,13 +74,15 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
 
 interface Probe {
   readonly node: ClusterNode;
-  /** What its ring addresses resolve to. */
+  /** The addresses that the ring addresses of the node resolve to. */
   readonly addresses: readonly string[];
   readonly answers: boolean;
   readonly withoutPing: boolean;
 }
 
-/** `limit` is for each step: the name, the connection and the echo. */
+/**
+ * Asks whether a node answers on TCP or to ping. `limit` applies to each step: the name, the connection and the echo.
+ */
 export async function probe(
   node: ClusterNode,
   { port, limit }: { readonly port: number; readonly limit?: Milliseconds },
@@ -90,6 +95,7 @@ export async function probe(
   const connections = await Promise.all(addresses.map(connect));
   if (connections.some(connection => connection.open || connection.reasonCode === 'refused'))
     return { node, addresses, answers: true, withoutPing: false };
+
   // Each ping is a process, so only hosts that do not answer TCP get one.
   const echoes = await Promise.all(addresses.map(host => echo(ports, host, signal, limit)));
   const statuses = echoes.map(({ status }) => status);
@@ -103,9 +109,11 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
     const reason = `${usualConf} has ${all}, but ${wanted} ${wanted === 1 ? 'is' : 'are'} needed`;
     return unmet(reason, 'correct `peers`, or add the nodes to the cluster');
   }
+
   const there = others.filter(({ answers }) => answers).map(({ node }) => node.name);
   const share = `${there.length} of ${all} answered`;
   if (there.length >= wanted) return met(`${share}: ${shortList(there, mostNamed)}`);
+
   const missing = others.filter(({ answers }) => !answers);
   const names = missing.map(
     ({ node, addresses }) => `${node.name} (${addresses.join(', ') || 'name does not resolve'})`,
@@ -115,14 +123,14 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }
 
-// `corosync-config` needs these too.
+// `corosync-config` needs the following functions too.
 
 export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
   const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
   return nodeNamed(hostname?.trim() ?? '', nodes);
 }
 
-/** What a ring address of corosync.conf resolves to. */
+/** Resolves a ring address of corosync.conf. The list is empty if the name does not resolve. */
 export async function addressesOf(
   name: string,
   limit: Milliseconds,
@@ -142,7 +150,10 @@ export function watchConf({ files }: Ports, changed: () => void, signal: AbortSi
   files.watch(usualConf, read, signal);
 }
 
-/** Calls `again` only if the value differs from the last one, because files and links have more events than changes. */
+/**
+ * Returns a listener that calls `again` only if the value differs from the last one, because files and links have more
+ * events than changes.
+ */
 export function onChange(again: () => void): (state: unknown) => void {
   let last: string | undefined;
   return state => {

@@ -1,6 +1,6 @@
 /**
- * `resource: NAME`: pacemaker has it active here, or anywhere. Polled. It needs pacemaker, so it is for `ready` of
- * services only.
+ * `resource: NAME` is met when pacemaker runs the resource on this node, or anywhere. muster polls it. The check needs
+ * pacemaker, so it serves only `ready` of a service.
  */
 import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
@@ -32,8 +32,9 @@ export const resource = polledKind({
   describe: ({ resource, anywhere }) => `resource ${resource}${anywhere ? ' anywhere' : ''}`,
   afterReboot: ({ resource }) => notKnown(`the cluster decides where ${resource} runs`),
   poll({ resource, anywhere }, ports) {
-    // It does not change while pacemaker runs.
+    // The name of this node does not change while pacemaker runs.
     let here: string | undefined;
+
     const look = async (signal: AbortSignal): Promise<Observation> => {
       const view = await askCrmMon(ports, signal);
       if ('reason' in view) return { ...view, reason: `${resource}: ${view.reason}` };
@@ -42,12 +43,13 @@ export const resource = polledKind({
       if (anywhere || here !== undefined) return judgeResource(resource, view, here);
       return unmet(`${resource} cannot be checked, because pacemaker does not say which node this is`);
     };
+
     // The limit covers crm_mon and crm_node, one after the other.
     return { look, tryTimeout: 20_000 };
   },
 });
 
-// Whether a cluster resource works, and if not, why. Pure.
+// The following functions decide whether a cluster resource works, and if not, why. They have no side effects.
 
 type Test = (each: ClusterResource) => boolean;
 
@@ -56,15 +58,16 @@ const isStarting: Test = ({ role }) => role === 'Starting';
 /** Pacemaker lists a resource as active as soon as it begins to start it. */
 const works: Test = each => hasNodes(each) && !isStarting(each);
 
-/** `here`: the name of this node in the cluster, or undefined for any node. */
+/** Evaluates one resource. `here` is the name of this node in the cluster, or undefined if any node will do. */
 export function judgeResource(name: string, view: CrmView, here: string | undefined): Observation {
   const isCalled = (id: string) => id === name || withoutNumber(id) === name;
-  /** `vip`, or `vip in web` if the file asks for its group or clone. */
+  /** Returns `vip`, or `vip in web` if the prerequisite names its group or clone. */
   const titled = ({ id }: ClusterResource) => (isCalled(id) ? name : `${id} in ${name}`);
   const at = ({ nodes }: ClusterResource) => (nodes.length > 0 ? ` on ${nodes.join(', ')}` : '');
 
   const all = view.resources.filter(({ id, partOf }) => [id, ...partOf].some(isCalled));
   if (all.length === 0) return unmet(`the resource ${name} does not exist`, 'list the names: crm_resource --list');
+
   const isHere = placeOf(view, here);
   const missing = missingFrom(all, isHere);
   // An instance on another node does no harm to one that works here.
@@ -74,31 +77,35 @@ export function judgeResource(name: string, view: CrmView, here: string | undefi
     const hint = `see what failed: crm_mon -1 --failcounts; fix it, then: crm_resource --cleanup --resource ${name}`;
     return unmet(`${titled(blocked)} is blocked${at(blocked)}, so pacemaker does nothing more about it`, hint);
   }
+
   const failed = all.find(each => each.failed && concerns(each));
   if (failed) {
     const hint = 'see why: crm_mon -1 --failcounts; journalctl -b -u pacemaker';
     return unmet(`${titled(failed)} has failed${at(failed)}`, hint);
   }
+
   const worst = missing.find(each => !hasNodes(each)) ?? missing[0];
   if (!worst) {
     const nodes = new Set(all.filter(works).flatMap(each => each.nodes));
     return met(`${name} is active ${here === undefined ? `on ${[...nodes].join(', ')}` : `here (${here})`}`);
   }
 
-  const what = titled(worst);
+  const title = titled(worst);
   if (worst.disabled)
-    return unmet(`${what} is stopped, because its target-role is Stopped`, `start it: pcs resource enable ${name}`);
+    return unmet(`${title} is stopped, because its target-role is Stopped`, `start it: pcs resource enable ${name}`);
+
   const elsewhere = hasNodes(worst) && !isHere(worst) ? `${at(worst)}, not here (${here ?? ''})` : '';
-  if (isStarting(worst)) return unmet(`${what} is starting${elsewhere}`);
-  if (worst.stopping) return unmet(`${what} is stopping`);
-  if (elsewhere !== '') return unmet(`${what} is active${elsewhere}`);
-  const [why, hint] = whyStopped(worst, name, here, view);
-  return unmet(`${what} is stopped${why === undefined ? '' : `, because ${why}`}`, hint);
+  if (isStarting(worst)) return unmet(`${title} is starting${elsewhere}`);
+  if (worst.stopping) return unmet(`${title} is stopping`);
+  if (elsewhere !== '') return unmet(`${title} is active${elsewhere}`);
+
+  const cause = stopCauseOf(worst, name, here, view);
+  return cause ? unmet(`${title} is stopped, because ${cause.reason}`, cause.hint) : unmet(`${title} is stopped`);
 }
 
 /**
- * True if an instance is on this node, or on any. What runs in a bundle has the name of the bundle's own node, so the
- * place of its container counts.
+ * Returns a test of whether an instance is on this node, or on any node without `here`. A resource in a bundle has the
+ * name of the bundle's own node, so the place of its container counts.
  */
 function placeOf({ resources }: CrmView, here: string | undefined): Test {
   const replicas = Map.groupBy(resources, ({ replica }) => replica);
@@ -108,44 +115,71 @@ function placeOf({ resources }: CrmView, here: string | undefined): Test {
   };
 }
 
-/** One instance of each primitive or bundle that does not run where it should. It says why. */
+/**
+ * Returns one instance of each primitive or bundle that does not run where it should. The state of that instance shows
+ * the reason.
+ */
 function missingFrom(all: readonly ClusterResource[], isHere: Test): readonly ClusterResource[] {
   const { plain = [], bundled = [] } = Object.groupBy(all, each => (each.replica === undefined ? 'plain' : 'bundled'));
   const missing = [...Map.groupBy(plain, ({ id }) => withoutNumber(id)).values()].flatMap(instances => {
     if (instances.some(each => works(each) && isHere(each))) return [];
     return instances.find(isStarting) ?? instances.find(hasNodes) ?? instances[0] ?? [];
   });
+
   // One replica of a bundle is enough, with all that is in it.
   const replicas = [...Map.groupBy(bundled, ({ replica }) => replica).values()];
   const local = replicas.filter(replica => replica.some(isHere));
   if (local.some(replica => replica.every(works))) return missing;
+
   const replica = local[0] ?? replicas[0] ?? [];
   return missing.concat(replica.find(each => !works(each)) ?? replica.slice(0, 1));
 }
 
-type Cause = readonly [why?: string, hint?: string];
+interface StopCause {
+  readonly reason: string;
+  readonly hint: string;
+}
 
-/** Rules come first: pacemaker starts nothing that it may not start, whether an earlier start failed or not. */
-function whyStopped(stopped: ClusterResource, name: string, here: string | undefined, view: CrmView): Cause {
+/**
+ * Finds out why a resource is stopped. Settings come before failures, because pacemaker starts nothing that it may not
+ * start, whether an earlier start failed or not.
+ */
+function stopCauseOf(
+  stopped: ClusterResource,
+  name: string,
+  here: string | undefined,
+  view: CrmView,
+): StopCause | undefined {
   const { id, managed, lockedTo } = stopped;
   const own = view.nodes.filter(node => node.name === here);
-  if (view.stopsAll) return ['stop-all-resources is set', `end it: ${allowAllResources}`];
+
+  if (view.stopsAll) return { reason: 'stop-all-resources is set', hint: `end it: ${allowAllResources}` };
   if (view.maintenanceMode)
-    return ['the cluster is in maintenance', 'end the maintenance: pcs property set maintenance-mode=false'];
+    return {
+      reason: 'the cluster is in maintenance',
+      hint: 'end the maintenance: pcs property set maintenance-mode=false',
+    };
   if (own.some(node => node.maintenance))
-    return [`this node (${here}) is in maintenance`, `end the maintenance: pcs node unmaintenance ${here}`];
-  if (!managed) return ['it is unmanaged', `let the cluster manage it: pcs resource manage ${name}`];
+    return {
+      reason: `this node (${here}) is in maintenance`,
+      hint: `end the maintenance: pcs node unmaintenance ${here}`,
+    };
+
+  if (!managed) return { reason: 'it is unmanaged', hint: `let the cluster manage it: pcs resource manage ${name}` };
   if (lockedTo !== undefined && lockedTo !== here) {
     const hint = `start ${lockedTo}, or let it run elsewhere: crm_resource --refresh --resource ${name} --node ${lockedTo}`;
-    return [`it waits for ${lockedTo}, where it ran before that node was shut down (shutdown-lock)`, hint];
+    return { reason: `it waits for ${lockedTo}, where it ran before that node was shut down (shutdown-lock)`, hint };
   }
+
   const failure = view.failures.findLast(
     ({ resource, node }) => resource === withoutNumber(id) && (here === undefined || node === here),
   );
   if (failure) {
-    const why = `${failure.operation} failed on ${failure.node}${failure.reason === '' ? '' : `: ${failure.reason}`}`;
-    return [why, `fix that, then: crm_resource --cleanup --resource ${name}`];
+    const detail = failure.reason === '' ? '' : `: ${failure.reason}`;
+    const reason = `${failure.operation} failed on ${failure.node}${detail}`;
+    return { reason, hint: `fix that, then: crm_resource --cleanup --resource ${name}` };
   }
-  if (!own.some(node => node.standby)) return [];
-  return [`this node (${here}) is in standby`, `end the standby: pcs node unstandby ${here}`];
+
+  if (!own.some(node => node.standby)) return undefined;
+  return { reason: `this node (${here}) is in standby`, hint: `end the standby: pcs node unstandby ${here}` };
 }

@@ -1,5 +1,5 @@
 /**
- * `sbd: disks`: as many disks of SBD_DEVICE are there as sbd needs. Polled.
+ * `sbd: disks` is met when as many disks of SBD_DEVICE exist as sbd needs. muster polls it.
  *
  * Each check reads the settings of sbd again. A copy of them would keep the node down after a disk was replaced.
  */
@@ -43,13 +43,17 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
   },
 };
 
-/** Empty if sbd does not run on this node, or runs with a watchdog alone. */
+/**
+ * Returns one part for each disk of sbd. The list is empty if sbd does not run on this node, or runs with a watchdog
+ * alone.
+ */
 async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   const [units, { values }] = await Promise.all([
     Promise.all(sbds.map(unit => systemd.unit(unit))),
     daemonSettings('sbd', files),
   ]);
   if (!units.some(({ unitFileState }) => unitFileState.startsWith('enabled'))) return [];
+
   // sbd also opens links made by hand and single paths of a multipath map, for which systemd never has a device.
   const hasDeviceUnit = /^\/dev\/(disk\/by-id|mapper)\/./;
   return sbdDisksOf(values).map(path =>

@@ -1,4 +1,6 @@
-/** `space: PATH` with `free:`: the file system that holds the path has that much free. Polled. */
+/**
+ * `space: PATH` is met when the file system that holds the path has as much space as `free:` asks for. muster polls it.
+ */
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
@@ -30,7 +32,7 @@ export const space = polledKind({
   }),
 });
 
-/** The bytes that `free` stands for on a file system of this size. */
+/** Returns the bytes that `free` stands for on a file system of this size. */
 export function bytesOf(free: string, size: number): number {
   const [, number, prefix, binary, byte] = amount.exec(free) ?? [];
   if (prefix === undefined) return (Number(number) / 100) * size;
@@ -41,13 +43,13 @@ async function observe(path: string, free: string, files: Files): Promise<Observ
   const found = await files.space(path);
   if (found === undefined) return unmet(`${path} does not exist`);
   if (!found.hasInodes) return unmet(`${path} has no free inodes`, 'delete some files there; see: df -i');
-  // The amount changes all the time, and each new reason is a line in the journal.
+  // The reason leaves out the amount, which changes all the time, because each new reason is a line in the journal.
   if (found.free >= bytesOf(free, found.size)) return met(`${path} has at least ${free} free`);
   const reason = `${path} has ${formatSize(found.free)} of ${formatSize(found.size)} free, ${free} needed`;
   return unmet(reason, 'free some space there; see: df -h');
 }
 
-/** Rounds down, so that too little never looks like enough. */
+/** Formats a size. It rounds down, so that too little never looks like enough. */
 function formatSize(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   const power = units.findLastIndex((_, index) => index === 0 || bytes >= 1024 ** index);

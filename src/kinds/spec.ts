@@ -1,4 +1,7 @@
-/** A spec names one of the kinds and holds its settings. This describes it, takes it apart and makes its condition. */
+/**
+ * A spec names one of the kinds and holds its settings. This file describes a spec, lists its parts and makes its
+ * condition.
+ */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
 import { isBlind } from '../lib/reason-code.ts';
@@ -8,7 +11,7 @@ import * as list from './list.ts';
 
 export type KindKey = keyof typeof list;
 
-/** The order in the schema, the pages and messages. Kinds that are not named here follow at the end. */
+/** The schema, the pages and messages list the kinds in this order. Kinds that are not named here follow at the end. */
 const order: readonly (readonly KindKey[])[] = [
   ['unit', 'mount', 'device', 'iscsi', 'path', 'space', 'link', 'address', 'route', 'clock'],
   ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
@@ -18,7 +21,7 @@ const order: readonly (readonly KindKey[])[] = [
 
 export const kinds = { ...Object.fromEntries(order.flat().map(key => [key, list[key]])), ...list };
 
-/** A prerequisite's kind with its validated settings. */
+/** A spec holds the kind of a prerequisite and its validated settings. */
 export type ConditionSpec = {
   [K in KindKey]: { readonly kind: K; readonly settings: z.infer<(typeof kinds)[K]['schema']> };
 }[KindKey];
@@ -40,39 +43,42 @@ export function conditionOf(
   return filtered(make(spec, false), withoutSecrets);
 }
 
-/** How a person names it in one line: `tcp nas.example.com:2049`. */
+/** Names the prerequisite for a person, in one line: `tcp nas.example.com:2049`. */
 export function describeSpec(spec: ConditionSpec): string {
   const describePart = (part: PartSpec): string => kindOf(part).describe(part.settings, describePart);
   return redact(describePart(spec));
 }
 
-/** The parts of a combination. Empty for any other kind. */
+/** Returns the parts of a combination, and an empty list for any other kind. */
 export function partsOf(spec: ConditionSpec): readonly ConditionSpec[] {
   return 'parts' in spec.settings ? (spec.settings.parts as readonly ConditionSpec[]) : [];
 }
 
-/** The kinds without parts in it: itself, or those of its parts. */
+/** Returns the specs inside this one that have no parts. A spec without parts is its own only leaf. */
 export function leavesOf(spec: ConditionSpec): readonly ConditionSpec[] {
   return 'parts' in spec.settings ? partsOf(spec).flatMap(leavesOf) : [spec];
 }
 
-/** TypeScript cannot follow the pairing of keys and settings through a union. */
+/**
+ * Returns the kind of a part with untyped settings, because TypeScript cannot follow the pairing of keys and settings
+ * through a union.
+ */
 export function kindOf({ kind }: PartSpec): Kind<unknown> {
   return kinds[kind as KindKey];
 }
 
-/** The same condition, with each observation passed through `filter`. */
+/** Returns the same condition, with each observation passed through `filter`. */
 function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
   return {
     ...condition,
     look: async signal => filter(await condition.look(signal)),
-    watch: (tell, signal) => condition.watch((seen, lookedAt) => tell(filter(seen), lookedAt), signal),
+    watch: (report, signal) => condition.watch((seen, checkedAt) => report(filter(seen), checkedAt), signal),
   };
 }
 
 /**
- * For parts of `not`: if this node could not ask, silence says nothing about the other side. Elsewhere, an unreachable
- * network is unmet like a refused connection.
+ * Makes a part of `not` unknown if this node could not ask, because silence then says nothing about the other side.
+ * Outside `not`, an unreachable network is unmet like a refused connection.
  */
 export function unlessBlind(seen: Observation): Observation {
   return seen.status === 'unmet' && isBlind(seen.reasonCode) ? { ...seen, status: 'unknown' } : seen;

@@ -1,4 +1,4 @@
-/** `unit: NAME`: a systemd unit is active, has finished, or does not run. Lives on D-Bus signals. */
+/** `unit: NAME` is met when a systemd unit is active, has finished, or does not run. muster follows D-Bus signals. */
 import * as z from 'zod/mini';
 import { askLastWords } from '../cluster/logs.ts';
 import { untilAborted } from '../lib/async.ts';
@@ -11,7 +11,7 @@ import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type Uni
 import { completeUnitName, isUnitName, pathOfUnit, shellQuote, unitType } from '../systemd/unit-name.ts';
 import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
-  askWhy,
+  askForReason,
   asUnknown,
   broken,
   eventKind,
@@ -23,7 +23,7 @@ import {
 } from './condition.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
 
-/** The value has its suffix. */
+/** The value of this field always has its suffix, such as `.service`. */
 export const unitName = textField({
   error: 'must be the name of a systemd unit, such as `iscsid.service`',
   read: text => (isUnitName(completeUnitName(text)) ? completeUnitName(text) : undefined),
@@ -76,40 +76,44 @@ export const unit = eventKind({
     return unitType(unit) === 'device' ? deviceOutlook(pathOfUnit(unit), node) : unitOutlook(unit, node);
   },
   condition({ unit, state, start }, ports, { startsAgain }) {
-    if (start !== true) return unitCondition(unit, judgeUnit(state), ports);
-    const condition = unitCondition(unit, startsAgain ? startedAgain(judgeUnit(state)) : judgeUnit(state), ports);
-    const before = unitCondition(unit, judgeUnit(state, true), ports);
+    if (start !== true) return unitCondition(unit, unitRules(state), ports);
+    const condition = unitCondition(unit, startsAgain ? startedAgain(unitRules(state)) : unitRules(state), ports);
+    const before = unitCondition(unit, unitRules(state, true), ports);
     const look = (signal: AbortSignal) => before.look(signal);
     return { ...condition, look, starts: [{ unit, look }] };
   },
 });
 
-// Watches one unit. muster judges the cheap state first, and asks for details only if the state does not tell enough.
+// To watch a unit, muster evaluates its state first, which is cheap. It asks for details only if the state is not
+// enough.
 
-export interface UnitJudge {
-  /** Undefined where only details can tell. */
+export interface UnitRules {
+  /** Evaluates the state alone. Returns undefined if the details are needed. */
   byState(state: UnitState): Observation | undefined;
   byDetails(details: UnitDetails, context: UnitContext): Observation;
 }
 
 export interface UnitContext {
-  /** Active units that will start it (a timer, a path, a socket, an upholder). */
+  /** The active units that will start this unit (a timer, a path, a socket, an upholder). */
   readonly starters: readonly string[];
-  /** The devices that it needs and that are missing, and the checks of its file system that failed. */
+  /** The missing devices that the unit needs, and the checks of its file system that failed. */
   readonly lacking: readonly UnitState[];
-  /** It was seen at work since this watch began: systemd forgets the run of a finished unit that nothing refers to. */
+  /**
+   * True if the unit has run since this watch began. systemd forgets the run of a finished unit that nothing refers to.
+   */
   readonly ran: boolean;
 }
 
-export function unitCondition(unit: string, judge: UnitJudge, ports: Ports): Condition {
+export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
   const { systemd, clock } = ports;
   const silent = asUnknown(`${unit}: systemd did not answer`);
   const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
 
   async function explain(ran: boolean, signal: AbortSignal): Promise<Observation> {
     const details = await systemd.details(unit);
-    const seen = judge.byState(details);
+    const seen = rules.byState(details);
     if (seen) return seen;
+
     const { triggeredBy, upheldBy, requires, bindsTo } = details;
     const [triggers, needed] = await Promise.all([
       statesOf([...triggeredBy, ...upheldBy]),
@@ -117,48 +121,57 @@ export function unitCondition(unit: string, judge: UnitJudge, ports: Ports): Con
     ]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
     const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
-    const judged = judge.byDetails(details, { starters, lacking, ran });
+    const observation = rules.byDetails(details, { starters, lacking, ran });
 
-    const hasFailed = judged.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
+    const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
     const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
-    return words === undefined ? judged : { ...judged, reason: `${judged.reason}; its last log line: ${words}` };
+    return words === undefined
+      ? observation
+      : { ...observation, reason: `${observation.reason}; its last log line: ${words}` };
   }
 
-  async function lookOnce(signal: AbortSignal): Promise<Observation> {
+  async function checkOnce(signal: AbortSignal): Promise<Observation> {
     const [state] = await systemd.list([unit]);
     if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    return judge.byState(state) ?? (await explain(false, signal));
+    return rules.byState(state) ?? (await explain(false, signal));
   }
 
   return {
-    look: signal => untilAborted(lookOnce(signal).catch(silent), signal),
-    watch(tell, signal) {
+    look: signal => untilAborted(checkOnce(signal).catch(silent), signal),
+    watch(report, signal) {
       let latest: UnitState | undefined;
       let ran = false;
       const look = () => explain(ran, signal).catch(silent);
+
       const changed = (state: UnitState) => {
         latest = state;
         ran = state.activeState !== 'failed' && (ran || isAtWork(state));
-        const observation = judge.byState(state);
-        if (observation) tell(observation);
-        // The watch reports again when systemd is back, but not after a single lost call, so this one is repeated.
-        else void askWhy({ look, tell, isCurrent: () => state === latest }, clock, signal);
+        const observation = rules.byState(state);
+        if (observation) report(observation);
+        // The watch reports again when systemd is back, but not after a single lost call, so muster repeats this call.
+        else void askForReason({ look, report, isCurrent: () => state === latest }, clock, signal);
       };
+
       systemd.watch(unit, changed, signal);
     },
   };
 }
 
-/** ExecCondition= and ExecStartPre= come before, in other sub-states: a unit that was skipped there has not run. */
+/**
+ * True if the unit runs its main command. ExecCondition= and ExecStartPre= come before, in other sub-states, and a unit
+ * that was skipped there has not run.
+ */
 function isAtWork({ activeState, subState }: UnitState): boolean {
   if (activeState === 'activating') return /^start(-post)?$/.test(subState);
   return activeState === 'active' && subState === 'running';
 }
 
-// What a unit's state means for `unit:`. Pure.
+// The following functions say what the state of a unit means for `unit:`. They have no side effects.
 
-/** `yetToStart`: muster will start it, and has not. */
-function judgeUnit(wanted: WantedState, yetToStart = false): UnitJudge {
+/**
+ * Returns the rules for the wanted state. `yetToStart` is true if muster will start the unit, but has not done so yet.
+ */
+function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
   if (wanted === 'inactive') return { byState: idleByState, byDetails: idleNow };
   return {
     byState(state) {
@@ -171,20 +184,24 @@ function judgeUnit(wanted: WantedState, yetToStart = false): UnitJudge {
       const unusable = notLoaded(details);
       if (unusable) return unusable;
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
+
       // An earlier failure says nothing about the coming start.
       if (yetToStart && loadState === 'loaded' && isDown(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
-      return whyDown(details, context.starters.join(' and '));
+      return explainDown(details, context.starters.join(' and '));
     },
   };
 }
 
-/** A failure is no end then, and nobody else has to start the unit. */
-function startedAgain(judge: UnitJudge): UnitJudge {
+/**
+ * Adapts the rules to a unit that muster starts again. A failure is then not final, and nobody else has to start the
+ * unit.
+ */
+function startedAgain(rules: UnitRules): UnitRules {
   return {
-    ...judge,
+    ...rules,
     byDetails(details, context) {
-      const seen = judge.byDetails(details, context);
+      const seen = rules.byDetails(details, context);
       if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details)) return seen;
       const { fact, remedy } = whyServiceDown(details);
       return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
@@ -199,10 +216,13 @@ function isDown({ activeState }: UnitState): boolean {
 function notUpByState(state: UnitState): Observation | undefined {
   const { name, activeState, loadState, subState } = state;
   if (loadState === 'not-found') return notFound(state);
+
   // Only the details say what is wrong with a unit file.
   if (loadState === 'bad-setting' || loadState === 'error') return undefined;
+
   const unusable = notLoaded(state);
   if (unusable) return unusable;
+
   // Before a restart, the details say why it failed.
   if (activeState === 'activating') return restartIsDue(state) ? undefined : unmet(`${name} is starting (${subState})`);
   if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`);
@@ -215,7 +235,7 @@ export function seeJobsBefore(unit: string): string {
   return `see what it waits for: systemctl list-jobs --before ${shellQuote(unit)}`;
 }
 
-/** Daemons that clusters wait for, and that Debian and Red Hat name differently. */
+/** Clusters often wait for these daemons, which Debian and Red Hat name differently. */
 const twins = [
   ['chronyd', 'chrony'],
   ['ntpd', 'ntpsec'],
@@ -235,8 +255,8 @@ function notFound(state: UnitState): Observation | undefined {
 }
 
 function notLoaded(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
-  const why = whyNotLoaded(unit.name, unit);
-  return why && broken(`${unit.name} ${why.fact}`, alias + why.remedy);
+  const problem = whyNotLoaded(unit.name, unit);
+  return problem && broken(`${unit.name} ${problem.fact}`, alias + problem.remedy);
 }
 
 function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wanted: 'active' | 'finished'): boolean {
@@ -246,7 +266,7 @@ function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wa
   return (isOneshot || wanted === 'finished') && (ran || (unit.inactiveEnterAt > 0 && !wasReset));
 }
 
-function whyDown(details: UnitDetails, starters: string): Observation {
+function explainDown(details: UnitDetails, starters: string): Observation {
   const { name } = details;
   const { fact, remedy } = whyServiceDown(details);
   if (restartIsDue(details)) return unmet(`${name} ${fact}, and systemd starts it again`, remedy);
@@ -257,7 +277,8 @@ function whyDown(details: UnitDetails, starters: string): Observation {
       `${remedy}; then: systemctl restart ${shellQuote(name)}`,
     );
   }
-  const skipped = unmetConditions(details) !== '' && whySkipped(details);
+
+  const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
@@ -269,8 +290,8 @@ function howToStart({ name, unitFileState }: UnitDetails): string {
   if (unitFileState.startsWith('enabled'))
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
   // A unit without an [Install] section cannot be enabled.
-  const enable = unitFileState === 'static' ? '' : `systemctl enable ${shellQuote(name)}; or `;
-  return `no other unit starts it, so start it now: ${start}; at each boot${enable ? `: ${enable}` : ', '}add \`start: true\` to its prerequisite`;
+  const enable = unitFileState === 'static' ? ', ' : `: systemctl enable ${shellQuote(name)}; or `;
+  return `no other unit starts it, so start it now: ${start}; at each boot${enable}add \`start: true\` to its prerequisite`;
 }
 
 function idleByState(state: UnitState): Observation | undefined {
@@ -282,11 +303,14 @@ function idleByState(state: UnitState): Observation | undefined {
       `no other unit stops it, so stop it: systemctl stop ${shellQuote(name)}`,
     );
   }
+
   if (!isDown(state)) return unmet(`${name} is ${stateOf(state)}`);
   if (startIsQueued(state)) return unmet(`${name} is ${activeState}, and its start is queued`);
   if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);
   if (state.loadState === 'not-found') return met(`${name} does not exist, so it does not run`);
-  // systemd 252 shows a service for an instant as failed or inactive before it restarts it: ask, then it has decided.
+
+  // systemd 252 shows a service for an instant as failed or inactive before it restarts it. By the time muster has
+  // asked for the details, systemd has decided.
   return unitType(state.id) === 'service' ? undefined : idleNow(state);
 }
 

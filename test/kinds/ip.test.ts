@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { askedTogether } from '../../src/kinds/ip.ts';
+import { sharedQuestion } from '../../src/kinds/ip.ts';
 
 function setUp() {
   const asked: { readonly signal: AbortSignal; readonly answer: (text: string) => void }[] = [];
-  const ask = askedTogether((_source: object, signal) => {
+  const ask = sharedQuestion((_source: object, signal) => {
     const { promise, resolve } = Promise.withResolvers<string>();
     asked.push({ signal, answer: resolve });
     return promise;

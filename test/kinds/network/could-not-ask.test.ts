@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { failureOf } from '../../../src/host/network.ts';
 import type { Observation } from '../../../src/kinds/condition.ts';
-import { echo } from '../../../src/kinds/network.ts';
+import { echo } from '../../../src/kinds/ping.ts';
 import { unlessBlind } from '../../../src/kinds/spec.ts';
 import { createWorld } from '../support/world.ts';
 

@@ -22,10 +22,10 @@ const never = (): never => {
 
 export function createFakeSystemd(): FakeSystemd {
   const units = new Map<string, UnitDetails>();
-  const watches = new Set<{ readonly unit: string; readonly tell: (state: UnitState) => void }>();
+  const watches = new Set<{ readonly unit: string; readonly report: (state: UnitState) => void }>();
   const names = new Set<string>();
   const activatable = new Set<string>();
-  const nameWatches = new Set<{ readonly name: string; readonly tell: (owned: boolean) => void }>();
+  const nameWatches = new Set<{ readonly name: string; readonly report: (owned: boolean) => void }>();
   const calls: string[] = [];
   const find = (unit: string): UnitDetails => {
     const found = units.get(unit);
@@ -41,21 +41,21 @@ export function createFakeSystemd(): FakeSystemd {
     },
     set(unit, details) {
       fake.setSilently(unit, details);
-      for (const watch of [...watches]) if (watch.unit === unit) watch.tell(stateOf(find(unit)));
+      for (const watch of [...watches]) if (watch.unit === unit) watch.report(stateOf(find(unit)));
     },
     setSilently: (unit, details) => void units.set(unit, { ...plainUnit(unit), ...details }),
     setName(name, owned) {
       if (owned) names.add(name);
       else names.delete(name);
-      for (const watch of [...nameWatches]) if (watch.name === name) watch.tell(owned);
+      for (const watch of [...nameWatches]) if (watch.name === name) watch.report(owned);
     },
     makeActivatable: name => void activatable.add(name),
-    watchName(name, tell, signal) {
-      const watch = { name, tell };
+    watchName(name, report, signal) {
+      const watch = { name, report };
       nameWatches.add(watch);
       signal.addEventListener('abort', () => nameWatches.delete(watch), { once: true });
       queueMicrotask(() => {
-        if (!signal.aborted) tell(names.has(name));
+        if (!signal.aborted) report(names.has(name));
       });
     },
     name: async name => {
@@ -63,12 +63,12 @@ export function createFakeSystemd(): FakeSystemd {
       await Promise.resolve();
       return { owned: names.has(name), activatable: activatable.has(name) };
     },
-    watch(unit, tell, signal) {
-      const watch = { unit, tell };
+    watch(unit, report, signal) {
+      const watch = { unit, report };
       watches.add(watch);
       signal.addEventListener('abort', () => watches.delete(watch), { once: true });
       queueMicrotask(() => {
-        if (!signal.aborted) tell(stateOf(find(unit)));
+        if (!signal.aborted) report(stateOf(find(unit)));
       });
     },
     list: async names => {
@@ -102,6 +102,10 @@ const others = {
   follow: never,
   start: never,
   stop: never,
+  startAlone: never,
+  stopAlone: never,
+  order: never,
+  jobsAfter: never,
   cancel: never,
   resetFailed: never,
   jobsBefore: never,
@@ -112,7 +116,7 @@ const others = {
   disable: never,
   reload: never,
   close: never,
-} as unknown as Systemd;
+};
 
 function stateOf({ name, id, loadState, activeState, subState, job }: UnitDetails): UnitState {
   return { name, id, loadState, activeState, subState, job };

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, describeSpec, kinds } from '../../../src/kinds/spec.ts';
-import { testContract } from '../contract.ts';
-import { routes } from '../explanations/route.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import { createWorld, leftovers, nothing, polling, record } from '../support/world.ts';
+import { conditionOf, describeSpec, kinds } from '../../src/kinds/spec.ts';
+import { testContract } from './contract.ts';
+import { routes } from './explanations/route.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import { createWorld, leftovers, nothing, polling, record } from './support/world.ts';
 
 const show = ['ip', '-json', '-4', 'route', 'show', 'table', 'all'] as const;
 const gateway = { dst: 'default', gateway: '10.9.0.254', dev: 'eth0' } as const;

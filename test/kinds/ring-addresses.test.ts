@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { clusterNodes, nodeNamed } from '../../../src/cluster/corosync-conf.ts';
+import { clusterNodes, nodeNamed } from '../../src/cluster/corosync-conf.ts';
 
 /** The ring addresses, as written, of the node that has this name; empty when none has. */
 function ringAddressesByName(conf: string, hostname: string): readonly string[] {
   return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
 }
-import { conditionOf } from '../../../src/kinds/spec.ts';
-import { specOf } from '../support/explain.ts';
-import { createWorld, polling, record } from '../support/world.ts';
+import { conditionOf } from '../../src/kinds/spec.ts';
+import { specOf } from './support/explain.ts';
+import { createWorld, polling, record } from './support/world.ts';
 
 const conf = `totem {
   version: 2

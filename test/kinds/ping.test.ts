@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../../src/kinds/spec.ts';
-import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
-import { testContract } from '../contract.ts';
-import { ping, pingOf } from '../explanations/ping.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import { createWorld, polling, type World } from '../support/world.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
+import { testContract } from './contract.ts';
+import { ping, pingOf } from './explanations/ping.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import { createWorld, polling, type World } from './support/world.ts';
 
 const answers = (answer: ScriptedAnswer) => (world: World) => world.commands.answer(pingOf('10.9.0.1'), answer);
 

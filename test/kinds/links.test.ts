@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../../src/kinds/spec.ts';
-import { testContract } from '../contract.ts';
-import { addresses, links } from '../explanations/network.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import { createWorld, leftovers, nothing, polling, record } from '../support/world.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { testContract } from './contract.ts';
+import { addresses, links } from './explanations/network.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import { createWorld, leftovers, nothing, polling, record } from './support/world.ts';
 
 const show = ['ip', '-json', 'address', 'show'] as const;
 const eth1 = specOf('link', { link: 'eth1' });

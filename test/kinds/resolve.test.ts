@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { describeSpec, kinds } from '../../../src/kinds/spec.ts';
-import type { ScriptedName } from '../../harnesses/simulation/host.ts';
-import { testContract } from '../contract.ts';
-import { resolve } from '../explanations/resolve.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import type { World } from '../support/world.ts';
+import { describeSpec, kinds } from '../../src/kinds/spec.ts';
+import type { ScriptedName } from '../harnesses/simulation/host.ts';
+import { testContract } from './contract.ts';
+import { resolve } from './explanations/resolve.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import type { World } from './support/world.ts';
 
 const none = { to: undefined, server: undefined, type: undefined } as const;
 const becomes = (answer: ScriptedName) => (world: World) => world.network.setName('nas.example.com', answer);

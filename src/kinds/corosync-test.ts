@@ -1,0 +1,139 @@
+/** Runs `corosync -t`, which reads corosync.conf as the daemon does, and decides whether the daemon would fail too. */
+import { clusterNodes, usualConf } from '../cluster/corosync-conf.ts';
+import { linesInOwnFile, ownWords } from '../cluster/logs.ts';
+import { chooseIpVersion, getCorosyncConf, installHints } from '../cluster/remedies.ts';
+import { corosync } from '../cluster/units.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { CommandResult, Ports } from '../ports.ts';
+import { shellQuote } from '../systemd/unit-name.ts';
+import { broken, met, unknown, unmet, type Observation } from './condition.ts';
+
+interface ConfFile {
+  readonly path: string;
+  /** The text of the file, which is empty if the file cannot be read. */
+  readonly text: string;
+}
+
+interface Tested extends Observation {
+  /** True if the test has no result, so the daemon may start anyway. */
+  readonly isUnproved?: true;
+  /** The directory whose absence ended the test. */
+  readonly missingFolder?: string;
+  /** True if a missing ring address may be the reason. */
+  readonly mayLackRing?: true;
+}
+
+export async function testConfig(
+  conf: ConfFile,
+  ports: Ports,
+  timeout: Milliseconds,
+  signal: AbortSignal,
+): Promise<Tested> {
+  const argv = ['corosync', '-t', ...(conf.path === usualConf ? [] : ['-c', conf.path])];
+  const since = ports.clock.wallTime();
+  const result = await ports.commands.run(argv, { timeout, signal, outside: true });
+  if (result.exitCode === 0) return met(`${conf.path} is valid`);
+  if (result.spawnError === 'ENOENT') return broken('corosync is not installed', installHints.corosync);
+  if (result.spawnError !== undefined)
+    return { ...unknown(`corosync -t could not be started (${result.spawnError})`), isUnproved: true };
+  if (result.timedOut) {
+    const hint =
+      'it probably waits for a name server; add all nodes to /etc/hosts, and remove dead servers from /etc/resolv.conf';
+    return { ...unmet(`corosync -t did not answer within ${formatDuration(timeout)}`, hint), isUnproved: true };
+  }
+
+  const message = reasonFrom(`${result.stderr}\n${result.stdout}`);
+  const isSilent = message === '' && refusals.includes(result.exitCode);
+  return invalid(result, conf, isSilent ? await messageInLog(ports, since, signal) : message);
+}
+
+/** The daemon exits with these statuses as well, because a directory or the configuration is wrong. */
+const refusals: readonly (number | undefined)[] = [7, 8, 16];
+
+/**
+ * corosync 3 and 2 print these messages if no node of the file is this one. Both print them for a file without nodes,
+ * too.
+ */
+const noOwnNode = /^No (?:valid name found for local host|interfaces defined)/;
+
+/** Each entry pairs a message of corosync 2.4.5 to 3.1.10 with its remedy. */
+const hints: readonly (readonly [RegExp, string])[] = [
+  [noOwnNode, 'no node in the file has an address of this machine; the ring address is late, or the file is wrong'],
+  [/^failed to parse (?:node|bindnet) address/, 'the name does not resolve; check the name server and /etc/hosts'],
+  [/have different IP families/, chooseIpVersion],
+  [/\uFEFF/, `remove the invisible byte order mark at its beginning: sed -i '1s/^\\xEF\\xBB\\xBF//' ${usualConf}`],
+  [/^Can't read file \S+ (?:reason = \()?No such file/, getCorosyncConf],
+  [/authkey/, 'copy /etc/corosync/authkey from another node of the cluster (owner root, mode 0400)'],
+  [/^$/, 'to see the error, remove `to_stderr: no` from `logging` and run: corosync -t'],
+];
+
+const missingFolders = [
+  // Before 3.1.2, corosync prints this message without the reason.
+  /^Cannot chdir to \w+ directory (\S+)\. +(?:No such file|Please make sure)/,
+  /^Required directory not present (\S+)\. /,
+  /^Can't open logfile '(.+)\/[^/]+' for reason: No such file/,
+];
+
+function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: string): Tested {
+  const hasBadName = /failed to parse \w+ address '(?![\d.]+')/.test(message);
+  const problem = hasBadName ? 'has a name that does not resolve' : 'is not valid';
+  const reason = `${conf.path} ${problem}: ${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
+  if (!refusals.includes(exitCode)) return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
+  if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
+    const hint = 'add a `nodelist` with the name and the addresses of each node, which corosync 3 needs';
+    return unmet(`${reason}, because it has no nodelist`, hint);
+  }
+
+  const missingFolder = missingFolders.map(pattern => pattern.exec(message)?.[1]).find(Boolean);
+  if (missingFolder !== undefined)
+    return { ...unmet(reason, `create the directory: mkdir ${shellQuote(missingFolder)}`), missingFolder };
+
+  const hint = hints.find(([pattern]) => pattern.test(message))?.[1] ?? 'correct the file, and check it: corosync -t';
+  if (message === '' || noOwnNode.test(message)) return { ...unmet(reason, hint), mayLackRing: true };
+  return unmet(reason, hint);
+}
+
+/** muster reads the log up to this many times, because a line may reach the journal late. */
+const mostReadings = 5;
+
+/**
+ * Returns the error from the daemon's log, or an empty string. With `to_stderr: no`, which crmsh writes, `corosync -t`
+ * prints it nowhere else.
+ */
+async function messageInLog(
+  ports: Pick<Ports, 'commands' | 'files'>,
+  since: Date,
+  signal: AbortSignal,
+): Promise<string> {
+  const options = { timeout: 5000, signal, maxOutput: 128 * 1024 };
+  const ofCorosync = ['--identifier=corosync', `--since=@${Math.floor(since.getTime() / 1000)}`];
+  const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', ...ofCorosync];
+
+  for (let reading = 1; reading <= mostReadings; reading += 1) {
+    const [inJournal, inFile] = await Promise.all([
+      ports.commands.run(journal, options),
+      linesInOwnFile(corosync, ports, since, options),
+    ]);
+    const words = ownWords(corosync, [...inJournal.stdout.split('\n'), ...inFile]);
+    if (words !== undefined) return reasonFrom(words);
+    if (inJournal.exitCode !== 0) break;
+  }
+
+  return '';
+}
+
+/**
+ * Returns the first line that is not a warning. It drops the time, the severity, the subsystem and the words that
+ * muster's reason already has.
+ */
+function reasonFrom(output: string): string {
+  const isRemark = /^(?:\w{3} +\d+ [\d:.]+ +)?(?:warning|notice|info|debug) +\[/;
+  const line = output.split('\n').find(text => text.trim() !== '' && !isRemark.test(text)) ?? '';
+  return line
+    .replace(/^\w{3} +\d+ [\d:.]+ +/, '')
+    .replace(/^\w+ +\[\w+ *\] +/, '')
+    .replace(/^parse error in config: /, '')
+    .replace(/^parser error: \S+:(\d+): /, 'line $1: ')
+    .trim()
+    .slice(0, 160);
+}

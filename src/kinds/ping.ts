@@ -1,0 +1,97 @@
+/** `ping: HOST` is met when the host answers an ICMP echo. muster polls it. */
+import * as z from 'zod/mini';
+import { installHints } from '../cluster/remedies.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { NetworkReasonCode } from '../lib/reason-code.ts';
+import type { Ports } from '../ports.ts';
+import { returns } from '../reboot/outlook.ts';
+import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
+import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
+import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
+
+/** `ping` waits this long for an answer. */
+const waitSeconds = 2;
+/**
+ * This limit includes name resolution. `ping` resolves the name each time, which takes 5 s and more with a dead name
+ * server.
+ */
+const echoTimeout = 15_000;
+
+/** The target is a name or an address. An IPv6 address has no brackets. */
+const pingTarget = textField({
+  error: 'must be a host, such as `gateway.example.com` or `10.9.0.1`',
+  read: text => (text.includes(':') ? scopedIPv6(text) : nameOrIPv4(text)),
+  explain(text, shown) {
+    if (/^[a-z]+:\/\//i.test(text)) return 'is a URL: write the host alone, such as `gateway.example.com`';
+    if (/^(\[.+\]|[^:]+):\d+$/.test(text))
+      return `\`${shown}\` has a port, and ICMP has none: write the host alone, or \`tcp\``;
+    if (text.includes('/')) return `\`${shown}\` has a prefix length: write the address alone`;
+    return `\`${shown}\` is not a host: write a name or an address, such as \`gateway.example.com\`, \`10.9.0.1\` or \`fd00::1\``;
+  },
+  pattern: '^[A-Za-z0-9_.:%-]{1,253}$',
+  examples: ['gateway.example.com', '10.9.0.1', 'fe80::1%eth1'],
+});
+
+export const ping = polledKind({
+  key: 'ping',
+  metWhen: 'the host answers `ping`',
+  schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
+  describe: ({ ping }) => `ping ${ping}`,
+  rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
+  afterReboot: () => returns,
+  poll: ({ ping, tryTimeout }, ports) => ({
+    tryTimeout: tryTimeout ?? echoTimeout,
+    look: signal => echo(ports, ping, signal, tryTimeout),
+  }),
+});
+
+/** iputils (20221126 and 20240905 alike) and the C library print these messages with LANG=C. */
+const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
+  [/Name or service not known|No address associated|Name does not resolve/, 'name does not resolve', 'unknown-name'],
+  [
+    /Temporary failure in name resolution/,
+    'name does not resolve: the name server does not answer',
+    'name-server-silent',
+  ],
+  [/Network is unreachable/, 'network unreachable', 'unreachable'],
+  [/Cannot assign requested address/, 'no local address to ask from', 'no-local-address'],
+];
+
+/**
+ * Sends one ICMP echo with the `ping` of iputils. With `limit`, the answer may take all of that time. The result is
+ * broken if `ping` is missing. Rejects only on abort.
+ */
+export async function echo(
+  ports: Ports,
+  host: string,
+  signal: AbortSignal,
+  limit?: Milliseconds,
+): Promise<Observation> {
+  // Older versions of `ping` accept whole seconds only.
+  const wait = limit === undefined ? waitSeconds : Math.ceil(limit / 1000);
+  const argv = ['ping', '-n', '-c', '1', '-W', String(wait), host];
+  const result = await ports.commands.run(argv, { timeout: limit ?? echoTimeout, signal, outside: true });
+  const { exitCode, spawnError, stdout, stderr } = result;
+  if (exitCode === 0) return met(`${host} answers`);
+  if (spawnError === 'ENOENT') return broken('ping is not installed', installHints.ping);
+  if (spawnError !== undefined) return unknown(`${host}: ping could not be started (${spawnError})`);
+
+  const silent = unanswered(host, noAnswer);
+  if (result.timedOut || exitCode === undefined) return silent;
+
+  const icmpError = /^From \S+ icmp_seq=\d+ (.{1,80})$/m.exec(stdout)?.[1];
+  if (exitCode === 1) return icmpError === undefined ? silent : unmet(`${host}: no answer (${icmpError.trim()})`);
+  return judgePingError(host, exitCode, stderr);
+}
+
+/** Explains a `ping` that ended with an error of its own, and not merely without an answer. */
+function judgePingError(host: string, exitCode: number, stderr: string): Observation {
+  const line = stderr.trim().split('\n').at(-1) ?? '';
+  if (/not permitted|Permission denied|cap_net_raw/.test(line)) return unknown(`${host}: ping is not permitted here`);
+
+  const known = pingErrors.find(([pattern]) => pattern.test(line));
+  if (known) return unanswered(host, { reason: known[1], reasonCode: known[2] });
+
+  const reason = line.replace(/^ping6?: /, '').slice(0, 120) || `ping ended with ${exitCode}`;
+  return unanswered(host, { reason, reasonCode: undefined });
+}

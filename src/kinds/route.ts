@@ -1,0 +1,258 @@
+/**
+ * `route: default` or a prefix is met when a routing table has such a route, and it can be used. muster follows netlink
+ * events.
+ */
+import * as z from 'zod/mini';
+import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
+import { noted } from '../lib/schema.ts';
+import type { Ports } from '../ports.ts';
+import { networkOutlook } from '../reboot/network.ts';
+import { byLastBoot, notKnown, returns, unitFolder, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import type { SavedSettings } from '../reboot/saved-settings.ts';
+import { addressOutlook } from './address-outlook.ts';
+import { eventKind, met, unmet, type Observation } from './condition.ts';
+import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
+import {
+  askIp,
+  canonical,
+  familyOf,
+  isInNetwork,
+  linksNow,
+  readLinks,
+  subject,
+  type IpProblem,
+  type Subject,
+} from './ip.ts';
+import { checkCarrier, interfaceName } from './links.ts';
+
+const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
+const addressBits = { 4: 32, 6: 128 };
+
+const destination = textField({
+  error: 'must be `default` or a prefix, such as `10.9.0.0/24` or `fd00:9::/64`',
+  read(text) {
+    if (text === 'default') return text;
+    const { address, length } = splitPrefix(text);
+    const isNetwork = address !== undefined && length !== undefined && networkAddress(address, length) === address;
+    return isNetwork ? `${address}/${length}` : undefined;
+  },
+  explain(text, shown) {
+    const { address, length } = splitPrefix(text);
+    if (address === undefined) return undefined;
+    const meant = length ?? (familyOf(address) === 6 ? 64 : 24);
+    const network = `${networkAddress(address, meant)}/${meant}`;
+    if (length !== undefined) return `\`${shown}\` has bits behind its length: write the network, \`${network}\``;
+    return `\`${shown}\` has no prefix length: write the network, such as \`${network}\`, or for a route to that host alone \`${address}/${addressBits[familyOf(address)]}\``;
+  },
+  pattern: prefixPattern,
+  examples: ['default', '10.9.0.0/24', 'fd00:9::/64'],
+});
+
+/** Splits `ADDRESS/LENGTH`, and leaves out a part that is missing or impossible. */
+function splitPrefix(text: string): { readonly address?: string; readonly length?: number } {
+  const [host = '', digits = '', ...more] = text.split('/');
+  const address = canonicalAddress(host);
+  if (address === undefined || more.length > 0) return {};
+  const isLength = /^(0|[1-9]\d{0,2})$/.test(digits) && Number(digits) <= addressBits[familyOf(address)];
+  return isLength ? { address, length: Number(digits) } : { address };
+}
+
+const badGateway = 'must be an IP address, such as `10.9.0.254`';
+const gateway = textField({
+  error: badGateway,
+  read: canonicalAddress,
+  explain: text =>
+    interfaceName.safeParse(text).success ? `${badGateway}; an interface is named by \`dev\`` : undefined,
+  description: 'the gateway of the route, or one of its gateways',
+  pattern: addressPattern,
+  examples: ['10.9.0.254', 'fd00:9::fe'],
+});
+
+const badTable = 'must be the name or the number of a routing table, as `ip route show table all` shows it';
+const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTable));
+const table = mapped(z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable), String);
+
+const routeFields = z.strictObject({
+  /** In the settings, the prefix is canonical and always has its length: the default of IPv4 is `0.0.0.0/0`. */
+  route: destination,
+  via: z.optional(gateway),
+  dev: optional(interfaceName, 'the interface of the route'),
+  table: noted(z._default(table, 'main'), {
+    description: 'the routing table',
+    examples: ['san', 100],
+    default: 'main',
+  }),
+});
+type RouteSettings = z.infer<typeof routeFields>;
+
+export const route = eventKind({
+  key: 'route',
+  metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
+  schema: mapped(routeFields, withDefaultPrefix),
+  describe: settings => `route ${routeName(settings)}`,
+  rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
+  afterReboot: routeOutlook,
+  condition(settings, ports) {
+    const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
+    return routes.condition(ports, hops => judgeRoute(settings, hops));
+  },
+});
+
+/**
+ * Replaces `default` by its prefix. Without `via`, it means IPv4, because an IPv6 default that a router advertises
+ * would hide that DHCP is late.
+ */
+function withDefaultPrefix(given: RouteSettings): RouteSettings {
+  if (given.route !== 'default') return given;
+  return { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] };
+}
+
+async function routeOutlook({ route, via, dev, table }: RouteSettings, node: RunningNode): Promise<Outlook> {
+  const hops = await node.once(`routes ${familyOf(route)}`, () =>
+    readRoutes(familyOf(route), true, node.ports, node.signal),
+  );
+  if ('problem' in hops) return notKnown(hops.problem);
+
+  const hop = hops.find(one => one.route === route && one.table === table && goesThrough(one, { via, dev }));
+  const name = `the route ${routeName({ route, via, dev, table })}`;
+  if (hop?.dev === undefined) return notKnown(`${name} does not exist`);
+
+  const { dev: link, protocol } = hop;
+  if (protocol === 'kernel') {
+    // The kernel makes such a route for the network of an address.
+    const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
+    const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
+    return source ? addressOutlook(source.local, node) : returns;
+  }
+
+  if (!/^(boot|static|dhcp|ra)$/.test(protocol))
+    return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
+
+  const isLearnt = protocol === 'dhcp' || protocol === 'ra';
+  function isIn({ routes, dynamicFamilies }: SavedSettings): boolean | undefined {
+    if (isLearnt) return dynamicFamilies.includes(familyOf(route));
+    const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
+    // muster does not read which table a saved route is for.
+    return isSaved && table !== 'main' ? undefined : isSaved;
+  }
+
+  return networkOutlook({ name, link, isIn }, node);
+}
+
+function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
+  const usesDevice = dev === undefined || hop.dev === dev || hop.devNames?.includes(dev) === true;
+  return usesDevice && (via === undefined || hop.via === via);
+}
+
+/** Names a route as `ip` writes it. */
+function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+  const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
+  return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
+}
+
+function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
+  const { route, table } = settings;
+  const everywhere = hops.filter(hop => hop.route === route);
+  const here = everywhere.filter(hop => hop.table === table);
+  const wanted = here.filter(hop => goesThrough(hop, settings));
+  const usable = wanted.find(hop => forwardsPackets(hop) && downReason(hop) === undefined);
+  if (usable) return met(`the route ${routeName(usable, false)} exists`);
+
+  const name = `the route ${routeName(settings)}`;
+  const best = wanted.find(forwardsPackets) ?? wanted[0];
+  if (!best) return unmet(`${name} does not exist`, missingRouteHint(route, here, everywhere));
+  if (forwardsPackets(best)) return unmet(`${name} exists, but ${downReason(best) ?? ''}`, checkCarrier);
+
+  const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
+  return unmet(`${name} exists, but has the type ${best.type}`, hint);
+}
+
+/**
+ * True if the route delivers packets. The other types (`unreachable`, `blackhole`, `prohibit`, `throw`) reject or drop
+ * packets.
+ */
+function forwardsPackets({ type }: Hop): boolean {
+  return type === 'unicast' || type === 'local';
+}
+
+function downReason({ flags, dev = 'its interface' }: Hop): string | undefined {
+  if (flags.includes('dead')) return `${dev} is down`;
+  if (flags.includes('linkdown')) return `${dev} has no carrier`;
+  return flags.includes('unresolved') ? `its gateway cannot be reached over ${dev}` : undefined;
+}
+
+function missingRouteHint(prefix: string, here: readonly Hop[], everywhere: readonly Hop[]): string {
+  const ways = here.map(hop => (forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`));
+  if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
+  const other = everywhere.find(({ table }) => table !== 'local')?.table;
+  if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
+  const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
+  const command = prefix.includes(':') ? 'ip -6 route' : 'ip route';
+  const ipv6Note = prefix === defaultPrefix[4] ? '; for IPv6, the default is `::/0`' : '';
+  return `it comes from ${setters}; see: ${command}${ipv6Note}`;
+}
+
+/** A hop is a route, or one way of a multipath route. Its table is `main`, a name of rt_tables, or a number. */
+interface Hop extends RouteSettings {
+  readonly type: string;
+  /** The origin of the route: `kernel`, `dhcp`, `static`, or `boot` for `ip route add`. */
+  readonly protocol: string;
+  /** The flags of the hop, such as `linkdown`, `dead` or `onlink`. */
+  readonly flags: readonly string[];
+  /**
+   * All names of the interface, because `ip route` shows only the first. muster reads them only for prerequisites with
+   * `dev`.
+   */
+  readonly devNames: readonly string[] | undefined;
+}
+
+const hopRow = z.object({
+  gateway: z.optional(z.string()),
+  via: z.optional(z.object({ host: z.optional(z.string()) })),
+  dev: z.optional(z.string()),
+  flags: z.optional(z.array(z.string())),
+});
+
+const routeRow = z.extend(hopRow, {
+  type: z.optional(z.string()),
+  protocol: z.optional(z.string()),
+  dst: z.optional(z.string()),
+  table: z.optional(z.union([z.string(), z.number()])),
+  nexthops: z.optional(z.array(hopRow)),
+});
+
+/** muster asks for each family separately, because a default route without a gateway does not name its family. */
+const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
+const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
+
+function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
+  return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
+}
+
+async function readRoutes(
+  family: 4 | 6,
+  withNames: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Hop[] | IpProblem> {
+  const asking = askIp(`-${family} route show table all`, routeRow, ports.commands, signal);
+  const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
+  if ('problem' in rows) return rows;
+  const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
+  return rows.flatMap(row => hopsOf(row, family, names));
+}
+
+/** Returns one hop for each gateway of a route that `ip` lists. `names` maps an interface to all its names. */
+function hopsOf(row: z.infer<typeof routeRow>, family: 4 | 6, names: ReadonlyMap<string, readonly string[]>): Hop[] {
+  const { dst, table = 'main', type = 'unicast', protocol = 'boot', nexthops = [row] } = row;
+  if (dst === undefined) return [];
+
+  const [address = '', length = addressBits[family]] = dst.split('/');
+  const route = dst === 'default' ? defaultPrefix[family] : `${canonical(address)}/${length}`;
+
+  return nexthops.map(({ dev, flags = [], ...hop }) => {
+    const via = hop.gateway ?? hop.via?.host;
+    const devNames = names.get(dev ?? '');
+    return { route, table: String(table), type, protocol, via: via && canonical(via), dev, flags, devNames };
+  });
+}
