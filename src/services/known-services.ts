@@ -1,7 +1,8 @@
-/** The daemons whose readiness muster can check, and the check of pcsd. */
+/** Lists the daemons whose readiness muster can check, and holds the check of pcsd. */
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
-import { corosyncReadiness, qdeviceReadiness } from './corosync.ts';
+import { corosyncReadiness } from './corosync.ts';
+import { qdeviceReadiness } from './qdevice.ts';
 import { pacemakerRemoteReadiness } from './pacemaker-remote.ts';
 import { pacemakerReadiness } from './pacemaker.ts';
 import { notReady, type Readiness, type ReadinessOptions } from './readiness.ts';
@@ -14,7 +15,7 @@ const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) =
   'pcsd.service': pcsdReadiness,
 };
 
-/** Undefined for other units. For these, active is enough. */
+/** Returns the readiness check of a known daemon. Any other unit has none, and is ready when it is active. */
 export function readinessOf(unit: string, ports: Ports, options: ReadinessOptions): Readiness | undefined {
   return known[unit]?.(ports, options);
 }
@@ -24,10 +25,10 @@ const defaultPort = 2224;
 const timeout = 5000;
 
 /**
- * Ready when pcsd answers on its unix socket, or else on its TLS port, where "not authorised" is an answer too. `pcs
- * status pcsd` does not help, because it calls a node without known-hosts offline.
+ * pcsd is ready when it answers on its unix socket, or else on its TLS port, where "not authorised" is an answer too.
+ * `pcs status pcsd` does not help, because it calls a node without known-hosts offline.
  */
-export function pcsdReadiness({ files, network }: Ports): Readiness {
+export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network'>): Readiness {
   const look: Readiness['look'] = async signal => {
     const hasSocket = (await files.type(pcsdSocket).catch(() => undefined)) === 'socket';
     const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
@@ -37,10 +38,11 @@ export function pcsdReadiness({ files, network }: Ports): Readiness {
     if (answer.status >= 500) return notReady(`pcsd answers on ${where} with HTTP status ${answer.status}`);
     return { status: 'met', reason: `answers on ${where}` };
   };
+
   return { every: 250, look };
 }
 
-/** The first address of pcsd without the socket, as before pcs 0.11. */
+/** Returns the first address and the port of a pcsd that has no socket, as before pcs 0.11. */
 async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; readonly host: string }> {
   const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
@@ -48,5 +50,5 @@ async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; r
   return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };
 }
 
-/** The address to ask if pcsd listens on all addresses of a family. pcsd takes `::` for IPv6 only. */
+/** muster asks these loopback addresses if pcsd listens on all addresses of a family. pcsd takes `::` for IPv6 only. */
 const loopbackOf: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };

@@ -1,9 +1,10 @@
+/** Checks whether pacemaker is ready, by asking crm_mon about this node. */
 import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
 
-/** For a controller that answers. */
+/** A controller that works answers crm_node within this time. */
 const quickAnswer: Milliseconds = 500;
 const shortestPause: Milliseconds = 500;
 const pausePerNode: Milliseconds = 16;
@@ -12,16 +13,17 @@ const longestPause: Milliseconds = 5000;
 const longestSilence: Milliseconds = 2000;
 
 /**
- * Ready when this node is `online`, not `pending` and not `unclean`, and there is a DC, according to crm_mon's XML.
- * Neither the state active, nor exit status 0 of crm_mon, nor `crmadmin -P` proves that. The name of the node comes
- * from crm_node, because it may differ from the host name.
+ * pacemaker is ready when this node is `online`, not `pending` and not `unclean`, and there is a DC, according to
+ * crm_mon's XML. Neither the state active, nor exit status 0 of crm_mon, nor `crmadmin -P` proves that. The name of the
+ * node comes from crm_node, because it may differ from the host name.
  */
-export function pacemakerReadiness(ports: Ports): Readiness {
+export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'files'>): Readiness {
   let nodeName: string | undefined;
   let nodes = 0;
   let isFirst = true;
-  let last: { readonly at: Milliseconds; readonly told: ReadinessLook } | undefined;
+  let last: { readonly at: Milliseconds; readonly result: ReadinessLook } | undefined;
   const isSilent = silenceOf(ports);
+
   return {
     /**
      * One check takes about 50 ms of CPU, and 3 to 4 ms more for each further node. The pause keeps that below a
@@ -33,32 +35,36 @@ export function pacemakerReadiness(ports: Ports): Readiness {
     },
     async look(signal) {
       const at = ports.clock.now();
-      if ((await isSilent()) && last && at - last.at < longestSilence) return last.told;
+      if ((await isSilent()) && last && at - last.at < longestSilence) return last.result;
       last = undefined;
+
       // If pacemaker already works, one check is enough, so both tools run at once. Otherwise the name is asked later.
       const asking = askCrmMon(ports, signal);
       const [view, name] = await Promise.all([asking, isFirst ? askNodeName(ports, signal, quickAnswer) : undefined]);
       isFirst = false;
       nodeName ??= name;
       if ('reason' in view) return view;
+
       nodes = view.nodes.length;
       if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
-      const told: ReadinessLook = { ...judgeNode(view, nodeName), view };
+
+      const result: ReadinessLook = { ...judgeNode(view, nodeName), view };
       // If there was no answer, the next one may come without a line in the log.
-      if (told.cluster !== undefined) last = { at, told };
-      return told;
+      if (result.cluster !== undefined) last = { at, result };
+      return result;
     },
   };
 }
 
 /**
- * True if pacemaker has logged nothing since the last call. It logs each change of the CIB at once, so crm_mon would
- * show the same as before. A log that has never grown proves nothing: there may be another one (PCMK_logfile), or none.
- * The daemonised form of crm_mon would not do instead, because it lagged by 1.75 s.
+ * Returns a test of whether pacemaker has logged nothing since the last call. pacemaker logs each change of the CIB at
+ * once, so crm_mon would show the same as before. A log that has never grown proves nothing: there may be another one
+ * (PCMK_logfile), or none. The daemonised form of crm_mon would not do instead, because it lagged by 1.75 s.
  */
-function silenceOf({ files }: Ports): () => Promise<boolean> {
+function silenceOf({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
   let last: Milliseconds | undefined;
   let grows = false;
+
   return async () => {
     const entry = await files.entry('/var/log/pacemaker/pacemaker.log').catch(() => undefined);
     const isSilent = entry?.modifiedAt === last;
@@ -69,8 +75,10 @@ function silenceOf({ files }: Ports): () => Promise<boolean> {
 }
 
 type Flag = 'online' | 'pending' | 'unclean' | 'standby' | 'maintenance';
+type NodeState = Pick<CrmView['nodes'][number], 'name' | 'health' | Flag>;
+
 interface NodesView extends Pick<CrmView, 'dc' | 'maintenanceMode'> {
-  readonly nodes: readonly Pick<CrmView['nodes'][number], 'name' | 'health' | Flag>[];
+  readonly nodes: readonly NodeState[];
 }
 
 export function judgeNode(view: NodesView, name?: string): ReadinessLook {
@@ -80,11 +88,14 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
       reasonCode: 'no-nodes',
     });
   if (name === undefined) return notReady('pacemaker-controld does not answer, so this node has not joined');
+
   const node = nodes.find(each => each.name === name);
   if (node === undefined) return notReady(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
+
   // pacemaker reports a joining node as standby.
   if (node.pending && !node.unclean)
     return notReady(`node ${name} is still joining (pending)`, { reasonCode: 'pending' });
+
   const { standby } = node;
   const maintenance = maintenanceMode || node.maintenance;
   const cluster: ClusterFacts = { standby, maintenance, ...(dc === undefined ? {} : { dc }) };
@@ -95,10 +106,18 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
     const reason = `node ${name} is ${state}, and no DC has been elected yet (dc-deadtime, 20s by default)`;
     return notReady(reason, { reasonCode: 'no-dc', cluster });
   }
+
   if (node.unclean)
     return notReady(`node ${name} is UNCLEAN, and its peers want to fence it`, { reasonCode: 'unclean', cluster });
   if (!node.online) return notReady(`node ${name} is OFFLINE`, { reasonCode: 'offline', cluster });
-  const health = node.health !== undefined && node.health !== 'green' && `health ${node.health}`;
-  const state = ['online', standby && 'standby', maintenance && 'maintenance', health].filter(Boolean).join(', ');
-  return { status: 'met', reason: `node ${name} is ${state}; DC is ${dc}`, cluster };
+  return { status: 'met', reason: `node ${name} is ${describeOnline(node, maintenance)}; DC is ${dc}`, cluster };
+}
+
+/** Lists the state of a node that is online, as in `online, standby, health red`. */
+function describeOnline({ standby, health }: NodeState, isInMaintenance: boolean): string {
+  const words = ['online'];
+  if (standby) words.push('standby');
+  if (isInMaintenance) words.push('maintenance');
+  if (health !== undefined && health !== 'green') words.push(`health ${health}`);
+  return words.join(', ');
 }

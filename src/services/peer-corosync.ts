@@ -1,4 +1,7 @@
-/** Finds out from outside whether corosync runs on other nodes. The cluster needs its UDP ports, so no firewall hides them. */
+/**
+ * Finds out from outside whether corosync runs on other nodes. The cluster needs its UDP ports, so no firewall hides
+ * them.
+ */
 import { confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
 import { addressesOf } from '../kinds/peers.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -6,14 +9,15 @@ import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 
 /**
- * `not-running`: the host says that nobody listens, or no host has the address. `may-run`: corosync answers no stranger, so
- * it looks the same as a host that is off behind a router. `unknown`: this node cannot ask yet.
+ * `not-running` means that the host says that nobody listens, or that no host has the address. `may-run` means silence.
+ * corosync answers no stranger, so it looks the same as a host that is off behind a router. `unknown` means that this
+ * node cannot ask yet.
  */
 export type PeerCorosync = 'not-running' | 'may-run' | 'unknown';
 
 const timeout: Milliseconds = 1000;
 
-/** Rejects only on abort. */
+/** Asks on all rings whether corosync runs on a peer. Rejects only on abort. */
 export async function askPeerCorosync(
   node: ClusterNode,
   conf: string,
@@ -37,7 +41,7 @@ async function askRing({ host, port }: RingEnd, ports: Ports, signal: AbortSigna
   return silent.length > 0 || answers.some(({ reasonCode }) => reasonCode === 'refused') ? 'not-running' : 'unknown';
 }
 
-/** The addresses on this node's own networks for which no host answers ARP or neighbour discovery. */
+/** Returns the addresses on this node's own networks for which no host answers ARP or neighbour discovery. */
 async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): Promise<string[]> {
   const argv = ['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'];
   const { stdout } = await commands.run(argv, { timeout, signal });
@@ -45,8 +49,8 @@ async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): P
 }
 
 /**
- * For a node whose own corosync runs. That one's packets use up the one refusal a second that Linux sends, so this asks
- * many times within two seconds.
+ * True if a peer refuses packets on its first ring, while corosync runs on this node. The packets of the local corosync
+ * use up the one refusal a second that Linux sends. So muster asks many times within two seconds.
  */
 export async function isRingPortClosed(
   node: ClusterNode,

@@ -1,9 +1,12 @@
-/** When a daemon is ready. The state active is never enough, because pacemaker is active 0.03 s after its fork. */
+/**
+ * Defines the check of whether a daemon is ready. The state active is never enough, because pacemaker is active 0.03 s
+ * after its fork.
+ */
 import type { CrmView } from '../cluster/crm-mon.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
-/** Facts about the cluster that one check of one daemon can show. */
+/** One check of one daemon can show these facts about the cluster. */
 export interface ClusterFacts {
   readonly quorate?: boolean;
   readonly waitForAll?: boolean;
@@ -14,7 +17,7 @@ export interface ClusterFacts {
 
 export interface ReadinessLook extends Observation {
   readonly cluster?: ClusterFacts;
-  /** All that pacemaker said. */
+  /** The complete answer of crm_mon. */
   readonly view?: CrmView;
 }
 
@@ -23,13 +26,13 @@ export function notReady(reason: string, more?: Pick<ReadinessLook, 'reasonCode'
 }
 
 export interface Readiness {
-  /** One look, bounded in time. Rejects only on abort. */
+  /** Checks the daemon once, within a time limit. Rejects only on abort. */
   look(signal: AbortSignal): Promise<ReadinessLook>;
   /** The pause after a check. */
   readonly every: Milliseconds;
 }
 
 export interface ReadinessOptions {
-  /** corosync is ready only when quorate. */
+  /** True if corosync is ready only when it is quorate. */
   readonly requireQuorum: boolean;
 }

@@ -12,29 +12,30 @@ import { lockUsersBeside } from '../cluster/dlm.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { clauses, count, messageOf, shortList } from '../lib/text.ts';
-import type { Coded } from '../messages/entry.ts';
+import type { ObjectionCode } from '../messages/objections.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
-import { firstLine, losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from './corosync.ts';
+import { firstLine, quorumLook } from './corosync.ts';
+import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from './quorum-after.ts';
 
 export interface Objection {
-  readonly code: keyof typeof objections;
-  /** What, and why it matters. */
+  readonly code: ObjectionCode;
+  /** The objection in words, with the effect that a stop would have. */
   readonly message: string;
   readonly remedy: string;
 }
 
 const timeout = 10_000;
 const namePatience = 5000;
-/** Units and resource agents that hold locks on this node for others. */
+/** These units and resource agents hold locks on this node for others. */
 const lockUnits = ['dlm.service', 'lvmlockd.service'];
 const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const askTieBreaker = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
- * All of them, including what cannot be known. Without `votes`, quorum is not checked. Bounded in time; rejects only on
- * abort or without systemd.
+ * Returns all objections, including one for each thing that muster cannot find out. Without `votes`, it does not check
+ * quorum. It ends within a time limit, and rejects only on abort or without systemd.
  */
 export async function objectionsToStop(ports: Ports, signal: AbortSignal, { votes = true } = {}): Promise<Objection[]> {
   const daemons = [corosync, pacemaker, pacemakerRemote];
@@ -46,32 +47,48 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
     votes && corosyncRuns ? lossOfQuorum(ports, signal) : undefined,
     pacemakerRuns || remoteRuns ? lookAtResources(ports, signal) : undefined,
   ]);
-  const { view, here = [] } = resources && 'here' in resources ? resources : {};
+
+  const known = resources && 'here' in resources ? resources : undefined;
+  const here = known?.here ?? [];
   const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
   const found = [
-    resources && 'reason' in resources ? unseen(resources) : undefined,
-    unmanaged(here),
-    view && fencing(view),
-    quorum && ('reason' in quorum ? unseen(quorum) : withoutQuorum(quorum.lack, view?.noQuorumPolicy)),
+    ...resourceObjections(resources),
+    quorumObjection(quorum, known?.view),
     hasLocks ? await locks(here, ports.files) : undefined,
   ].filter(each => each !== undefined);
   return Promise.all(found.map(async each => ({ ...each, remedy: await inOwnTool(each.remedy, ports.files) })));
 }
 
+function resourceObjections(resources: ResourcesHere | Unseen | undefined): (Objection | undefined)[] {
+  if (resources === undefined) return [];
+  if ('reason' in resources) return [unseen(resources)];
+  return [unmanaged(resources.here), fencing(resources.view)];
+}
+
+function quorumObjection(loss: QuorumLoss | Unseen | undefined, view: CrmView | undefined): Objection | undefined {
+  if (loss === undefined) return undefined;
+  if ('reason' in loss) return unseen(loss);
+  return withoutQuorum(loss.lack, view?.noQuorumPolicy);
+}
+
+type QuorumLoss = { readonly lack: string };
 type ResourcesHere = { readonly view: CrmView; readonly name: string; readonly here: readonly ClusterResource[] };
 type Unseen = { readonly reason: string };
 
-/** The resources that are active on this node, or why they are unknown. */
+/** Returns the resources that are active on this node, or why they are unknown. */
 export async function lookAtResources(ports: Tools, signal: AbortSignal): Promise<ResourcesHere | Unseen> {
-  const [view, told] = await Promise.all([askCrmMon(ports, signal), askNodeName(ports, signal, namePatience)]);
+  const [view, reportedName] = await Promise.all([askCrmMon(ports, signal), askNodeName(ports, signal, namePatience)]);
   if ('reason' in view) return { reason: view.reason };
   if (view.nodes.length === 0) return noNodes;
-  const name = told ?? (await nameByCorosync(ports, view, signal));
+  const name = reportedName ?? (await nameByCorosync(ports, view, signal));
   if (!name) return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
   return { view, name, here: activeOn(name, view) };
 }
 
-/** The resources of this node, if no other node could take any. That is no objection, because a cluster has a last node. */
+/**
+ * Returns the resources of this node, if no other node could take any. That is no objection, because a cluster has a
+ * last node.
+ */
 export async function resourcesWithoutOtherNode(ports: Tools, signal: AbortSignal): Promise<string[]> {
   const seen = await lookAtResources(ports, signal);
   if ('reason' in seen) return [];
@@ -86,19 +103,21 @@ async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSig
   return id === undefined ? undefined : nodes.find(node => node.id === id)?.name;
 }
 
-/** Undefined if the other nodes keep quorum. */
-async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<{ lack: string } | Unseen | undefined> {
+/** Says which votes the other nodes would lack. Returns undefined if they keep quorum. */
+async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<QuorumLoss | Unseen | undefined> {
   const result = await quorumLook(ports, signal, timeout);
   const after = quorumAfterLeaving(result);
   if (after === undefined) {
     if (result.timedOut)
       return { reason: 'corosync-quorumtool did not answer within 10s: corosync hangs or is stopped' };
-    const said = firstLine(result.stderr) || 'corosync does not answer';
-    return { reason: `corosync-quorumtool does not report the votes: ${said}` };
+    const message = firstLine(result.stderr) || 'corosync does not answer';
+    return { reason: `corosync-quorumtool does not report the votes: ${message}` };
   }
+
   const setting = after.hasTieBreaker ? await ports.commands.run(askTieBreaker, { timeout, signal }) : undefined;
   const decider = setting && tieBreakerOf(after, setting);
   if (!losesQuorum(after, decider)) return undefined;
+
   const tie = decider === after.own ? ' (auto_tie_breaker prefers this node)' : '';
   return { lack: `has ${count(after.remainingVotes, 'vote')} and needs ${after.quorum}${tie}` };
 }
@@ -122,6 +141,7 @@ function withoutQuorum(lack: string, policy = 'stop'): Objection | undefined {
 function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
   const unseenLater = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
   if (unseenLater.length === 0) return undefined;
+
   const message = `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
   const id = shellQuote(unseenLater[0]?.id.replace(/:\d+$/, '') ?? '');
   const remedy = clauses(
@@ -145,6 +165,7 @@ export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection 
 async function locks(here: readonly ClusterResource[], files: Ports['files']): Promise<Objection | undefined> {
   // An instance of a clone may have its number after its name.
   const ids = new Set(here.map(({ id }) => id.replace(/:\d+$/, '')));
+
   try {
     const active = ((await readCib(files))?.resources ?? []).filter(({ id }) => ids.has(id));
     const users = await lockUsersBeside(active, files);
@@ -169,39 +190,3 @@ export function unseen({ reason }: Unseen): Objection {
 function names(all: readonly string[]): string {
   return shortList([...new Set(all)]);
 }
-
-/** Every reason why `muster down` and `muster up --recover` refuse to stop this node. */
-export const objections = {
-  unmanaged: {
-    words: 'resources that pacemaker does not manage are active here',
-    cause:
-      'They are unmanaged or in maintenance. A stopped pacemaker leaves them running unwatched, and another node may start them a second time.',
-    remedy:
-      'Let the cluster manage them again with `pcs resource manage`, or stop them by hand. To end a maintenance, run `pcs node unmaintenance`. For that of the whole cluster, run `pcs property set maintenance-mode=false`. For that of one resource, run `crm_resource --resource NAME --meta --delete-parameter maintenance`.',
-  },
-  quorum: {
-    words: 'the rest of the cluster would lose quorum',
-    cause:
-      'Without the votes of this node, `corosync-quorumtool -s` shows too few. The other nodes then follow `no-quorum-policy`.',
-    remedy: 'Bring back another node first, or stop all nodes with `pcs cluster stop --all`.',
-  },
-  locks: {
-    words: 'something other than a resource holds locks of dlm here',
-    cause:
-      'A GFS2 that was mounted by hand, or a shared volume that was activated by hand, keeps dlm from stopping. A node that fails to stop is fenced.',
-    remedy: 'Unmount or deactivate what the message names. `dlm_tool ls` lists the lockspaces.',
-  },
-  fencing: {
-    words: 'another node is waiting to be fenced',
-    cause:
-      'Until that is done, pacemaker does not stop on this node, and no node recovers the resources of the other one.',
-    remedy:
-      'Wait until `stonith_admin --history "*"` shows it. If fencing can never succeed, first make sure that the other node is powered off.',
-  },
-  unseen: {
-    words: 'muster cannot tell what a stop would do',
-    cause: 'crm_mon or corosync does not answer, or corosync is down under a running pacemaker.',
-    remedy:
-      'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
-  },
-} as const satisfies Readonly<Record<string, Coded>>;

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import type { Ports } from '../../src/ports.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import {
   createVirtualFiles,
@@ -18,7 +17,7 @@ function node(put: (files: VirtualFiles) => void, target: string, answer: LocalA
   put(files);
   const network = createVirtualNetwork(createVirtualClock());
   network.setHttp(target, page, answer);
-  return pcsdReadiness({ files, network } as unknown as Ports).look(new AbortController().signal);
+  return pcsdReadiness({ files, network }).look(new AbortController().signal);
 }
 
 const withSocket = (files: VirtualFiles) => files.put(socket, { type: 'socket' });

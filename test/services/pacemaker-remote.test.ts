@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Ports } from '../../src/ports.ts';
 import { createVirtualFiles } from '../harnesses/simulation/host.ts';
 import { pacemakerRemoteReadiness } from '../../src/services/pacemaker-remote.ts';
+import { plainService, plainUnit } from '../support/unit-details.ts';
 
 /** As Linux 6 prints them. */
 const head = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n';
@@ -131,9 +131,8 @@ test.each<[string, Record<string, string>, string, string]>([
     const target = text.startsWith('-> ') ? text.slice(3) : undefined;
     files.put(path, target === undefined ? { type: 'file', text } : { type: 'symlink', target });
   }
-  const systemd = { details: () => Promise.resolve({ service: { mainPid: '/proc/6/fd/7' in texts ? 6 : 0 } }) };
-  const look = await pacemakerRemoteReadiness({ files, systemd } as unknown as Ports).look(
-    new AbortController().signal,
-  );
+  const service = plainService({ mainPid: '/proc/6/fd/7' in texts ? 6 : 0 });
+  const systemd = { details: (unit: string) => Promise.resolve({ ...plainUnit(unit), service }) };
+  const look = await pacemakerRemoteReadiness({ files, systemd }).look(new AbortController().signal);
   expect(look).toMatchObject({ status, reason });
 });

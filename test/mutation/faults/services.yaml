@@ -1,5 +1,5 @@
 src/services/corosync.ts:
-  test: test/services/corosync/quorum.test.ts
+  test: test/services/corosync.test.ts
   ready-without-membership:
     means: pacemaker is started on a corosync that has not joined any membership
     code: if (!/\(local\)\s*$/m.test(stdout))
@@ -12,13 +12,17 @@ src/services/corosync.ts:
     means: '`requireQuorum: true` is not heard, and a run without quorum ends ready'
     code: "requireQuorum ? 'unmet' : 'met'"
     becomes: "'met'"
+
+src/services/qdevice.ts:
+  test: test/services/qdevice.test.ts
   disconnected-device-votes:
-    test: test/services/corosync/qdevice.test.ts
     means: a quorum device without its server counts as working, and its vote is missing when a node dies
     code: if (!/^Connected\b/.test(state))
     becomes: if (false)
+
+src/services/quorum-after.ts:
+  test: test/services/quorum-after.test.ts
   loss-of-quorum-not-told:
-    test: test/services/corosync/quorum-after.test.ts
     means: muster down stops a node without a word though all others lose their quorum and stop their resources
     code: remainingVotes >= quorum) return false;
     becomes: remainingVotes > 0) return false;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { askCrmMon, crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
-import type { CommandResult, Ports } from '../../../src/ports.ts';
+import type { CommandResult } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
 import { createVirtualFiles } from '../../harnesses/simulation/host.ts';
@@ -118,8 +118,9 @@ test("the node's name, which need not be the host's, is asked of crm_node at fir
     calls.push(argv[0] ?? '');
     return Promise.resolve(argv[0] === 'crm_mon' ? mon : name);
   };
-  const ports = { commands: { run }, clock: createVirtualClock(), files: createVirtualFiles() };
-  const readiness = pacemakerReadiness(ports as unknown as Ports);
+  const clock = createVirtualClock();
+  const ports = { commands: { ...createVirtualCommands(clock), run }, clock, files: createVirtualFiles() };
+  const readiness = pacemakerReadiness(ports);
   const look = async () => (await readiness.look(signal)).reason;
 
   expect(await look()).toMatch(/no nodes/);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { judgeDevice, judgeVote } from '../../../src/services/corosync.ts';
-import { ended, notInstalled, timedOut } from '../fixtures.ts';
+import { judgeDevice, judgeVote } from '../../src/services/qdevice.ts';
+import { ended, notInstalled, timedOut } from './fixtures.ts';
 
 /** As corosync-qdevice 3.0.3 of Debian 13 and 3.0.1 of Debian 12 print it. */
 const device = (state: string) => `Qdevice information

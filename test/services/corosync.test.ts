@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Ports } from '../../../src/ports.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
-import { corosyncReadiness, judgeQuorum, quorumLook } from '../../../src/services/corosync.ts';
-import { corosyncs, ended, fixture, notInstalled, timedOut } from '../fixtures.ts';
+import type { Ports } from '../../src/ports.ts';
+import { createVirtualClock } from '../harnesses/simulation/clock.ts';
+import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
+import { corosyncReadiness, judgeQuorum, quorumLook } from '../../src/services/corosync.ts';
+import { corosyncs, ended, fixture, notInstalled, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {
   test.each([

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { CommandResult } from '../../../src/ports.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
-import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
-import { losesQuorum, quorumAfterLeaving, quorumLook, tieBreakerOf } from '../../../src/services/corosync.ts';
-import { corosyncs, ended, fixture, timedOut } from '../fixtures.ts';
+import type { CommandResult } from '../../src/ports.ts';
+import { createVirtualClock } from '../harnesses/simulation/clock.ts';
+import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
+import { quorumLook } from '../../src/services/corosync.ts';
+import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from '../../src/services/quorum-after.ts';
+import { corosyncs, ended, fixture, timedOut } from './fixtures.ts';
 
 describe.each(corosyncs)('%s', version => {
   test.each([

@@ -1,0 +1,61 @@
+/** Checks whether corosync-qdevice, the daemon of the quorum device, is ready. */
+import type { Tools } from '../cluster/crm-mon.ts';
+import { installHints } from '../cluster/remedies.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { count } from '../lib/text.ts';
+import type { CommandResult } from '../ports.ts';
+import { cannotRun, firstLine, noAnswer, quorumLook } from './corosync.ts';
+import { notReady, type Readiness, type ReadinessLook } from './readiness.ts';
+
+const timeout: Milliseconds = 5000;
+
+/** corosync-qdevice is ready when it is connected to its server and corosync counts the vote of the device. */
+export function qdeviceReadiness(ports: Tools): Readiness {
+  const look: Readiness['look'] = async signal => {
+    const device = judgeDevice(await ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
+    return device.status === 'met' ? judgeVote(device, await quorumLook(ports, signal)) : device;
+  };
+  return { every: 500, look };
+}
+
+/** Evaluates `corosync-qdevice-tool -s`. Without a server (`model: heuristics`), any answer is enough. */
+export function judgeDevice(result: CommandResult): ReadinessLook {
+  const { spawnError, timedOut, exitCode, stdout, stderr } = result;
+  if (spawnError !== undefined) return cannotRun('corosync-qdevice-tool', spawnError, installHints.qdevice);
+  if (timedOut) return notReady('corosync-qdevice did not answer within 5s, so it hangs');
+  if (exitCode !== 0) return noAnswer('corosync-qdevice', firstLine(stderr));
+
+  const connection = deviceConnection(result);
+  if (!connection) return { status: 'met', reason: `runs (model ${deviceValue('Model', stdout) ?? 'unknown'})` };
+
+  const { server, state } = connection;
+  if (!/^Connected\b/.test(state)) return notReady(`not connected to qnetd at ${server}: ${state}`);
+  return { status: 'met', reason: `connected to qnetd at ${server}` };
+}
+
+/**
+ * Reads the server (`host:port`) and the state of the connection from `corosync-qdevice-tool -s`. Returns undefined if
+ * the device has no server.
+ */
+export function deviceConnection({ stdout }: CommandResult): Readonly<Record<'server' | 'state', string>> | undefined {
+  const server = deviceValue('QNetd host', stdout);
+  return server === undefined ? undefined : { server, state: deviceValue('State', stdout) ?? 'unknown' };
+}
+
+function deviceValue(key: string, output: string): string | undefined {
+  return new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(output)?.[1];
+}
+
+/**
+ * In `corosync-quorumtool -s`, the device has a row with id 0 and its votes. The flags of each node show whether it
+ * gets them: `A,V,NMW`.
+ */
+export function judgeVote({ reason }: ReadinessLook, { stdout }: CommandResult): ReadinessLook {
+  const votes = /^\s*0\s+(\d+)\s.*\bQdevice\b/m.exec(stdout)?.[1];
+  const flags = /^\s*\d+\s+\d+\s+(\S+)\s.*\(local\)\s*$/m.exec(stdout)?.[1]?.split(',');
+  if (!votes || !flags?.includes('A')) return notReady(`${reason}, but corosync does not count it as alive yet`);
+  if (flags.includes('V') && votes !== '0')
+    return { status: 'met', reason: `${reason}, ${count(Number(votes), 'vote')}` };
+  // A quorum device may give its vote to another part of the cluster. That is normal, so this counts as met.
+  return { status: 'met', reason: `${reason}; it gives its vote to another part of the cluster` };
+}

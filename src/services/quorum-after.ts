@@ -1,0 +1,88 @@
+/** Decides from `corosync-quorumtool -s` whether the other nodes keep quorum when this one leaves. */
+import type { CommandResult } from '../ports.ts';
+import { notQuorate, numberIn } from './corosync.ts';
+
+export interface QuorumAfter {
+  /** The ids of the nodes that stay. If there are none, no quorum can be lost. */
+  readonly staying: readonly number[];
+  readonly own: number;
+  /** The first ring address that corosync uses for this node. */
+  readonly address: string;
+  readonly totalVotes: number;
+  readonly remainingVotes: number;
+  readonly expectedVotes: number;
+  /** The votes needed for quorum. 1 with `two_node`. */
+  readonly quorum: number;
+  readonly isQuorateNow: boolean;
+  /**
+   * True with AutoTieBreaker, where one of two equal halves keeps quorum. An odd number of nodes has it only with
+   * `wait_for_all`.
+   */
+  readonly hasTieBreaker: boolean;
+}
+
+/**
+ * Counts the votes that remain when this node leaves. Returns undefined if corosync did not answer.
+ *
+ * Votequorum counts expected votes, not present ones, so an orderly stop costs the others the same votes as a crash.
+ * `two_node` appears as a quorum of 1, and `last_man_standing` lowers the expected votes after its window. Each node
+ * counts the votes of a quorum device for itself while its own corosync-qdevice casts them (`A,V`), so those of this
+ * node leave with it.
+ */
+export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumAfter | undefined {
+  if (exitCode !== 0 && exitCode !== notQuorate) return undefined;
+  const [expectedVotes, quorum] = [numberIn(stdout, 'Expected votes'), numberIn(stdout, 'Quorum')];
+
+  const rows = [...stdout.matchAll(/^\s*(\d+)\s+(\d+)\s+(\S+).*$/gm)].map(([row, id, votes, flags = '']) => ({
+    id: Number(id),
+    // `(votes 1)` next to a 0 means that the device has votes, but not for this node.
+    votes: Number(/\(votes (\d+)\)\s*$/.exec(row)?.[1] ?? votes),
+    isOwn: /\(local\)\s*$/.test(row),
+    hasDevice: /^A,V(?:,|$)/.test(flags),
+  }));
+
+  const own = rows.find(({ isOwn }) => isOwn);
+  if (expectedVotes === undefined || quorum === undefined || own === undefined) return undefined;
+
+  const staying = rows.filter(({ id, isOwn }) => id !== 0 && !isOwn);
+  const device = staying.every(({ hasDevice }) => hasDevice) ? rows.filter(({ id }) => id === 0) : [];
+
+  return {
+    staying: staying.map(({ id }) => id),
+    own: own.id,
+    address: /([^\s,]+)(?:, ?[^\s,]+)* \(local\)/.exec(stdout)?.[1] ?? '',
+    totalVotes: numberIn(stdout, 'Total votes') ?? 0,
+    remainingVotes: [...staying, ...device].reduce((sum, { votes }) => sum + votes, 0),
+    expectedVotes,
+    quorum,
+    isQuorateNow: exitCode === 0,
+    hasTieBreaker: /^Flags:.*\bAutoTieBreaker\b/m.test(stdout),
+  };
+}
+
+/**
+ * True if the other nodes lose quorum when this one leaves. `decider` comes from {@link tieBreakerOf}. If it is
+ * unknown, a tie counts as lost.
+ */
+export function losesQuorum(after: QuorumAfter, decider: number | undefined): boolean {
+  const { staying, own, remainingVotes, expectedVotes, quorum, isQuorateNow, hasTieBreaker } = after;
+  if (!isQuorateNow || staying.length === 0 || remainingVotes >= quorum) return false;
+  const isTie = hasTieBreaker && remainingVotes === Math.floor(expectedVotes / 2);
+  return !(isTie && decider !== undefined && decider !== own);
+}
+
+/**
+ * Returns the node whose half keeps quorum, or undefined if `corosync-cmapctl -g quorum.auto_tie_breaker_node` gave no
+ * answer. That node has the lowest or highest id of the last membership, or is the first listed node in it. The next
+ * node of the list does not replace one that leaves now.
+ */
+export function tieBreakerOf({ staying, own }: QuorumAfter, asked: CommandResult): number | undefined {
+  const members = [...staying, own];
+  const value = asked.exitCode === 0 ? /=\s*(.*\S)/.exec(asked.stdout)?.[1] : undefined;
+  // Before corosync 3.1, the exit status is always 0.
+  const isDefault = asked.stderr.includes('CS_ERR_NOT_EXIST');
+  if (isDefault || value === 'lowest') return Math.min(...members);
+  if (value === 'highest') return Math.max(...members);
+  const listed = value?.split(/\s+/).map(Number);
+  return listed?.find(id => members.includes(id));
+}
