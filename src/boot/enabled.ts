@@ -1,4 +1,4 @@
-/** Whether the administrator wants the cluster to start at boot. */
+/** Finds out whether the administrator wants the cluster to start at boot. */
 import { lastOfTheCluster, type Services } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { bootUnit } from './units.ts';
@@ -6,24 +6,28 @@ import { bootUnit } from './units.ts';
 const unitFolder = '/etc/systemd/system';
 
 /**
- * `muster install` writes this file once it has enabled the daemons. Until then they may be disabled only because muster
- * 0.1.0 has disabled them, so muster starts them.
+ * `muster install` writes this file once it has enabled the daemons. Until then they may be disabled only because
+ * muster 0.1.0 has disabled them, so muster starts them.
  */
 export const enabledMark = `${unitFolder}/${bootUnit}.d/50-enabled.conf`;
 
 /** muster 0.2.0 made `systemctl enable` link the daemons into this target, which no boot reaches. */
 export const earlierStartsTarget = 'muster-starts.target';
 
-/** Where `systemctl enable` links a unit of the boot. */
+/** Returns the link that `systemctl enable` makes for a unit of the boot. */
 export const bootLink = (unit: string): string => `${unitFolder}/multi-user.target.wants/${unit}`;
 
-/** True after `pcs cluster disable` or `crm cluster disable`. A disk that cannot be read does not keep the node down. */
+interface EnabledPorts {
+  readonly files: Pick<Ports['files'], 'entry'>;
+  readonly systemd: Pick<Ports['systemd'], 'unit'>;
+}
+
+/**
+ * True after `pcs cluster disable` or `crm cluster disable`. A disk that cannot be read does not keep the node down.
+ */
 export async function isClusterDisabled(
   { services }: { readonly services: Services },
-  {
-    files,
-    systemd,
-  }: { readonly files: Pick<Ports['files'], 'entry'>; readonly systemd: Pick<Ports['systemd'], 'unit'> },
+  { files, systemd }: EnabledPorts,
 ): Promise<boolean> {
   const last = lastOfTheCluster(services.map(({ unit }) => unit));
   if (last === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The units whose start jobs muster has taken off the queue, in their start order. units/muster-fallback reads the same
- * file. A line is `UNIT ROLE` or `UNIT ROLE late`.
+ * Reads and writes the list of the units whose start jobs muster has taken off the queue, in their start order.
+ * units/muster-fallback reads the same file. A line is `UNIT ROLE` or `UNIT ROLE late`.
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
@@ -9,15 +9,18 @@ import { runFolder } from './units.ts';
 const roles = ['own', 'needs', 'wants', 'follows'] as const;
 
 /**
- * `own` is a service of the file, which muster starts in its turn. A unit that `needs` a daemon cannot run
- * without it. One that `wants` would pull in a daemon or a later service. One that `follows` is only ordered after them.
+ * An `own` unit is a service of the file, which muster starts in its turn. A unit that `needs` a daemon cannot run
+ * without it. One that `wants` would pull in a daemon or a later service. One that `follows` is only ordered after
+ * them.
  */
 export type Role = (typeof roles)[number];
 
 export interface ParkedUnit {
   readonly unit: string;
   readonly role: Role;
-  /** It comes after a service that muster starts after pacemaker, so it has to wait for that start too. */
+  /**
+   * True if the unit comes after a service that muster starts after pacemaker, so it has to wait for that start too.
+   */
   readonly isLate: boolean;
 }
 
@@ -26,7 +29,10 @@ type ListPorts = Pick<Ports, 'files' | 'systemd'>;
 /** muster-unpark.service runs only while this file exists, so it delays no start that has nothing to bring back. */
 const unparkMark = `${runFolder}/unpark`;
 
-/** /run and the boot id outlive a soft-reboot, but sysinit.target starts again. */
+/**
+ * Names the list after the invocation of sysinit.target. /run and the boot id outlive a soft-reboot, but sysinit.target
+ * starts again.
+ */
 async function listPath({ systemd }: ListPorts): Promise<string> {
   return `${runFolder}/parked.${(await systemd.unit('sysinit.target')).invocationId}`;
 }
@@ -40,7 +46,7 @@ export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
   });
 }
 
-/** A full /run does not fail the run, which also remembers what it has parked. */
+/** Writes the list. A full /run does not fail the run, which also remembers what it has parked. */
 export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const { files } = ports;
   const path = await listPath(ports);

@@ -11,14 +11,20 @@ const timeout: Milliseconds = 3000;
 
 export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
 
-/** `fact` is one line. Never rejects, because the start must not depend on a pointer. */
+/**
+ * Writes the one line `fact` to the login message and to the journal of the daemons. Never rejects, because the start
+ * must not depend on a pointer.
+ */
 export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
   await ports.files.write(loginMessagePath, `${fact}.\nTo see why: muster status\n`, 0o644).catch(() => undefined);
   for (const unit of [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon)))
     await logAbout(unit, `${fact}; see: muster status`, ports).catch(() => undefined);
 }
 
-/** `systemctl status UNIT` also shows what root has logged about the unit, under this field. */
+/**
+ * Logs a message with the field OBJECT_SYSTEMD_UNIT. `systemctl status UNIT` shows such messages if root has logged
+ * them.
+ */
 async function logAbout(unit: string, message: string, { files, commands }: PointerPorts): Promise<void> {
   const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', `OBJECT_SYSTEMD_UNIT=${unit}`];
   await files.write(entryPath, `${fields.join('\n')}\n`);
@@ -26,7 +32,7 @@ async function logAbout(unit: string, message: string, { files, commands }: Poin
   await files.remove(entryPath);
 }
 
-/** Never rejects. The lines in the journal stay, as history. */
+/** Removes the login message, and never rejects. The lines in the journal stay, as history. */
 export async function removeLoginMessage({ files }: Pick<Ports, 'files'>): Promise<void> {
   await files.remove(loginMessagePath).catch(() => undefined);
 }

@@ -1,6 +1,6 @@
 /**
- * Tells units/muster-fallback that muster works. The file has one line: a word, a number that grows, and the id that
- * systemd has given this start of muster.service.
+ * Reports to units/muster-fallback that muster works. The file has one line: a word, a number that grows, and the id
+ * that systemd has given this start of muster.service.
  */
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -10,12 +10,13 @@ import { runFolder } from './units.ts';
 export const lifePath = `${runFolder}/life`;
 
 /**
- * `alive`: muster runs, and systemd answers it. `unable`: it runs, but cannot reach systemd. `again`: this attempt is
- * over, and systemd starts the next one. `ended`: muster has started the cluster, or has stopped trying.
+ * `alive` means that muster runs and systemd answers it. `unable` means that muster runs, but cannot reach systemd.
+ * `again` means that this attempt is over, and systemd starts the next one. `ended` means that muster has started the
+ * cluster, or has stopped trying.
  */
 export type Sign = 'alive' | 'unable' | 'again' | 'ended';
 
-/** Never waits and never throws. */
+/** Writes a sign. It never waits and never throws. */
 export type GiveSign = (sign: Sign) => void;
 
 export function signLine(sign: Sign, number: number, invocationId: string): string {
@@ -33,16 +34,19 @@ export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports,
       () => 'alive',
       () => 'unable',
     );
+
   const giveUnlessOver = (sign: Sign) => {
     signal.throwIfAborted();
     give(sign);
   };
+
   try {
     const first = ask();
     await clock.sleep(firstAfter, signal);
     // Only the first answer has so little time. A bus that has answered once gets its usual time to come back.
     const answer = await within(first, 1, clock, signal);
     giveUnlessOver(answer === timedOut ? 'unable' : answer);
+
     for (;;) {
       await clock.sleep(every, signal);
       giveUnlessOver(await ask());

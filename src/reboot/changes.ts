@@ -1,10 +1,13 @@
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 
-/** The records of open-iscsi lie deepest. */
+/** The search descends this many folders, which is enough for the deepest settings, the records of open-iscsi. */
 const deepest = 3;
 
-/** When a file, or anything in a folder, was last changed or removed, on the wall clock. 0 if it does not exist. */
+/**
+ * Returns when a file, or anything in a folder, was last changed or removed, on the wall clock. Returns 0 if the path
+ * does not exist.
+ */
 export async function lastChangeOf(
   path: string,
   files: Pick<Files, 'entry' | 'list'>,

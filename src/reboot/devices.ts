@@ -1,4 +1,4 @@
-/** Whether a block device is there again after a boot. */
+/** Predicts whether a block device is there again after a boot. */
 import { basename } from 'node:path';
 import { iscsiRecords, iscsiSessions, loginStarters, recordFolders, type IscsiTarget } from '../cluster/iscsi.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
@@ -16,7 +16,7 @@ import {
 } from './outlook.ts';
 import { startsAtBoot } from './units.ts';
 
-/** Whatever builds or attaches a device at boot has its settings in one of these. */
+/** Whatever builds or attaches a device at boot has its settings in one of these paths. */
 const settings = [
   unitFolder,
   '/etc/crypttab',
@@ -33,7 +33,10 @@ export async function deviceOutlook(path: string, node: RunningNode): Promise<Ou
   return kernelDeviceOutlook(basename(real), path, node);
 }
 
-/** `name` is the kernel's, such as `dm-3`. It is `path` itself, or lies under it. */
+/**
+ * Predicts the outlook of the device that the kernel calls `name`, such as `dm-3`. That device is `path` itself, or
+ * lies under it.
+ */
 async function kernelDeviceOutlook(name: string, path: string, node: RunningNode): Promise<Outlook> {
   const { files } = node.ports;
   const place = (await files.realPath(`/sys/class/block/${name}`)) ?? '';
@@ -42,6 +45,7 @@ async function kernelDeviceOutlook(name: string, path: string, node: RunningNode
     const sessions = await node.once('iSCSI sessions', () => iscsiSessions(files));
     return loginOutlook(sessions.find(({ id }) => id === session)?.target ?? '', node);
   }
+
   if (place !== '' && !place.includes('/virtual/')) return returns;
   if (name.startsWith('loop')) {
     const loss = lost(
@@ -75,7 +79,7 @@ export function recordsOf(node: RunningNode): Promise<IscsiTarget[]> {
   return node.once('iSCSI records', () => iscsiRecords(node.ports.files));
 }
 
-/** Whether the boot logs in to a target that this node uses now. */
+/** Predicts whether the boot logs in to a target that this node uses now. */
 async function loginOutlook(target: string, node: RunningNode): Promise<Outlook> {
   const record = (await recordsOf(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
   const isAutomatic = record !== undefined && record.hosts.length > 0;
@@ -95,6 +99,7 @@ async function loginOutlook(target: string, node: RunningNode): Promise<Outlook>
 
   // The firmware or an adapter logs in without a record.
   if (record === undefined) return byLastBoot(node, `open-iscsi has no record of ${target}`, recordFolders);
+
   const loss = lost('login-not-at-boot', `the iSCSI login to ${target} is not automatic`, toLogInAtBoot(target, true));
   return lostUnlessUnchanged(node, loss, recordFolders);
 }

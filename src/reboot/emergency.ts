@@ -1,4 +1,4 @@
-/** Lines of /etc/fstab that stop the whole boot, whether the prerequisites file names them or not. */
+/** Finds lines of /etc/fstab that stop the whole boot, whether the prerequisites file names them or not. */
 import { deviceOf, fstabPath, isAutomount, isNoauto, type Mount } from '../cluster/fstab.ts';
 import { isOnIscsi } from './devices.ts';
 import { fstabOf, ofEveryBoot } from './mounts.ts';
@@ -7,23 +7,24 @@ import { lost, type Lost, type RunningNode } from './outlook.ts';
 /** systemd knows by these types that a device needs the network. */
 const ofNetwork = /^(gfs2?|ocfs2|lustre)$/;
 
-/** Reports the first such line. */
+/** Reports the first line of /etc/fstab that would send the boot into emergency mode. */
 export async function whyEmergency(node: RunningNode): Promise<Lost | undefined> {
   // Without udev, as in a container or where an image is built, systemd waits for no device.
   if (!node.isClusterUp || (await node.ports.files.type('/run/udev/control')) === undefined) return undefined;
   const lines = (await fstabOf(node)).filter(isVital);
-  return (await Promise.all(lines.map(line => whyFails(line, node)))).find(loss => loss !== undefined);
+  return (await Promise.all(lines.map(line => failureOf(line, node)))).find(loss => loss !== undefined);
 }
 
-/** True if local-fs.target fails with it. */
+/** True if local-fs.target fails when the mount of this line fails. */
 function isVital(line: Mount): boolean {
   if (ofEveryBoot.test(line.path) || ofNetwork.test(line.type) || isNoauto(line) || isAutomount(line)) return false;
   return !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option));
 }
 
-async function whyFails(line: Mount, node: RunningNode): Promise<Lost | undefined> {
+async function failureOf(line: Mount, node: RunningNode): Promise<Lost | undefined> {
   const device = deviceOf(line.source);
   if (device === undefined) return undefined;
+
   const stops = `the boot would end in emergency mode, because ${fstabPath} mounts ${line.path} from ${line.source}`;
   if ((await node.ports.files.type(device)) === undefined)
     return lost(
@@ -35,7 +36,10 @@ async function whyFails(line: Mount, node: RunningNode): Promise<Lost | undefine
   return lost('mount-not-at-boot', `${stops}, which needs iSCSI`, 'add _netdev to that line');
 }
 
-/** The initramfs may log in before the local file systems are mounted, and then this boot shows it. */
+/**
+ * True if this boot mounted the line before local-fs.target. That shows that the initramfs logs in to iSCSI early
+ * enough.
+ */
 async function wasMountedEarly({ unit }: Mount, node: RunningNode): Promise<boolean> {
   if (unit === undefined) return false;
   const [mount, target] = await Promise.all([node.unit(unit), node.unit('local-fs.target')]);

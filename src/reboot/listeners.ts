@@ -1,4 +1,4 @@
-/** Whether the program behind a socket of this node starts at boot. */
+/** Predicts whether the program behind a socket of this node starts at boot. */
 import { byLastBoot, lost, lostUnlessSeen, unitFolder, type Outlook, type RunningNode } from './outlook.ts';
 import { unitOutlook } from './units.ts';
 

@@ -1,4 +1,7 @@
-/** Whether a boot mounts a file system. /etc/fstab decides, because systemd knows only the one of its last reload. */
+/**
+ * Predicts whether a boot mounts a file system. /etc/fstab decides, because systemd knows the file only as it was at
+ * the last reload.
+ */
 import { deviceOf, fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../cluster/fstab.ts';
 import { readMountTable, type Mounted } from '../cluster/mount-table.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
@@ -23,16 +26,17 @@ export interface WantedMount {
   readonly writable?: boolean | undefined;
 }
 
-/** The kernel or systemd itself mounts these. */
+/** The kernel or systemd itself mounts these paths. */
 export const ofEveryBoot = /^\/(usr|(proc|sys|dev)(\/.*)?|run(\/lock)?)?$/;
-/** They pull in the lines of fstab. */
+/** These targets pull in the lines of fstab. */
 const fstabTargets = ['local-fs.target', 'remote-fs.target'];
-/** Programs of their own mount these, without fstab. */
+/** Daemons mount file systems of these types by themselves, without fstab. */
 const mountedByDaemons = /^(zfs|gpfs|beegfs|acfs|vxfs|autofs|fuse(\..*)?)$/;
 
 export async function mountOutlook(wanted: WantedMount, node: RunningNode): Promise<Outlook> {
   const { mount: path } = wanted;
   if (ofEveryBoot.test(path)) return returns;
+
   const unit = await node.unit(mountUnitName(path) ?? '');
   if (unit.loadState === 'masked') return (await whyUnusable(unit, node)) ?? returns;
 
@@ -61,13 +65,14 @@ async function lineOutlook(line: Mount, wanted: WantedMount, unit: UnitFacts, no
   if (wanted.writable && options.findLast(option => option === 'ro' || option === 'rw') === 'ro')
     return lost('mount-not-at-boot', `${path} must be writable, but it has ro in ${fstabPath}`, correct);
 
-  const isAsked = (!isNoauto(line) && !isAutomount(line)) || (await startsAtBoot(unit.name, node, fstabTargets));
-  if (!isAsked && isAutomount(line)) {
+  const isPulledIn = (!isNoauto(line) && !isAutomount(line)) || (await startsAtBoot(unit.name, node, fstabTargets));
+  if (!isPulledIn && isAutomount(line)) {
     const reason = `systemd mounts ${path} only at the first access`;
     const remedy = `let muster mount it, with this prerequisite: { unit: ${unit.name}, start: true }`;
     return unlessLost(await lostUnlessSeen(node, lost('mount-not-at-boot', reason, remedy), [fstabPath]), 'doubtful');
   }
-  if (!isAsked) {
+
+  if (!isPulledIn) {
     const loss = lost(
       'mount-not-at-boot',
       `${path} has noauto in ${fstabPath}, and no unit of the boot mounts it`,
@@ -84,13 +89,16 @@ async function lineOutlook(line: Mount, wanted: WantedMount, unit: UnitFacts, no
   );
 }
 
-/** A script may mount it with `mount PATH`, which then runs while its service starts. */
+/** True if the mount appeared while a service of the boot was starting, whose script may run `mount PATH`. */
 async function isMountedByService(unit: UnitFacts, node: RunningNode): Promise<boolean> {
   if (!isUp(unit) || isMountedBySystemd(unit)) return false;
   return (await serviceStartingAt(unit.activeEnterAt, node)) !== undefined;
 }
 
-/** A unit that only follows the kernel's table becomes active without a time of starting. */
+/**
+ * True if systemd made the mount. A unit that only follows the kernel's table becomes active without a time of
+ * starting.
+ */
 function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts): boolean {
   return activeEnterAt > inactiveExitAt;
 }
@@ -104,17 +112,18 @@ async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
   }
 
   const device = deviceOf(source);
-  const needed = device ?? (options.includes('bind') || options.includes('rbind') ? source : undefined);
+  const isBind = options.includes('bind') || options.includes('rbind');
+  const needed = device ?? (isBind ? source : undefined);
   if (needed === undefined) return returns;
   if ((await node.ports.files.type(needed)) !== undefined) return device ? deviceOutlook(device, node) : returns;
+
   const reason = `${fstabPath} mounts ${path} from ${source}, which does not exist`;
   // An image is built without its storage.
-  return node.isClusterUp || isUp(await node.unit(line.unit ?? ''))
-    ? lost('mount-not-at-boot', reason, 'correct its line')
-    : notKnown(reason);
+  if (!node.isClusterUp && !isUp(await node.unit(line.unit ?? ''))) return notKnown(reason);
+  return lost('mount-not-at-boot', reason, 'correct its line');
 }
 
-/** A device has many names, so only its type is compared. */
+/** True if the present mount agrees with its line in fstab. A device has many names, so only its type is compared. */
 function fits(now: Mounted, line: Mount): boolean {
   if (serversOf(line).length > 0) return now.source.replace(/\/+$/, '') === line.source.replace(/\/+$/, '');
   return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(now.type);
@@ -127,18 +136,19 @@ export function fstabOf(node: RunningNode): Promise<Mount[]> {
 async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: RunningNode): Promise<Outlook> {
   const reason = `${path} has no line in ${fstabPath} and no mount unit`;
   const loss = lost('mount-not-at-boot', reason, orRemove(`add its line to ${fstabPath}`, node));
-  // systemd has mounted it by a line that is gone now.
+  // systemd has mounted the path by a line that is gone now.
   if (origin === 'fstab' || (isUp(unit) && isMountedBySystemd(unit))) return loss;
 
   const table = await mountTable(node);
-  const types = table.filter(
+  const mountsOfPath = table.filter(
     mount => mount.path === path || (mount.type === 'autofs' && path.startsWith(`${mount.path}/`)),
   );
   const hasOtherSource =
-    types.some(({ type }) => mountedByDaemons.test(type)) || (await isMountedByService(unit, node));
+    mountsOfPath.some(({ type }) => mountedByDaemons.test(type)) || (await isMountedByService(unit, node));
   const dependsOn = [fstabPath, unitFolder];
+
   // After many mounts, systemd reads the kernel's table only once a second.
-  const isMounted = isUp(unit) || types.some(mount => mount.path === path);
-  // What is not mounted now may have a daemon that is down, too.
+  const isMounted = isUp(unit) || mountsOfPath.some(mount => mount.path === path);
+  // A path that is not mounted now may belong to a daemon that is down too.
   return hasOtherSource || !isMounted ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
 }

@@ -1,4 +1,4 @@
-/** The settings of NetworkManager for an interface, from the profile that is active on it. */
+/** Reads the settings of NetworkManager for an interface, from the profile that is active on it. */
 import { isUp } from '../systemd/systemd.ts';
 import type { RunningNode } from './outlook.ts';
 import { addressIn, routeOf, type SavedSettings } from './saved-settings.ts';
@@ -6,7 +6,7 @@ import { addressIn, routeOf, type SavedSettings } from './saved-settings.ts';
 const manager = 'NetworkManager.service';
 const folders = ['/etc/NetworkManager/system-connections', '/etc/sysconfig/network-scripts'];
 
-/** Undefined unless NetworkManager manages this interface. */
+/** Returns the saved settings of an interface, or undefined if NetworkManager does not manage it. */
 export async function networkManagerSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
   const active = await node.once('active profiles', () => activeProfiles(node));
   const profile = active.find(({ device }) => device === link);
@@ -27,6 +27,7 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   // A route is `10.89.0.0/24 10.88.0.1 100`, with a gateway and a metric that may be missing.
   const routes = ofBoth('routes').flatMap(route => routeOf(route, route.trim().split(' ')[1] ?? ''));
   const isOnDisk = isSaved && agrees(await node.ports.files.read(file), addresses, isAutomatic);
+
   return {
     manager,
     place,
@@ -40,12 +41,15 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   };
 }
 
-/** NetworkManager notices an edited or deleted file only at a reload. The file is a keyfile, or an ifcfg file. */
+/**
+ * True if the file on disk agrees with the active profile. NetworkManager notices an edited or deleted file only at a
+ * reload. The file is a keyfile, or an ifcfg file.
+ */
 function agrees(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
   if (text === undefined) return false;
   if (isAutomatic && /^(autoconnect\s*=\s*false|ONBOOT=["']?(no|false))/im.test(text)) return false;
   const written: readonly string[] = text.replaceAll(/^\s*#.*/gm, '').match(/\d+(?:\.\d+){3}/g) ?? [];
-  // An IPv6 address has too many spellings.
+  // IPv6 addresses are not compared, because each has too many spellings.
   return addresses.every(address => address.includes(':') || written.includes(address));
 }
 
@@ -58,7 +62,7 @@ async function activeProfiles(node: RunningNode): Promise<Readonly<Record<'uuid'
     .map(([uuid = '', device = '', ...rest]) => ({ uuid, device, file: rest.join(':') }));
 }
 
-/** Throws if it fails. */
+/** Runs nmcli and returns its lines. Throws if nmcli fails. */
 async function nmcli(args: readonly string[], { ports, signal }: RunningNode): Promise<string[]> {
   const argv = ['nmcli', '--terse', '--escape', 'no', ...args];
   const { exitCode, stdout, stderr, spawnError } = await ports.commands.run(argv, { timeout: 10_000, signal });

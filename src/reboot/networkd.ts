@@ -1,11 +1,16 @@
-/** The settings of systemd-networkd for an interface, from its files as they are on disk now: systemd.network(5). */
+/**
+ * Reads the settings of systemd-networkd for an interface, from its files as they are on disk now: systemd.network(5).
+ */
 import { basename } from 'node:path';
 import type { Files } from '../ports.ts';
 import type { RunningNode } from './outlook.ts';
 import { addressIn, routeOf, type SavedRoute, type SavedSettings } from './saved-settings.ts';
 
 const ownFolder = '/etc/systemd/network';
-/** Of two files with the same name, the first one counts. /run is left out, because a reboot empties it. */
+/**
+ * If two of these folders have a file of the same name, the first one counts. /run is left out, because a reboot
+ * empties it.
+ */
 const folders = [ownFolder, '/usr/local/lib/systemd/network', '/usr/lib/systemd/network', '/lib/systemd/network'];
 
 interface Section {
@@ -13,7 +18,7 @@ interface Section {
   readonly settings: (readonly [key: string, value: string])[];
 }
 
-/** Undefined unless networkd manages this interface. */
+/** Returns the saved settings of an interface, or undefined if networkd does not manage it. */
 export async function networkdSettings(
   link: string,
   { ports: { files } }: RunningNode,
@@ -32,6 +37,7 @@ export async function networkdSettings(
     );
   const routes = sections.filter(({ name }) => name === 'Route').flatMap(routeIn);
   const dhcp = values('Network', 'DHCP').at(-1) ?? '';
+
   return {
     manager: 'systemd-networkd.service',
     place: inUse,
@@ -58,6 +64,7 @@ async function doubtAbout(
 
   // The files of a container's own interface come with systemd.
   if (!inUse.startsWith(ownFolder)) return undefined;
+
   const netdevs = ((await files.list(ownFolder)) ?? []).filter(name => name.endsWith('.netdev'));
   const sections = (await Promise.all(netdevs.map(name => readWithDropIns(name, files)))).flat().flatMap(sectionsOf);
   return valuesOf(sections, 'Name').includes(link)
@@ -65,14 +72,16 @@ async function doubtAbout(
     : `no file in ${ownFolder} creates the interface ${link}`;
 }
 
-/** Empty if the file itself is gone. */
+/** Returns the texts of a file and its drop-ins. The list is empty if the file itself is gone. */
 async function readWithDropIns(name: string, files: Files): Promise<string[]> {
   const first = async (relative: string) => {
     const texts = await Promise.all(folders.map(folder => files.read(`${folder}/${relative}`)));
     return texts.find(text => text !== undefined);
   };
+
   const main = await first(name);
   if (main === undefined) return [];
+
   const listed = await Promise.all(folders.map(folder => files.list(`${folder}/${name}.d`)));
   const dropIns = [...new Set(listed.flatMap(names => names ?? []))].filter(each => each.endsWith('.conf')).sort();
   return [main, ...(await Promise.all(dropIns.map(async each => (await first(`${name}.d/${each}`)) ?? '')))];
@@ -89,7 +98,7 @@ function sectionsOf(text: string): Section[] {
   return sections;
 }
 
-/** An empty value clears the earlier ones. */
+/** Returns all values of a key. An empty value clears the earlier ones. */
 function valuesOf(sections: readonly Section[], key: string): string[] {
   const all = sections.flatMap(({ settings }) => settings.filter(([name]) => name === key).map(([, value]) => value));
   return all.slice(all.lastIndexOf('') + 1);

@@ -1,18 +1,18 @@
-/** The answer to "will this node come back?". It is the same in every verb, and part of their JSON. */
+/** Defines the answer to "will this node come back?". It is the same in every verb, and part of their JSON. */
 import type { Finding } from '../messages/findings.ts';
 
 /**
- * `unknown`: nothing speaks against a start, but muster cannot tell for some prerequisites. `stays-down`: the cluster is
- * enabled, but it is held or cannot start. `disabled`: nothing would start it.
+ * `unknown` means that nothing speaks against a start, but muster cannot predict some prerequisites. `stays-down` means
+ * that the cluster is enabled, but is held or cannot start. `disabled` means that nothing would start the cluster.
  */
 export const nextBootOutcomes = ['starts', 'unknown', 'waits', 'stays-down', 'disabled'] as const;
 
 export interface NextBoot {
   readonly outcome: (typeof nextBootOutcomes)[number];
-  /** Follows `After a reboot`. */
+  /** The words that follow `After a reboot` in a report. */
   readonly summary: string;
   readonly reasons: readonly Finding[];
-  /** One line for each thing that muster cannot tell. */
+  /** One line for each thing that muster cannot predict. */
   readonly unknown: readonly string[];
 }
 

@@ -1,23 +1,26 @@
-/** What becomes of a thing at the next boot. Each kind answers that with the help of the files in this folder. */
+/**
+ * An outlook says whether a prerequisite is met again at the next boot. Each kind predicts that with the help of the
+ * files in this folder.
+ */
 import type { FindingCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 
 export type Outlook = Returns | Unknown | Lost;
 
-interface Hopeful {
+interface NotLost {
   /**
-   * A prerequisite that is unmet while the cluster runs is an alarm, unless the kind knows better. `harmless`: the boot
-   * decides, whatever is there now. `doubtful`: it then counts as unknown.
+   * The meaning of a prerequisite that is unmet while the cluster runs, which is an alarm by default. With `harmless`,
+   * only the outlook counts, whatever is there now. With `doubtful`, the outlook then counts as unknown.
    */
   readonly ifUnmetNow?: 'harmless' | 'doubtful';
 }
 
-interface Returns extends Hopeful {
+interface Returns extends NotLost {
   readonly is: 'returns';
 }
 
-interface Unknown extends Hopeful {
+interface Unknown extends NotLost {
   readonly is: 'unknown';
   readonly reason: string;
 }
@@ -33,11 +36,11 @@ export const returns: Outlook = { is: 'returns' };
 export const notKnown = (reason: string): Outlook => ({ is: 'unknown', reason });
 export const lost = (code: FindingCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
 
-export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<Hopeful['ifUnmetNow']>): Outlook {
+export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
   return outlook.is === 'lost' ? outlook : { ...outlook, ifUnmetNow };
 }
 
-/** For a thing that needs `needed` of these parts. */
+/** Combines the outlooks of several parts, of which `needed` must return. */
 export function atLeastOf(needed: number, parts: readonly Outlook[]): Outlook {
   if (parts.filter(({ is }) => is === 'returns').length >= needed) return returns;
   const gone = parts.filter(part => part.is === 'lost');
@@ -45,27 +48,30 @@ export function atLeastOf(needed: number, parts: readonly Outlook[]): Outlook {
   return notKnown(parts.find(part => part.is === 'unknown')?.reason ?? '');
 }
 
-/** The node as it runs now, seen from one prerequisite. */
+/** Describes the node as it runs now, for the outlook of one prerequisite. */
 export interface RunningNode {
   readonly ports: Ports;
   readonly signal: AbortSignal;
   /** The name of the prerequisite. */
   readonly name: string;
-  /** The remedy that takes it out of the file. Empty for the prerequisite that muster adds by itself. */
+  /**
+   * The remedy that takes the prerequisite out of the file. It is empty for the prerequisite that muster adds by
+   * itself.
+   */
   readonly toRemove: string;
-  /** False for a check that runs every minute. */
+  /** True unless the check runs every minute, and so has to be cheap. */
   readonly isThorough: boolean;
   readonly isClusterUp: boolean;
-  /** Units that the file has with `start: true`. */
+  /** The units that the prerequisites file names with `start: true`. */
   readonly startedByMuster: ReadonlySet<string>;
   /** The values of the file's `iscsi` prerequisites, in lower case. */
   readonly iscsiLogins: ReadonlySet<string>;
   unit(name: string): Promise<UnitFacts>;
-  /** Asks once for all prerequisites. `key` names the question. */
+  /** Asks a question once, and shares the answer among all prerequisites. `key` names the question. */
   once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer>;
   /**
-   * How this prerequisite fared in the last kept boot. `changed`: it was met, but one of these paths has changed since.
-   * `never`: that boot did not have the entry.
+   * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but one of
+   * these paths has changed since. `never` means that the boot did not have this prerequisite.
    */
   lastBoot(dependsOn: readonly string[]): Promise<'met' | 'changed' | 'late' | 'missed' | 'never'>;
 }
@@ -74,27 +80,33 @@ export function orRemove(remedy: string, { toRemove }: RunningNode): string {
   return toRemove === '' ? remedy : `${remedy}; or ${toRemove}`;
 }
 
-/** For a thing whose source muster cannot read. The last boot speaks for it, until its settings change. */
+/**
+ * Predicts by the last boot, because muster cannot read what provides the prerequisite. That boot is evidence until a
+ * path of `dependsOn` changes.
+ */
 export async function byLastBoot(node: RunningNode, reason: string, dependsOn: readonly string[]): Promise<Outlook> {
   return (await node.lastBoot(dependsOn)) === 'met' ? returns : notKnown(reason);
 }
 
-/** For a thing that its settings lack. If the last boot had it with the same settings, something else provides it. */
+/**
+ * Reports a loss because the settings lack something, unless the last boot had it with the same settings. In that case
+ * something else provides it.
+ */
 export async function lostUnlessUnchanged(
   node: RunningNode,
   loss: Lost,
   settings: readonly string[],
 ): Promise<Outlook> {
-  const fared = await node.lastBoot(settings);
-  if (fared !== 'met' && fared !== 'late') return loss;
+  const lastResult = await node.lastBoot(settings);
+  if (lastResult !== 'met' && lastResult !== 'late') return loss;
   return byLastBoot(node, loss.reason, [unitFolder]);
 }
 
-/** For a thing that only seems to be made by hand. There is no alarm once a boot has had it. */
+/** Reports the loss of something that seems to be made by hand, unless the last boot had it. */
 export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: readonly string[]): Promise<Outlook> {
-  const fared = await node.lastBoot([]);
-  return fared === 'never' || fared === 'missed' ? loss : byLastBoot(node, loss.reason, dependsOn);
+  const lastResult = await node.lastBoot([]);
+  return lastResult === 'never' || lastResult === 'missed' ? loss : byLastBoot(node, loss.reason, dependsOn);
 }
 
-/** Enabling or disabling any unit changes it. */
+/** Enabling or disabling any unit changes this folder. */
 export const unitFolder = '/etc/systemd/system';

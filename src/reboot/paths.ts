@@ -1,4 +1,4 @@
-/** Whether a file is there again after a boot. */
+/** Predicts whether a file is there again after a boot. */
 import { dirname } from 'node:path';
 import { deviceOutlook } from './devices.ts';
 import { mountOutlook, mountTable } from './mounts.ts';
@@ -33,7 +33,7 @@ export async function pathOutlook(given: string, node: RunningNode): Promise<Out
   return holder ? mountOutlook({ mount: holder.path }, node) : returns;
 }
 
-/** A boot empties `folder`, so something has to make the path again. */
+/** Predicts whether something makes the path again after a boot has emptied `folder`. */
 async function volatileOutlook(path: string, folder: string, node: RunningNode): Promise<Outlook> {
   const { files, clock } = node.ports;
   const made = (await tmpfilesLines(node)).filter(({ type }) => /^[fFdDvqQpLcbC]$/.test(type)).map(line => line.path);
@@ -46,12 +46,16 @@ async function volatileOutlook(path: string, folder: string, node: RunningNode):
   // File times come from a clock that lags by up to one tick.
   const madeAt = clock.now() - (clock.wallTime().getTime() - entry.changedAt) + 20;
   if ((await serviceStartingAt(madeAt, node)) !== undefined) return byLastBoot(node, doubt, makers);
+
   const reason = `a reboot empties ${folder}, and muster knows of nothing that makes ${path} again`;
   const remedy = orRemove(`create it in a unit that starts at boot, or with a line in ${ownTmpfiles}`, node);
   return lostUnlessSeen(node, lost('made-by-hand', reason, remedy), makers);
 }
 
-/** A folder that tmpfiles makes, or that is named after a service, belongs to a daemon that may write there at any time. */
+/**
+ * True if the path lies in the folder of a daemon, which may write there at any time. Such a folder is made by
+ * tmpfiles, or is named after a service.
+ */
 async function hasOwner(path: string, folder: string, made: readonly string[], node: RunningNode): Promise<boolean> {
   if (dirname(path) !== folder && made.includes(dirname(path))) return true;
   const name = /^[\w-]+/.exec(path.slice(folder.length + 1))?.[0];

@@ -1,4 +1,4 @@
-/** Whether a boot starts a unit. */
+/** Predicts whether a boot starts a unit. */
 import { sbds } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
@@ -19,7 +19,7 @@ import {
 } from './outlook.ts';
 
 const bootTarget = 'multi-user.target';
-/** A generator writes its links again at each boot. */
+/** The links in these folders exist after a reboot too. A generator writes its links again at each boot. */
 const lastingFolders = [
   unitFolder,
   '/usr/lib/systemd/system',
@@ -28,7 +28,7 @@ const lastingFolders = [
   '/run/systemd/generator.late',
 ];
 
-/** For a unit that has to be active, or to have finished. */
+/** Predicts the outlook of a unit that has to be active, or to have finished. */
 export async function unitOutlook(name: string, node: RunningNode): Promise<Outlook> {
   const unit = await node.unit(name);
   const unusable = await whyUnusable(unit, node);
@@ -36,7 +36,7 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
 
   if (sbds.includes(unit.id)) return byLastBoot(node, `${name} starts only together with the cluster`, [unitFolder]);
   if (node.startedByMuster.has(name) || (await startsAtBoot(unit.id, node))) {
-    // Somebody has only stopped it, or has not started it yet.
+    // A unit that has neither failed nor been skipped was merely stopped, or has not been started yet.
     const isJustDown = unit.activeState !== 'failed' && unmetConditions(unit) === '';
     if (isUp(unit) || !isJustDown) return returns;
     return unlessLost(
@@ -60,31 +60,40 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
   );
 }
 
-/** For a unit that must not run. The cluster itself may have started it, so its present state is no alarm. */
+/**
+ * Predicts the outlook of a unit that must not run. The cluster itself may have started it, so its present state is no
+ * alarm.
+ */
 export async function idleUnitOutlook(name: string, node: RunningNode): Promise<Outlook> {
   const unit = await node.unit(name);
   if (unit.loadState !== 'loaded' || !(await startsAtBoot(unit.id, node))) return unlessLost(returns, 'harmless');
 
   const { service } = await node.ports.systemd.details(name);
   if (service?.type === 'oneshot' && !service.remainAfterExit) return unlessLost(returns, 'harmless');
+
   const reason = `${name} must not run, but systemd starts it at boot`;
-  // It may be a program that ends by itself.
+  // The unit may run a program that ends by itself.
   if (!isUp(unit)) return unlessLost(await byLastBoot(node, reason, [unitFolder]), 'harmless');
+
   const loss = lost('unit-at-boot', reason, `leave its start to the cluster: systemctl disable ${shellQuote(name)}`);
   return unlessLost(await lostUnlessUnchanged(node, loss, [unitFolder]), 'harmless');
 }
 
-/** Why the next boot could not start this unit, whoever asks for it. */
+/**
+ * Says why the next boot could not start this unit, whoever requests it. Returns undefined if nothing prevents a start.
+ */
 export async function whyUnusable(unit: UnitFacts, node: RunningNode): Promise<Outlook | undefined> {
   const { name, unitFileState, fragmentPath } = unit;
   if (unitFileState === 'masked-runtime')
     return unlessLost(notKnown(`${name} is masked until the next boot`), 'harmless');
-  const why = whyNotLoaded(name, unit);
-  if (why) return lost(why.code, `${name} ${why.fact}`, why.remedy);
+
+  const problem = whyNotLoaded(name, unit);
+  if (problem) return lost(problem.code, `${name} ${problem.fact}`, problem.remedy);
 
   const toKeep = `write a unit file for it in ${unitFolder}, and enable it`;
   if (/^\/run\/systemd\/(transient|system)\//.test(fragmentPath))
     return lost('unit-not-at-boot', `${name} exists only until the next boot (${fragmentPath})`, toKeep);
+
   // systemd notices a deleted file only at its next reload.
   if (fragmentPath !== '' && (await node.ports.files.entry(fragmentPath)) === undefined)
     return lost(
@@ -92,19 +101,21 @@ export async function whyUnusable(unit: UnitFacts, node: RunningNode): Promise<O
       `the file of ${name} is gone (${fragmentPath})`,
       'put it back, or reinstall its package',
     );
-  return whyRequirementUnusable(unit, node);
+  return unusableRequirement(unit, node);
 }
 
-async function whyRequirementUnusable({ name, requires }: UnitFacts, node: RunningNode): Promise<Lost | undefined> {
+async function unusableRequirement({ name, requires }: UnitFacts, node: RunningNode): Promise<Lost | undefined> {
   const others = requires.filter(other => /\.(service|socket)$/.test(other));
-  for (const other of others.length > 0 ? await node.ports.systemd.list(others) : []) {
-    const why = whyNotLoaded(other.name, other);
-    if (why) return lost(why.code, `${name} requires ${other.name}, which ${why.fact}`, why.remedy);
+  if (others.length === 0) return undefined;
+
+  for (const other of await node.ports.systemd.list(others)) {
+    const problem = whyNotLoaded(other.name, other);
+    if (problem) return lost(problem.code, `${name} requires ${other.name}, which ${problem.fact}`, problem.remedy);
   }
   return undefined;
 }
 
-/** True if the default target, a device or muster starts it, directly or through other units. */
+/** True if the default target, a device or muster starts the unit, directly or through other units. */
 export async function startsAtBoot(name: string, node: RunningNode, ignored: readonly string[] = []): Promise<boolean> {
   const root = await defaultTarget(node);
   const isRoot = (unit: string) => unit === root || node.startedByMuster.has(unit) || unitType(unit) === 'device';
@@ -125,18 +136,23 @@ function pullersOf({ wantedBy, requiredBy, boundBy, upheldBy }: UnitFacts): stri
   return [...new Set([...wantedBy, ...requiredBy, ...boundBy, ...upheldBy])];
 }
 
-/** systemd's picture is that of its last reload, and has the links of `enable --runtime`. So the links on disk decide. */
+/**
+ * Returns the units that still pull this one in after a reboot. The links on disk decide, because systemd knows those
+ * of its last reload, including those of `enable --runtime`.
+ */
 function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
   return node.once(`pullers of ${name}`, async () => {
     const isLinked = async (puller: string, folders: readonly string[]) => {
       const links = folders.flatMap(folder => ['wants', 'requires'].map(kind => `${folder}/${puller}.${kind}/${name}`));
       return (await Promise.all(links.map(link => node.ports.files.entry(link)))).some(Boolean);
     };
+
     if (await isLinked(bootTarget, [unitFolder])) return [bootTarget];
 
     const unit = await node.unit(name);
     const pullers = pullersOf(unit);
     if (unitType(name) === 'target' || !unit.unitFileState.startsWith('enabled')) return pullers;
+
     const links = await Promise.all(pullers.map(puller => isLinked(puller, lastingFolders)));
     return links.includes(true) ? pullers : pullers.filter(puller => unitType(puller) !== 'target');
   });
@@ -145,7 +161,10 @@ function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
 /** A daemon may make its files a moment after systemd calls it active. */
 export const afterStart: Milliseconds = 2000;
 
-/** A service of the boot that was starting at that time of the monotonic clock, and so may have made a thing. */
+/**
+ * Returns a service of the boot that was starting at that time of the monotonic clock. It may have made a file or a
+ * mount that appeared then.
+ */
 export async function serviceStartingAt(time: Milliseconds, node: RunningNode): Promise<string | undefined> {
   for (const { name, from, until } of await node.once('starts', () => readStarts(node))) {
     if (time >= from && time <= until + afterStart && (await startsAtBoot(name, node))) return name;
@@ -159,16 +178,17 @@ interface Start {
   readonly until: Milliseconds;
 }
 
-/** One call of systemctl is cheaper than a question about each service. */
+/** Reads when each service started. One call of systemctl is cheaper than a question about each service. */
 async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
   const times = ['InactiveExit', 'ActiveEnter', 'InactiveEnter'].map(name => `${name}TimestampMonotonic`);
   const argv = ['systemctl', 'show', '--all', `--property=Id,${times.join(',')}`, '*.service'];
   const { stdout } = await ports.commands.run(argv, { timeout: 10_000, signal });
+
   return stdout.split('\n\n').flatMap(block => {
     const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(block)?.[1] ?? '';
     const [from = 0, active = 0, ended = 0] = times.map(key => Number(value(key)) / 1000);
     const name = value('Id');
-    // These start with the cluster or are muster's own, so they have made nothing that it waits for.
+    // These services start with the cluster or are muster's own, so they have made nothing that the cluster waits for.
     if (from === 0 || /^(muster|corosync|pacemaker|pcsd)\b/.test(name)) return [];
     // A oneshot never becomes active.
     return [{ name, from, until: active >= from ? active : Math.max(from, ended) }];
