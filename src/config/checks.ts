@@ -1,4 +1,4 @@
-/** Checks across the entries of all files. */
+/** Checks the rules that span several entries, after the file and its drop-ins have been merged. */
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { leavesOf } from '../kinds/spec.ts';
 import { writeDuration } from '../lib/duration.ts';
@@ -12,11 +12,11 @@ import { defaults, type TopFields } from './fields.ts';
 import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
 import { didYouMean } from './validate.ts';
 
-/** The file and its drop-ins as one. */
+/** The settings of the file and its drop-ins, merged into one. */
 export interface Merged {
   readonly top: TopFields;
   readonly prerequisites: readonly DeclaredPrerequisite[];
-  /** The valid ones, in start order. */
+  /** The valid services, in start order. */
   readonly services: readonly Service[];
   /** The services that a file names, valid or not, in start order. */
   readonly units: readonly DeclaredService[];
@@ -34,7 +34,7 @@ export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): voi
   for (const check of [checkCycles, checkOrder, checkRole, checkNeeded, checkStable, checkStarts]) check(merged);
 }
 
-/** Does nothing if there is no such mention. */
+/** Reports a problem at the place of the mention. Does nothing if the mention is undefined. */
 function refuse(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
   mention?.source.report(mention.at, code, message, { hint });
 }
@@ -51,7 +51,7 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
   }
 }
 
-/** In a unit file, `After=` names units. */
+/** Returns a hint if the name is that of a unit. People write one here because `After=` in a unit file names units. */
 function adviceForName(name: string): string | undefined {
   if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
   return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`NAME: ${name}\``;
@@ -63,33 +63,36 @@ function checkCycles({ prerequisites }: Merged): void {
     const [first = '', second = first] = cycle;
     const mention = prerequisites.find(({ name }) => name === first)?.after.find(({ name }) => name === second);
     const shown = cycle.length <= longestShown ? cycle : [...cycle.slice(0, longestShown - 1), '…'];
-    const way = [...shown, first].map(name => printable(name.slice(0, 64))).join(' -> ');
+    const route = [...shown, first].map(name => printable(name.slice(0, 64))).join(' -> ');
     const result = cycle.length === 1 ? 'it would wait for itself' : 'they would wait for each other forever';
-    refuse(mention, 'after-cycle', `${way}: ${result}`, 'remove one name from its `after`');
+    refuse(mention, 'after-cycle', `${route}: ${result}`, 'remove one name from its `after`');
   }
 }
 
-/** The services must be able to start in this order. */
+/** Checks that the services can start in the order in which they are listed. */
 function checkOrder({ services, units }: Merged): void {
   const [first, second] = units.filter(({ name }) => name === corosync || name === pacemaker);
   if (first?.name === pacemaker) {
     const hint = 'list corosync before pacemaker';
     refuse(second, 'service-order', 'corosync cannot come after pacemaker, which needs it', hint);
   }
+
   // sbd comes with corosync, and systemd refuses to start it by itself (RefuseManualStart=).
   for (const sbd of units.filter(({ name }) => name === 'sbd.service')) {
     const hint = 'remove it from `services`; it stays enabled';
     refuse(sbd, 'bad-value', 'only systemd starts `sbd`, together with corosync', hint);
   }
+
   // Before pacemaker has started, nothing can report the state of its resources.
   const place = services.findIndex(({ unit }) => unit === pacemaker);
   const early = new Set(place === -1 ? services : services.slice(0, place));
-  const why = place === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
+  const reason = place === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
   for (const unit of units) {
-    const ready = unit.service && early.has(unit.service) && unit.service.ready;
+    if (!unit.service || !early.has(unit.service)) continue;
+    const { ready } = unit.service;
     if (!ready || !leavesOf(ready).some(({ kind }) => kind === 'resource')) continue;
     const hint = '`ready: { resource: … }` is for services after pacemaker';
-    refuse(unit, 'service-order', `${quote(unit.name)} waits for a cluster resource, and ${why}`, hint);
+    refuse(unit, 'service-order', `${quote(unit.name)} waits for a cluster resource, and ${reason}`, hint);
   }
 }
 
@@ -99,8 +102,10 @@ function checkRole({ services, units, top }: Merged): void {
     const hint = 'write `pacemaker_remote`';
     refuse(alias, 'bad-name', '`pacemaker-remote` is an alias, which exists only while it is enabled', hint);
   }
+
   const remote = units.find(({ name }) => name === pacemakerRemote);
   if (!remote) return;
+
   const others = services.flatMap(({ unit }) => (membersOnly.includes(unit) ? unit.replace('.service', '') : []));
   if (others.length > 0) {
     const clash = `a node is either a remote node (pacemaker_remote) or a cluster node (corosync, pacemaker), but \`services\` also has ${others.join(', ')}`;
@@ -109,6 +114,7 @@ function checkRole({ services, units, top }: Merged): void {
     refuse(remote, 'service-role', clash, hint);
     return;
   }
+
   const refuseKey = (key: string, daemon: string) => {
     const hint = `remove ${quote(key)}, because the cluster nodes decide about a remote node`;
     refuse(remote, 'service-role', `${quote(key)} is about ${daemon}, which a remote node does not have`, hint);
@@ -121,7 +127,7 @@ function checkRole({ services, units, top }: Merged): void {
   if ((top.stack?.standby ?? 'keep') !== 'keep') refuseKey('standby', 'a pacemaker of its own');
 }
 
-/** Without these services this node has no cluster, not even a degraded one. */
+/** Refuses `required: false` for the cluster's own daemons. Without them the node has not even a degraded cluster. */
 function checkNeeded({ units }: Merged): void {
   for (const unit of units.filter(({ name }) => [corosync, pacemaker, pacemakerRemote].includes(name))) {
     const message = `${quote(unit.name)} is the cluster itself, so it cannot be optional`;
@@ -132,26 +138,32 @@ function checkNeeded({ units }: Merged): void {
 /** A prerequisite that must hold for longer than the run waits is never met, and the cluster never starts. */
 function checkStable({ top, prerequisites, services }: Merged): void {
   const { deadline = defaults.deadline } = top;
-  // muster watches what only the services behind the cluster require from the beginning, but waits for it later.
+
+  // Some prerequisites are required only by services after pacemaker. muster watches them from the beginning, but waits
+  // for them later.
   const later = behindTheCluster(services);
   const named = (some: readonly Service[]) => new Set(some.flatMap(({ requires }) => requires));
-  const [ahead, behind] = [named(services.slice(0, services.length - later.length)), named(later)];
+  const ahead = named(services.slice(0, services.length - later.length));
+  const behind = named(later);
+
   for (const each of prerequisites) {
     const { stable = 0, required = false } = each.prerequisite ?? {};
-    if (stable < deadline || !required || (behind.has(each.name) && !ahead.has(each.name))) continue;
+    const isAwaitedLater = behind.has(each.name) && !ahead.has(each.name);
+    if (stable < deadline || !required || isAwaitedLater) continue;
+
     const message = `it must be \`stable\` for ${writeDuration(stable)}, but the \`deadline\` is ${writeDuration(deadline)}, so it cannot be met in time`;
     refuse(each, 'bad-value', message, 'use a shorter `stable` or a longer `deadline`');
   }
 }
 
-/** Where `start: true` is not allowed. */
+/** Refuses `start: true` inside a `not`, and for the units of the cluster. */
 function checkStarts({ prerequisites, services }: Merged): void {
-  const ofTheCluster = new Set([...clusterUnits, ...services.map(({ unit }) => unit)]);
+  const startedWithCluster = new Set([...clusterUnits, ...services.map(({ unit }) => unit)]);
   for (const unit of prerequisites.flatMap(({ starts }) => starts)) {
     if (unit.negated) {
       const message = 'muster does not start a unit in a `not`, because it must not be met';
       refuse(unit, 'bad-value', message, 'remove `start`');
-    } else if (ofTheCluster.has(unit.name)) {
+    } else if (startedWithCluster.has(unit.name)) {
       const message = `${quote(unit.name)} belongs to the cluster, which starts only after all prerequisites`;
       refuse(unit, 'bad-value', message, 'remove the prerequisite; `services` says what is started');
     }

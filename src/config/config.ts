@@ -1,28 +1,34 @@
-/** The prerequisites file once read: frozen, complete, valid. Every default has been filled in; nothing downstream asks again. */
+/**
+ * The types of the prerequisites file after muster has read it. A Config is frozen and valid, and has every default
+ * filled in.
+ */
 import type { Polling } from '../kinds/condition.ts';
 import type { ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 export interface Config {
-  /** The files it was read from, in order. */
+  /** The files that the configuration was read from, in order. */
   readonly sources: readonly string[];
-  /** Comments that are not UTF-8: the first line of each file that has one. */
+  /** The place of the first comment that is not UTF-8, for each file that has one. */
   readonly foreignComments?: readonly { readonly file: string; readonly line: number }[];
-  /** For all prerequisites together. */
+  /** The time limit for all prerequisites together. */
   readonly deadline: Milliseconds;
-  /** `first`: the first broken or late required prerequisite ends the run; `all`: wait for the rest, to report them all. */
+  /**
+   * With `first`, the first broken or late required prerequisite ends the run. With `all`, muster waits for the rest,
+   * to report them all.
+   */
   readonly onUnmet: 'first' | 'all';
-  /** In the order of the file; the implicit ones come last. */
+  /** The prerequisites in the order of the file. The implicit ones come last. */
   readonly prerequisites: readonly Prerequisite[];
-  /** In start order. */
+  /** The services in start order. */
   readonly services: readonly Service[];
-  /** Units that are in the stop order without being prerequisites. */
+  /** The units that must stop after pacemaker although they are not prerequisites. */
   readonly stopAfterPacemaker: readonly string[];
   readonly stack: Stack;
   readonly rejoin: Rejoin;
-  /** What a boot does if muster cannot run: `start` the enabled cluster, or `hold` the node. */
+  /** The action of a boot at which muster cannot run: `start` the enabled cluster, or `hold` the node. */
   readonly fallback: 'start' | 'hold';
-  /** How the run goes is told to all nodes, as attributes of this one in pacemaker. */
+  /** True if muster publishes the result of the run to all nodes, as node attributes in pacemaker. */
   readonly publish: boolean;
 }
 
@@ -31,32 +37,42 @@ export interface Prerequisite {
   readonly description: string | undefined;
   readonly spec: ConditionSpec;
   readonly required: boolean;
-  /** From the first look until first met. Undefined: only the file's deadline counts. */
+  /** The time limit from the first check until the prerequisite is first met. Without it, only the deadline applies. */
   readonly timeout: Milliseconds | undefined;
-  /** It is looked at once these are met. */
+  /** The names of the prerequisites that must be met before muster checks this one. */
   readonly after: readonly string[];
-  /** It must hold this long without a break. */
+  /** The time for which the prerequisite must stay met without a break. */
   readonly stable: Milliseconds;
   readonly polling: Polling;
-  /** True for those that muster adds by itself (corosync-config). */
+  /** True if muster has added the prerequisite by itself, as it does with corosync-config. */
   readonly implicit: boolean;
 }
 
 export interface Service {
-  /** With its suffix: `corosync.service`. */
+  /** The name of the unit with its suffix, such as `corosync.service`. */
   readonly unit: string;
   readonly attempts: number;
   readonly backoff: Backoff;
-  /** From when the job runs. Undefined: the unit's own TimeoutStartSec. */
+  /**
+   * The time limit for a start, counted from when its job runs. Without it, the unit's own TimeoutStartSec= applies.
+   */
   readonly startTimeout: Milliseconds | undefined;
-  /** Takes the place of what muster knows about this unit; undefined: what muster knows, or just active. */
+  /**
+   * The readiness check that the file gives. Without it, muster uses its own check for this unit, or only requires it
+   * to be active.
+   */
   readonly ready: ConditionSpec | undefined;
   readonly readyTimeout: Milliseconds;
-  /** Names of prerequisites. What that means depends on the place of the service: see `behindTheGate` in plan.ts. */
+  /**
+   * The names of the prerequisites that the service requires. Its place in the list decides when muster waits for them
+   * (see `behindTheGate`).
+   */
   readonly requires: readonly string[];
-  /** If false, the run ends degraded without it, and later services still start. */
+  /** False if the service is optional. If it fails, later services still start and the run ends degraded. */
   readonly required: boolean;
-  /** If true, it also starts if the run ends held, late, failed or broken, unless it lacks something that it requires. */
+  /**
+   * True if the service also starts when the run ends held, late, failed or broken. Its `requires` must still be met.
+   */
   readonly evenIfHeld: boolean;
 }
 
@@ -68,31 +84,40 @@ export interface Backoff {
 }
 
 export interface Stack {
-  /** Stop a corosync that this run started when pacemaker never became active: a node without pacemaker does not vote. */
+  /**
+   * True if muster stops a corosync that this run started when pacemaker never became active. A node without pacemaker
+   * should not vote.
+   */
   readonly stopLoneCorosync: boolean;
-  /** Ready only when quorate. */
+  /** True if corosync counts as ready only when the node has quorum. */
   readonly requireQuorum: boolean;
-  /** Starts of the stack as a whole. */
+  /** The number of times that muster tries to start the stack as a whole. */
   readonly attempts: number;
-  /** What becomes of a stack that this run started and that did not become ready at its last attempt. */
+  /** The action for a stack that this run started and that did not become ready at its last attempt. */
   readonly onFailure: 'leave' | 'stop';
   /** Each start waits a random part of this, so that nodes do not start at the same moment. */
   readonly stagger: Milliseconds;
   /** Optional prerequisites get only a short time once the cluster runs on a peer that may fence this node. */
   readonly followPeers: boolean;
-  /** How long all must have been ready before the run ends well. */
+  /** The time for which all services must stay ready before the run succeeds. */
   readonly settle: Milliseconds;
-  /** `clear`: a stack that this run started and that works is taken out of standby. `leave` is an older word for that. */
+  /**
+   * With `clear`, muster takes the node out of standby once a stack that this run started works. `leave` means the
+   * same.
+   */
   readonly standby: 'keep' | 'clear' | 'leave';
 }
 
-/** Whether a node that went down without an orderly stop joins again by itself. */
+/** The rules that decide whether a node joins again by itself after an unclean shutdown. */
 export interface Rejoin {
   readonly afterUncleanShutdown: 'start' | 'hold';
-  /** So many unclean boots in a row may start the cluster, the next one is held. Undefined: any number. */
+  /**
+   * The number of unclean boots in a row that may start the cluster. muster holds the next one. Without it, there is no
+   * limit.
+   */
   readonly maxUncleanBoots: number | undefined;
-  /** Only those younger than this count. Undefined: all since the last orderly stop. */
+  /** The age up to which an unclean boot counts. Without it, all unclean boots since the last orderly stop count. */
   readonly within: Milliseconds | undefined;
-  /** From the boot to the earliest start, so that the peers can finish fencing this node. */
+  /** The time from the boot to the earliest start, in which the peers can finish fencing this node. */
   readonly pause: Milliseconds;
 }

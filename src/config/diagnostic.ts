@@ -1,4 +1,4 @@
-/** A problem of the file, with its place. Plain data: print-diagnostic.ts turns it into text. */
+/** Describes a problem of the file and its place as plain data. print-diagnostic.ts turns it into text. */
 import { printable } from '../lib/terminal-text.ts';
 import type { problems } from '../messages/problems.ts';
 
@@ -12,13 +12,13 @@ export interface Diagnostic {
   readonly length: number;
   readonly severity: 'error' | 'warning';
   readonly code: DiagnosticCode;
-  /** One line without a full stop, safe to print. */
+  /** The problem in one line without a full stop, safe to print. */
   readonly message: string;
-  /** The words that may stand there, when they can be listed. */
+  /** The words that are allowed at this place, if they can be listed. */
   readonly allowed?: readonly string[] | undefined;
-  /** What to do, one line. */
+  /** The remedy, in one line. */
   readonly hint?: string | undefined;
-  /** It has no text of the file, and its line must not be shown: see private-file.ts. */
+  /** True if the problem quotes nothing from the file, and its line must not be shown. See private-file.ts. */
   readonly isConcealed?: true;
 }
 
@@ -26,7 +26,7 @@ export type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
 /** Advice that is costly to find comes as a function, which is called only if the problem is shown. */
 export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | (() => Advice)];
 
-/** What is wrong with a file, in one line: how many problems, and the first with its place. */
+/** Returns one line with the number of problems, and with the first problem and its place. */
 export function summarise(diagnostics: readonly Diagnostic[]): string {
   const [first] = diagnostics;
   if (!first) return 'no problem';
@@ -34,15 +34,18 @@ export function summarise(diagnostics: readonly Diagnostic[]): string {
   return `${many}: ${oneLine(first)}`;
 }
 
-/** A concealed problem has only general words, so its code is named too. */
+/** Formats a problem as one line. A concealed problem has only a general message, so the line names its code too. */
 export function oneLine({ file, line, column, code, message, isConcealed }: Diagnostic): string {
   return `${printable(file)}:${line}:${column}: ${isConcealed ? `${code}: ` : ''}${message}`;
 }
 
-/** `find` gives the offset where the cause shows first, or -1. */
+/**
+ * The mistakes in saving or copying a file that cause many problems. `find` returns the first offset of the mistake, or
+ * -1.
+ */
 const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: (text: string) => number })[] = [
   {
-    // With a line feed anywhere it is a file with a few odd characters.
+    // A file that has a line feed anywhere does not use Mac line ends. It only has a few odd characters.
     find: text => (text.includes('\n') ? -1 : text.indexOf('\r')),
     code: 'not-text',
     message: 'the lines end with a carriage return alone, as on an old Mac',
@@ -62,7 +65,10 @@ const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: 
   },
 ];
 
-/** Only as indentation and after a colon it is part of the structure: in a value or a comment it may be meant. */
+/**
+ * Returns the offset of a false space in the indentation or after a colon, or -1. In a value or a comment, such a
+ * character may be intended.
+ */
 function findOddSpace(text: string): number {
   let start = 0;
   for (const line of text.split('\n')) {

@@ -1,4 +1,4 @@
-/** The fields of the file that do not depend on a kind, with every default. */
+/** Defines the fields of the file that do not depend on a kind, and all their defaults. */
 import { qdevice } from '../cluster/units.ts';
 import * as z from 'zod/mini';
 import type { Polling } from '../kinds/condition.ts';
@@ -17,7 +17,10 @@ export const defaults = {
   attempts: 3,
   backoff: { initial: 2000, max: 30_000, factor: 2, jitter: true } satisfies Backoff,
   readyTimeout: 3 * minute,
-  /** Between corosync and pacemaker nothing may take long; and systemd itself starts it again (Restart=on-failure). */
+  /**
+   * qdevice starts between corosync and pacemaker, where nothing may take long. systemd restarts it by itself
+   * (Restart=on-failure).
+   */
   qdevice: { attempts: 1, startTimeout: 10_000, readyTimeout: 30_000 },
   polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies Polling,
   stack: {
@@ -36,13 +39,16 @@ export const defaults = {
 };
 
 export const longestName = 64;
-/** Of a prerequisite. */
+/** The pattern that the name of a prerequisite must match. */
 export const prerequisiteName = new RegExp(`^[A-Za-z0-9][A-Za-z0-9_.-]{0,${longestName - 1}}$`);
 export const mostPrerequisites = 5000;
 
 type Field<Value> = (description: string, usual?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
 
-/** Makes optional fields of one type. The default is only noted: a drop-in must not win with what it leaves out. */
+/**
+ * Returns a maker of optional fields of one type. The default is only noted and not applied, because a field that a
+ * drop-in leaves out must not override anything.
+ */
 function field<Value>(schema: z.ZodMiniType<Value>, write: (value: Value) => unknown = value => value): Field<Value> {
   return (description, usual) =>
     noted(z.optional(schema), { description, ...(usual !== undefined && { default: write(usual) }) });
@@ -56,7 +62,7 @@ const time = field(duration(), writeDuration);
 const timeOrZero = field(duration(0), writeDuration);
 /** Less than 10 ms would be a busy loop. */
 const interval = field(duration(10), writeDuration);
-/** read-entries.ts reads these. */
+/** The schema accepts any value in such a field, because read-entries.ts reads and checks it. */
 const readApart = field(z.unknown());
 
 const stack = z.strictObject({
@@ -152,7 +158,7 @@ export const topFields = z.strictObject({
 });
 export type TopFields = z.infer<typeof topFields>;
 
-/** Of every kind of prerequisite. */
+/** The fields that every kind of prerequisite has. */
 export const commonFields = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
   timeout: time('how long to wait until it is met for the first time; `deadline` applies in any case'),
@@ -178,7 +184,9 @@ const backoffOrder = z.refine<Given<Backoff>>(({ initial = 0, max = Infinity }) 
   path: ['initial'],
 });
 
-/** Of the kinds that muster polls. `max` is another word for `every`, as in the services' backoff. */
+/**
+ * The fields of the kinds that muster polls. `backoff.max` means the same as `every`, to match the backoff of services.
+ */
 export const pollingFields = z
   .strictObject({
     every: interval(
@@ -198,7 +206,7 @@ export const pollingFields = z
     }),
   );
 
-/** A service of systemd's; `.service` is added to a name without it, and a template needs its instance. */
+/** The name of a systemd service. muster adds a missing `.service`, and a template needs its instance. */
 export const serviceName = noted(z.string(), {
   description: 'the service',
   pattern: servicePattern,
@@ -215,7 +223,7 @@ export const serviceFields = z.strictObject({
   startTimeout: time(
     'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, for corosync-qdevice `10s`',
   ),
-  // It holds a kind, which read-entries.ts reads.
+  // This field holds a kind, which read-entries.ts reads.
   ready: noted(z.optional(z.unknown()), {
     description: 'a kind with its fields, such as `{ tcp: "127.0.0.1:2224" }`, that decides when the service is ready',
     examples: [{ tcp: '127.0.0.1:2224' }],
@@ -237,7 +245,7 @@ export const serviceFields = z.strictObject({
 });
 type ServiceFields = z.infer<typeof serviceFields>;
 
-/** The part of it that a file gives. */
+/** The fields of `Whole` as a file gives them. Any of them may be missing. */
 type Given<Whole> = { readonly [Key in keyof Whole]?: Whole[Key] | undefined };
 
 /** zod leaves out the keys that a file leaves out, so no default is replaced by undefined. */
@@ -245,7 +253,10 @@ export function withDefaults<Whole>(usual: Whole, given: Given<Whole> = {}): Who
   return { ...usual, ...given };
 }
 
-/** If only one is given, the longest pause follows the first one up, or the first follows the longest down. */
+/**
+ * Fills in the defaults of a backoff. If the file gives only `initial` or only `max`, the other moves so that `initial`
+ * never exceeds `max`.
+ */
 function backoffFrom(given: Given<Backoff> = {}, usual: Backoff = defaults.backoff): Backoff {
   const initial = given.initial ?? Math.min(usual.initial, given.max ?? Infinity);
   const { max = Math.max(usual.max, initial), factor = usual.factor, jitter = usual.jitter } = given;
@@ -258,7 +269,7 @@ export function pollingFrom({ every, backoff }: z.infer<typeof pollingFields>): 
   return { initial, factor, every: max, jitter };
 }
 
-/** `unit` is the complete name. */
+/** Builds a service from the fields that the file gives and the defaults. `unit` is the name with its suffix. */
 export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: Service['ready']): Service {
   const own = unit === qdevice ? defaults.qdevice : undefined;
   return {

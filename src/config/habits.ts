@@ -13,10 +13,10 @@ const yes = 'true|True|TRUE|yes|Yes|YES|on|On|ON';
 const no = 'false|False|FALSE|no|No|NO|off|Off|OFF';
 export const flagPattern = `^(${yes}|${no})$`;
 
-/** A line with more words may be a list, or a command for a shell. */
+/** The pattern of a single word. A text with more words may be a list, or a command for a shell. */
 export const wordPattern = String.raw`^[\w@%+=:./\\-]+$`;
 
-/** The parts of zod's definitions that lead inwards. */
+/** The properties of a zod definition that refer to nested schemas. */
 interface Definition {
   readonly type: string;
   readonly shape?: Readonly<Record<string, z.core.$ZodType>>;
@@ -27,7 +27,7 @@ interface Definition {
 
 const definitionOf = (schema: z.core.$ZodType): Definition => schema._zod.def;
 
-/** Without what makes it optional or transforms its value. */
+/** Returns the schema without the wrappers that make it optional or transform its value. */
 function coreOf(schema: z.core.$ZodType): z.core.$ZodType {
   const { innerType, in: input } = definitionOf(schema);
   const inner = innerType ?? input;
@@ -55,14 +55,14 @@ function respelled(node: Node, field: z.core.$ZodType): Node {
   return schemaNoteOf(field)?.pattern === durationPattern.source ? scalarAt(node, text) : node;
 }
 
-/** A single name in the place of a list. */
+/** Turns a single name into a list of that name. Returns any other node unchanged. */
 export function asList(node: Node): Node {
   return new RegExp(wordPattern).test(textOf(node)) ? listAt(node, [node]) : node;
 }
 
 /**
- * `prerequisites: [iscsid, multipathd]` and `iscsi: iscsid.service` wait for units. Under a name, only the suffix shows that a
- * word is a unit.
+ * Expands the short forms `prerequisites: [iscsid, multipathd]` and `iscsi: iscsid.service` into prerequisites of the
+ * kind `unit`. Under a name, a word counts as a unit only if it has a suffix.
  */
 export function withUnitKinds(prerequisites: Node): Node {
   if (isMap(prerequisites)) {
@@ -71,11 +71,12 @@ export function withUnitKinds(prerequisites: Node): Node {
     for (const entry of named) entry.value = asUnitKind(entry.value);
     return prerequisites;
   }
+
   if (isScalar(prerequisites) && !hasSuffix(prerequisites)) return prerequisites;
   const units = isSeq(prerequisites) ? prerequisites.items : [prerequisites];
   if (!units.every(unit => isUnitName(completeUnitName(textOf(unit))))) return prerequisites;
 
-  // Two units may differ only in signs that a name cannot have.
+  // Two units may differ only in characters that a name cannot have, so a repeated name gets a number.
   const byName = new Map<string, Node>();
   for (const unit of Map.groupBy(units, each => completeUnitName(textOf(each))).values()) {
     const name = nameFor(textOf(unit[0]));
@@ -100,7 +101,10 @@ function asUnitKind(node: Node): Node {
   return mapAt(node, [['all', listAt(node, node.items.map(asUnitKind))]]);
 }
 
-/** `drbd@r0.service` becomes `drbd-r0`. It leaves room for a number. */
+/**
+ * Derives the name of a prerequisite from a unit: `drbd@r0.service` becomes `drbd-r0`. The name leaves room for a
+ * number.
+ */
 function nameFor(unit: string): string {
   const name = unit
     .replace(/\.service$/, '')

@@ -1,11 +1,14 @@
-/** Problems as text: `file:line:column: code: message`, the line with the part underlined, what is allowed, what to do. */
+/**
+ * Prints each problem as `file:line:column: code: message`. Below that come the underlined line, the allowed words and
+ * the hint.
+ */
 import { redactFileText, sameLength } from '../lib/redact.ts';
 import { columnsOf, printable } from '../lib/terminal-text.ts';
 import type { Diagnostic } from './diagnostic.ts';
 import { defaultFile } from './load-config.ts';
 import type { SourceText } from './source-text.ts';
 
-/** All of them, with an empty line between. `sources` may lack files that could not be read. */
+/** Prints all problems, with an empty line between them. `sources` may lack files that could not be read. */
 export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: readonly SourceText[]): string {
   const lines = new Map(sources.map(({ file, text }) => [file, linesWithoutHeaders(text)]));
   const shownLine = (each: Diagnostic) => (each.isConcealed ? '' : lineOf(each, lines.get(each.file) ?? []));
@@ -21,9 +24,9 @@ function whereToSeeMore(sources: readonly SourceText[]): string {
   return `other users cannot read ${file}, so no text is quoted; to see it, run on a terminal: ${command}\n`;
 }
 
-/** Columns of the source line that are shown at most. */
+/** At most this many columns of the source line are shown. */
 const widest = 100;
-/** Columns kept before the part that is pointed at, when the line is cut. */
+/** If a line is cut, this many columns stay before the underlined part. */
 const leadIn = 30;
 const tabStop = 4;
 
@@ -33,6 +36,7 @@ function printOne(diagnostic: Diagnostic, line: string): string {
   const rows = [
     `${printable(file)}:${number}:${column}: ${severity === 'warning' ? 'warning: ' : ''}${code}: ${message}`,
   ];
+
   if (line.trim() !== '') {
     const cells = cut(cellsOf(line), column - 1);
     const before = widthOf(cells.filter(({ index }) => index < column - 1));
@@ -40,13 +44,14 @@ function printOne(diagnostic: Diagnostic, line: string): string {
     rows.push(` ${number} | ${cells.map(cell => cell.shown).join('')}`.trimEnd());
     rows.push(`${margin}| ${' '.repeat(before)}${'^'.repeat(Math.max(under, 1))}`);
   }
+
   if (allowed) rows.push(`${margin}= allowed: ${allowed.map(printable).join(', ')}`);
   if (hint !== undefined) rows.push(`${margin}= ${hint}`);
   return `${rows.join('\n')}\n`;
 }
 
 interface Cell {
-  /** Of the character in the line; -1 for what stands for a part that was cut off. */
+  /** The index of the character in the line. The ellipsis has -1 at the start of the line and Infinity at its end. */
   readonly index: number;
   readonly shown: string;
   readonly width: number;
@@ -62,13 +67,15 @@ function cellsOf(line: string): readonly Cell[] {
   });
 }
 
-/** The stretch of a long line around `point`, with an ellipsis for what is missing. */
+/** Returns the part of a long line around `point`, with an ellipsis where something is cut off. */
 function cut(cells: readonly Cell[], point: number): readonly Cell[] {
   if (widthOf(cells) <= widest) return cells;
+
   let start = Math.min(point, cells.length);
   for (let kept = 0; start > 0 && kept < leadIn; start--) kept += cells[start - 1]?.width ?? 0;
   let end = start;
   for (let kept = 0; end < cells.length && kept < widest; end++) kept += cells[end]?.width ?? 0;
+
   const ellipsis = (index: number, isCut: boolean) => (isCut ? [{ index, shown: '…', width: 1 }] : []);
   return [...ellipsis(-1, start > 0), ...cells.slice(start, end), ...ellipsis(Infinity, end < cells.length)];
 }
@@ -77,12 +84,21 @@ function widthOf(cells: readonly Cell[]): number {
   return cells.reduce((sum, cell) => sum + cell.width, 0);
 }
 
-/** Characters around the place that can be shown or tell that something shown is a secret. */
+/**
+ * muster redacts this many characters on each side of a problem. They may be shown, or reveal that a shown word is a
+ * secret.
+ */
 const around = 500;
-/** In a list with one argument in each line, the program that tells what `-P` means is this far above at most. */
+/**
+ * A command may have one argument in each line, and its program decides what `-P` means. muster searches this many
+ * lines above for the program.
+ */
 const linesAbove = 16;
 
-/** The line without its secrets: an option and its value may be in two lines. */
+/**
+ * Returns the line of a problem with its secrets masked. It reads the lines above too, because an option and its value
+ * may be in two lines.
+ */
 function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]): string {
   const line = Array.from(lines[number - 1] ?? '');
   const [from, to] = [Math.max(0, column - around), column + around];
@@ -92,10 +108,14 @@ function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]):
   return [...line.slice(0, from), ...Array.from(redacted).slice(lead.length), ...line.slice(to)].join('');
 }
 
-/** Any header may be a secret, whatever its name. They stand in braces, or are indented under `headers:`. */
+/**
+ * Splits the text into lines and masks the values of all HTTP headers, because any of them may be a secret. Headers
+ * stand in braces, or are indented under `headers:`.
+ */
 function linesWithoutHeaders(saved: string): readonly string[] {
   const lines = saved.replace(/^\ufeff/, '').split(/\r?\n/);
   const hide = (text: string) => text.replace(/(?<=:)[^}]+/, sameLength);
+
   let depth = Infinity;
   return lines.map(line => {
     const indent = line.search(/\S/);

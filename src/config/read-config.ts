@@ -1,4 +1,6 @@
-/** Texts to one valid, frozen Config, or all problems with their place. Pure. */
+/**
+ * Turns the texts of the files into one valid, frozen Config, or into a list of all problems. It has no side effects.
+ */
 import { isMap } from 'yaml';
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import { kinds as allKinds, type ConditionSpec } from '../kinds/spec.ts';
@@ -6,21 +8,22 @@ import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
 import type { Diagnostic } from './diagnostic.ts';
 import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
+import { adviceForTop } from './hints.ts';
 import { concealProblem } from './private-file.ts';
 import { defaultService, readPrerequisites, readServices, type KindTable } from './read-entries.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
-import { adviceForTop, validate } from './validate.ts';
+import { validate } from './validate.ts';
 import { entryOf, nameOf, parseYaml } from './yaml.ts';
 
 export type ReadResult =
   | { readonly config: Config; readonly diagnostics?: never }
   | { readonly config?: never; readonly diagnostics: readonly Diagnostic[] };
 
-/** What of the node decides about the default services. */
+/** The facts about the node that decide the default services. */
 export interface Surroundings {
-  /** In corosync.conf. */
+  /** True if corosync.conf has a quorum device. */
   readonly quorumDevice: boolean;
-  /** Many a cluster is run without pcs: by crmsh, or by hand. */
+  /** True if pcsd is wanted. Many clusters are run without pcs, by crmsh or by hand. */
   readonly pcsd: boolean;
 }
 
@@ -36,10 +39,12 @@ export function readConfig(
   const implicit = implicitPrerequisites(merged, kinds);
   // A file that could not be read may hold the names that seem to be missing.
   if (parts.length === sources.length) checkAll(merged, implicit);
+
   const diagnostics = sources.flatMap(source => source.diagnostics());
   // A problem of a public file may quote a private one, as in "did you mean", so one private file conceals all.
   const isPrivate = sources.some(source => source.isPrivate);
   if (diagnostics.length > 0) return { diagnostics: isPrivate ? diagnostics.map(concealProblem) : diagnostics };
+
   const { top, services } = merged;
   const foreign = foreignComments(texts);
   const config: Config = {
@@ -59,10 +64,10 @@ export function readConfig(
   return { config: deepFreeze(config) };
 }
 
-/** What one file says. It has no `units` if it does not list services. */
+/** The settings of one file. `units` is null if the file does not list services. */
 type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
 
-/** Null if the file is not even a mapping, so that nothing can be said about what it holds. */
+/** Reads one file. Returns null if the file is not even a mapping, so that its content is unknown. */
 function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart | null {
   const root = parseYaml(source);
   if (!root) return null;
@@ -72,6 +77,7 @@ function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart |
     if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', { hint });
     return { top: {}, prerequisites: [], units: null };
   }
+
   if (!isMap(root)) {
     const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
     return source.report(root, 'wrong-type', message, { hint: 'begin with the line `version: 1`' });
@@ -80,7 +86,9 @@ function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart |
     const hint = 'begin the file with the line `version: 1`';
     source.report(startOfFile, 'missing-key', '`version` is missing', { hint });
   }
-  const [prerequisites, services] = [entryOf(root, 'prerequisites')?.value, entryOf(root, 'services')];
+
+  const prerequisites = entryOf(root, 'prerequisites')?.value;
+  const services = entryOf(root, 'services');
   const only = (key: string) => key !== 'prerequisites' && key !== 'services';
   return {
     top: validate(topFields, root, source, { only, advise: entry => adviceForTop(entry, prerequisites) }) ?? {},
@@ -96,7 +104,9 @@ function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart |
 function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Merged {
   const prerequisites = new Map(parts.flatMap(part => part.prerequisites).map(each => [each.name, each]));
   const units = new Map(parts.flatMap(part => part.units ?? []).map(each => [each.name, each]));
-  const order = [...new Set([...(parts[0]?.units ? [] : defaultUnits(surroundings)), ...units.keys()])];
+  const base = parts[0]?.units ? [] : defaultUnits(surroundings);
+  const order = [...new Set([...base, ...units.keys()])];
+
   return {
     top: parts.reduce<TopFields>((top, part) => ({ ...top, ...part.top }), {}),
     prerequisites: [...prerequisites.values()],
@@ -105,17 +115,24 @@ function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Mer
   };
 }
 
-/** Only corosync-qdevice casts the vote of a quorum device. It stands where `pcs cluster start` has it. */
+/**
+ * Returns the default services. Only corosync-qdevice casts the vote of a quorum device, and it starts where `pcs
+ * cluster start` starts it.
+ */
 function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
   const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
   return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdevice, unit] : unit));
 }
 
-/** muster waits for this unasked: corosync fails on a broken configuration or before its ring address exists. */
+/**
+ * Returns the prerequisite that muster adds by itself, because corosync fails on a broken configuration or before its
+ * ring address exists.
+ */
 function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
   const name = 'corosync-config';
   const wanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
   if (!kinds[name] || !wanted || prerequisites.some(({ kind }) => kind === name)) return [];
+
   const namesake = prerequisites.find(each => each.name === name);
   if (namesake) {
     const message = `\`${name}\` is the name of the prerequisite that muster adds by itself`;
@@ -123,10 +140,11 @@ function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: 
     namesake.source.report(namesake.at, 'reserved-name', message, { hint });
     return [];
   }
+
   const description = 'corosync.conf is valid and its addresses exist';
   const spec = { kind: name, settings: { [name]: 'valid', mayStayUnproved: true } } as ConditionSpec;
-  // Addresses and the file come as events. muster polls only for names that do not resolve yet, and each look leaves a
-  // line of corosync's in the journal.
+  // Changes of the addresses and of the file come as events. muster polls only for names that do not resolve yet, and
+  // each check makes corosync write a line to the journal.
   const polling = { ...defaults.polling, every: 10_000 };
   return [
     { name, description, spec, required: true, timeout: undefined, after: [], stable: 0, polling, implicit: true },

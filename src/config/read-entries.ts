@@ -1,4 +1,6 @@
-/** The entries of `prerequisites` and `services`, each with its kind. Null stands for a value reported as wrong. */
+/**
+ * Reads the entries of `prerequisites` and `services`. A reader returns null for a value that it has reported as wrong.
+ */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { Kind } from '../kinds/condition.ts';
 import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
@@ -7,31 +9,27 @@ import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts'
 import type { Prerequisite, Service } from './config.ts';
 import * as fields from './fields.ts';
 import { asList, withUnitKinds } from './habits.ts';
+import { adviceForKind, adviceForPrerequisite, meantBy } from './hints.ts';
 import type { Source, SourceSpan } from './source-text.ts';
-import {
-  adviceForKind,
-  adviceForPrerequisite,
-  allowedKeys,
-  didYouMean,
-  meantBy,
-  reportUnknownKey,
-  validate,
-} from './validate.ts';
+import { allowedKeys, didYouMean, reportUnknownKey, validate } from './validate.ts';
 import { entriesOf, entryOf, follow, isNothing, nameOf, placeOf, textOf } from './yaml.ts';
 import type { Entry, MapNode, Node } from './yaml.ts';
 
-/** The kinds by their key. How they watch is of no interest here. */
+/** The kinds by their key, with only the properties that reading a file needs. */
 export type KindTable = Readonly<Record<string, TableKind>>;
 type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady' | 'conceal'>;
 
-/** The name of a prerequisite or the complete name of a unit, and where it stands: for the checks across files. */
+/**
+ * The name of a prerequisite or the complete name of a unit, with its place. The checks across files report problems
+ * there.
+ */
 export interface Mention {
   readonly name: string;
   readonly source: Source;
   readonly at: SourceSpan;
 }
 
-/** A unit with `start: true`, at the key `start`. */
+/** A unit that has `start: true`. Its place is that of the key `start`. */
 type UnitStart = Mention & { readonly negated: boolean };
 
 export interface DeclaredPrerequisite extends Mention {
@@ -55,13 +53,11 @@ export function readPrerequisites(written: Node | undefined, source: Source, kin
   // The key alone, with all its entries commented out, means no prerequisites.
   if (node && !isMap(node) && !isNothing(node)) {
     const hint = 'such as `data: { mount: /srv/data }` under it';
-    source.report(
-      node,
-      'wrong-type',
-      `\`prerequisites\` must be a list of units or a mapping of names, not ${isSeq(node) ? 'a list of other things' : nameOf(node)}`,
-      { hint },
-    );
+    const found = isSeq(node) ? 'a list of other things' : nameOf(node);
+    const message = `\`prerequisites\` must be a list of units or a mapping of names, not ${found}`;
+    source.report(node, 'wrong-type', message, { hint });
   }
+
   const entries = entriesOf(node);
   const extra = entries[fields.mostPrerequisites];
   if (extra) source.report(extra.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
@@ -80,17 +76,20 @@ function readPrerequisite(entry: Entry, source: Source, kinds: KindTable): Decla
     reportNoMap(entry, source, adviceForPrerequisite(entry, nameIsFine));
     return { name, source, at, kind: undefined, after: [], starts: [], prerequisite: null };
   }
+
   const scope = { source, kinds, common: sharedKeys, depth: 0, isReady: false };
   const kind = chooseKind(map, at, scope);
   const spec = kind && readOutermost(kind, map, scope);
   const common = validate(fields.commonFields, map, source, { only: key => commonKeys.includes(key) });
   const given = validate(fields.pollingFields, map, source, { only: key => pollingKeys.includes(key) });
+
   let prerequisite: Prerequisite | null = null;
   if (nameIsFine && spec && common && given) {
     const { description, required = true, timeout, after = [], stable = 0 } = common;
     const polling = fields.pollingFrom(given);
     prerequisite = { name, description, spec, required, timeout, after, stable, polling, implicit: false };
   }
+
   const after = namesIn(map, 'after', source);
   return { name, source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
 }
@@ -104,16 +103,18 @@ function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSp
       scope.source.report(key, 'not-polled', message, { hint });
     }
   };
+
   if (kind.polled === false) {
     refusePolling(`\`${kind.key}\``);
     return readSpec(kind, map, { ...scope, common: commonKeys }, pollingKeys);
   }
+
   const spec = readSpec(kind, map, scope);
   if (spec && !isPolled(spec, scope.kinds)) refusePolling(`these parts of \`${kind.key}\``);
   return spec;
 }
 
-/** Whether muster polls it, or any of its parts. */
+/** Checks whether muster polls the condition or any of its parts. */
 export function isPolled(spec: ConditionSpec, kinds: KindTable): boolean {
   return leavesOf(spec).some(({ kind }) => kinds[kind]?.polled === true);
 }
@@ -123,29 +124,38 @@ function reportNoMap({ key, value }: Entry, source: Source, hint: string): null 
   return source.report(placeOf(value, key), 'wrong-type', message, { hint });
 }
 
-/** The names in the list under `key`. One that stands there twice is a problem. */
+/** Returns the names in the list under `key`, and reports a name that occurs twice. */
 function namesIn(map: MapNode, key: string, source: Source): Mention[] {
   const list = entryOf(map, key)?.value;
+  if (!isSeq(list)) return [];
+
+  const names = list.items.filter(item => isScalar(item));
   const seen = new Set<string>();
-  return (isSeq(list) ? list.items.filter(item => isScalar(item)) : []).map(at => {
+  return names.map(at => {
     if (seen.has(at.source)) source.report(at, 'duplicate-key', `${quote(at.source)} is already in the list`);
     seen.add(at.source);
     return { name: at.source, source, at };
   });
 }
 
-/** Searches the parts too. Aliases can nest 2,000 levels deep, for which callbacks would take too much stack. */
+/**
+ * Finds the units with `start: true`, also in the parts of combinations. It uses plain loops, because aliases can nest
+ * 2,000 levels deep and callbacks would take too much stack.
+ */
 function unitStarts(node: Node, source: Source, negated = false, found: UnitStart[] = []): UnitStart[] {
   if (isScalar(node)) return found;
-  const [unit, start] = [entryOf(node, 'unit')?.value, entryOf(node, 'start')];
+
+  const unit = entryOf(node, 'unit')?.value;
+  const start = entryOf(node, 'start');
   if (isScalar(unit) && isScalar(start?.value) && start.value.value === true)
     found.push({ name: completeUnitName(unit.source), source, at: start.key, negated });
+
   if (isSeq(node)) for (const item of node.items) unitStarts(item, source, negated, found);
   for (const { key, value } of entriesOf(node)) unitStarts(value, source, negated || key.source === 'not', found);
   return found;
 }
 
-/** Leaves out the entries in which no unit can be made out. */
+/** Reads the list `services`. It leaves out the entries that name no valid unit. */
 export function readServices(
   { key, value: written }: Entry,
   source: Source,
@@ -158,6 +168,7 @@ export function readServices(
       hint: 'such as `- pcsd` or `- { unit: pacemaker, attempts: 5 }` under it; the default is corosync, pacemaker and pcsd',
     });
   }
+
   const services = value.items.flatMap(item => readService(item, source, kinds) ?? []);
   const firstLines = new Map<string, number>();
   for (const { name, at } of services) {
@@ -177,18 +188,23 @@ function readService(node: Node, source: Source, kinds: KindTable): DeclaredServ
     const hint = 'such as `pacemaker` or `{ unit: pacemaker, attempts: 5 }`';
     return source.report(node, 'wrong-type', `a service must be a name or a mapping, not ${nameOf(node)}`, { hint });
   }
+
   const [only, second] = node.items;
   if (only && !second && isMap(only.value) && !Object.hasOwn(fields.serviceFields.shape, only.key.source)) {
     const hint = `such as \`{ unit: ${only.key.source}, attempts: 5 }\``;
     return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, { hint });
   }
+
   const given = validate(fields.serviceFields, node, source);
-  const [named, readyEntry] = [entryOf(node, 'unit')?.value, entryOf(node, 'ready')];
+  const named = entryOf(node, 'unit')?.value;
+  const readyEntry = entryOf(node, 'ready');
   const unit = named && textOf(named) !== '' ? readUnit(named, source) : null;
   const ready = readyEntry && readReady(readyEntry, source, kinds);
   const requires = namesIn(node, 'requires', source);
   if (!unit) return null;
-  return { ...unit, requires, service: given && ready !== null ? fields.serviceFrom(unit.name, given, ready) : null };
+
+  const service = given && ready !== null ? fields.serviceFrom(unit.name, given, ready) : null;
+  return { ...unit, requires, service };
 }
 
 export function defaultService(unit: string): Service {
@@ -204,10 +220,13 @@ function readUnit(at: Node, source: Source): Mention | null {
     return source.report(at, 'bad-value', `${quote(text)} is a ${type}, and muster starts services only`, { hint });
   }
   if (isUnitName(name)) return { name, source, at };
-  const [message, hint] = /@(\.service)?$/.test(text)
-    ? ['is a template and needs an instance', `such as \`${name.replace('@.', '@NAME.')}\``]
-    : ['cannot be the name of a systemd unit', 'letters, digits and `:_.\\@-`, at most 255 with `.service`'];
-  return source.report(at, 'bad-name', `${quote(text)} ${message}`, { hint });
+
+  if (/@(\.service)?$/.test(text)) {
+    const hint = `such as \`${name.replace('@.', '@NAME.')}\``;
+    return source.report(at, 'bad-name', `${quote(text)} is a template and needs an instance`, { hint });
+  }
+  const hint = 'letters, digits and `:_.\\@-`, at most 255 with `.service`';
+  return source.report(at, 'bad-name', `${quote(text)} cannot be the name of a systemd unit`, { hint });
 }
 
 function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
@@ -215,32 +234,40 @@ function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpe
   const scope = { source, kinds, common: [], depth: 0, isReady: true };
   const kind = chooseKind(entry.value, entry.key, scope);
   const spec = kind && readSpec(kind, entry.value, scope);
+
   const message = '`start` is only for prerequisites, because `ready` only checks';
   for (const { at } of unitStarts(entry.value, source))
     source.report(at, 'bad-value', message, { hint: 'remove `start`' });
   return spec;
 }
 
-/** Where a mapping with a kind stands: it is a prerequisite, `ready` of a service, or a part of a combination. */
+/**
+ * The context of a mapping with a kind. The mapping is a prerequisite, the `ready` of a service, or a part of a
+ * combination.
+ */
 interface Scope {
   readonly source: Source;
   readonly kinds: KindTable;
   /** The keys that are allowed beside the outermost kind. The caller validates them. */
   readonly common: readonly string[];
-  /** The number of combinations around it. */
+  /** The number of combinations around the mapping. */
   readonly depth: number;
   readonly isReady: boolean;
 }
 
-/** Combinations in combinations: nobody understands more, and each level costs a look through all below it. */
+/**
+ * Combinations may be nested this deep. Nobody understands more, and each level costs a pass through all levels below
+ * it.
+ */
 const deepestNesting = 5;
 
-/** The one kind that the mapping names. A problem is reported at `owner` if no key is to blame. */
+/** Returns the one kind that the mapping names. It reports a problem at `owner` if no single key causes it. */
 function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | null {
   const { source, kinds } = scope;
   const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
   const kind = first && kinds[first.source];
   if (!kind) return reportNoKind(map, owner, scope);
+
   if (second) {
     const hint =
       scope.depth > 0
@@ -248,27 +275,33 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
         : 'write two prerequisites, each with one kind: all of them have to be met';
     return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, { hint });
   }
+
   if (kind.onlyReady !== true || scope.isReady) return kind;
   return source.report(first, 'only-ready', `${quote(kind.key)} cannot be met before the cluster has started`, {
     hint: 'use it in `ready` of a service after pacemaker, such as `{ unit: my-app, ready: { resource: vip } }`',
   });
 }
 
-/** An unknown key that looks like a common key is that key misspelt. The first other one was meant to be the kind. */
+/**
+ * Reports a mapping without a kind. An unknown key that resembles a common key counts as a typo of it. The first other
+ * key counts as the intended kind.
+ */
 function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, isReady }: Scope): null {
   const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
   const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
+
   let meant: Entry['key'] | undefined;
   for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
     if (advise(entry.key.source) || !meantBy(entry.key.source, common)) meant ??= entry.key;
     else reportUnknownKey(entry, map, source, { allowed: common });
   }
+
   if (!meant) return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', { allowed });
   const hint = advise(meant.source);
   return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint });
 }
 
-/** `refused`: keys that the caller has reported. */
+/** Reads the settings and the parts of a kind. `refused` lists the keys that the caller has already reported. */
 function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly string[] = []): ConditionSpec | null {
   const { source, common, depth } = scope;
   const own = allowedKeys(kind.schema);
@@ -280,9 +313,11 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
       source.report(entry.key, 'not-of-parts', message, { hint: 'write it beside the outermost combination' });
     } else reportUnknownKey(entry, map, source, { allowed });
   }
+
   const settings = validate(kind.schema, map, source, { only: key => own.includes(key) });
   const parts = kind.parts && readParts(kind.parts, map, { ...scope, depth: depth + 1 });
   if (settings === null || parts === null || unknown.length > 0) return null;
+
   const shown = source.isPrivate && kind.conceal ? kind.conceal(settings) : settings;
   // The key and the settings come from the same kind, which TypeScript cannot see through a table.
   return { kind: kind.key, settings: parts ? { ...settings, parts } : shown } as ConditionSpec;
@@ -292,8 +327,9 @@ function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, s
   const { source, depth } = scope;
   const [node, key, missing] = follow(map, path);
   const nodes = form === 'one' ? [node] : isSeq(node) && node.items;
-  // The schema has reported these.
+  // Validating the schema has already reported parts that are missing or are not a list.
   if (missing !== undefined || !key || !nodes) return null;
+
   const parts = nodes.map(part => {
     if (!isMap(part)) {
       const message = `${quote(key.source)}: a part must be a mapping with a kind, not ${nameOf(part)}`;

@@ -1,4 +1,7 @@
-/** One file before it is YAML: its limits, its odd characters, and the problems found in it with line and column. */
+/**
+ * Handles the raw text of one file. It checks the size and the characters, and collects problems with their line and
+ * column.
+ */
 import { Lexer, LineCounter } from 'yaml';
 import { redactFileText } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
@@ -6,10 +9,10 @@ import { commonCause, type Diagnostic, type Problem } from './diagnostic.ts';
 
 /** A file as it was read. */
 export interface SourceText {
-  /** As the user knows it, for messages. */
+  /** The path as the user knows it, for messages. */
   readonly file: string;
   readonly text: string;
-  /** Other users cannot read it, so messages and reports must not repeat its text. */
+  /** True if other users cannot read the file, so that messages and reports must not repeat its text. */
   readonly isPrivate?: boolean;
 }
 
@@ -25,13 +28,13 @@ export function span(start: number, end = start + 1): SourceSpan {
 /** The place of problems that concern the whole file. */
 export const startOfFile = span(0, 0);
 
-/** A thousand prerequisites with comments fill a third of it. */
+/** The size limit of a file in bytes. A thousand prerequisites with comments fill a third of it. */
 export const largestFile = 524_288;
-/** More of them help nobody, and each costs a search in the text. */
+/** muster reports at most this many problems. More would help nobody, and each costs a search in the text. */
 const mostProblems = 100;
 const theRest: Problem = ['too-many', `more than ${mostProblems} problems: the rest is not shown`];
 const mostOddCharacters = 10;
-/** It stands for bytes that are not UTF-8. */
+/** The decoder puts this character in place of bytes that are not UTF-8. */
 const unreadable = '\ufffd';
 /** A lone carriage return is no line break in YAML 1.2 as parsed here, but looks like one. */
 const oddCharacter =
@@ -39,7 +42,7 @@ const oddCharacter =
 
 /** A file that is being read. It collects its problems, in any order. */
 export class Source {
-  /** Without a byte order mark. Empty if the file is too large. */
+  /** The text without a byte order mark. It is empty if the file is too large. */
   readonly text: string;
   readonly isPrivate: boolean;
   private readonly saved: SourceText;
@@ -56,15 +59,17 @@ export class Source {
     for (const { index } of this.text.matchAll(/\n/g)) this.lines.addNewLine(index + 1);
   }
 
-  /** Returns null. Readers return that in place of a value that is wrong and has been reported. */
+  /** Records a problem and returns null. The readers pass that null on in place of the wrong value. */
   report({ range: [start, end] }: SourceSpan, ...problem: Problem): null {
     const { text, found } = this;
     if (found.length > mostProblems) return null;
+
     const from = Math.min(Math.max(start, 0), text.length);
     const { line, col } = this.lines.linePos(from);
     const restOfLine = text.slice(from, this.lines.lineStarts[line]).replace(/\r?\n$/, '');
     const column = Array.from(text.slice(from - col + 1, from)).length + 1;
     const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
+
     const [code, message, advice = {}] = found.length < mostProblems ? problem : theRest;
     const { allowed, hint } = typeof advice === 'function' ? advice() : advice;
     const words = { code, message: redactFileText(printable(message)), allowed, hint: hint && redactFileText(hint) };
@@ -72,29 +77,37 @@ export class Source {
     return null;
   }
 
-  /** Counted from 1. It is cheap, while the column of a place is counted along its whole line. */
+  /**
+   * Returns the line of a place, counted from 1. This is cheap, whereas finding a column means counting along the whole
+   * line.
+   */
   lineOf({ range: [start] }: SourceSpan): number {
     return this.lines.linePos(start).line;
   }
 
-  /** The one cause of all problems, or else the problems by position. The order of discovery decides between equals. */
+  /**
+   * Returns the common cause of all problems if there is one, or else the problems by position. Problems at the same
+   * place keep their order.
+   */
   diagnostics(): Diagnostic[] {
     const cause = this.found.length > 0 && commonCause(this.saved.file, this.saved.text);
     return cause ? [cause] : this.found.toSorted((a, b) => a.line - b.line || a.column - b.column);
   }
 
-  /** Reports odd characters. Null if the text is not worth parsing, because it is too large or binary. */
+  /** Reports odd characters. Returns null if the text is not worth parsing, because it is too large or binary. */
   checkText(): true | null {
     if (this.isTooLarge) {
       const hint = 'this is probably the wrong file';
       return this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
     }
+
     const odd = Array.from(this.text.matchAll(oddCharacter));
     const [first] = odd;
     if (first && odd.length > mostOddCharacters) {
       const message = `this is not a text file: ${oddName(first[0])} and ${odd.length - 1} more like it`;
       return this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
     }
+
     const hint = 'the file must be UTF-8 text without control characters';
     for (const { 0: character, index } of odd)
       this.report(span(index), 'not-text', `${oddName(character)} does not belong in the file`, { hint });
@@ -108,7 +121,9 @@ function oddName(character: string): string {
   return code === '0000' ? 'a NUL byte' : `the control character U+${code}`;
 }
 
-/** A comment that is not UTF-8 does no harm: what could not be read of it becomes `?`, and no place moves. */
+/**
+ * Replaces the unreadable characters in comments with `?`, because they do no harm there. All offsets stay the same.
+ */
 function withReadableComments(text: string): string {
   if (!text.includes(unreadable)) return text;
   let readable = '';
@@ -117,14 +132,17 @@ function withReadableComments(text: string): string {
   return readable + text.slice(readable.length);
 }
 
-/** The first line of each file that has such a comment. Of a valid file nothing else is unreadable. */
+/**
+ * Returns, for each valid file, the first line with a comment that is not UTF-8. In a valid file, only comments can be
+ * unreadable.
+ */
 export function foreignComments(sources: readonly SourceText[]): { readonly file: string; readonly line: number }[] {
   return sources
     .filter(({ text }) => text.includes(unreadable))
     .map(({ file, text }) => ({ file, line: text.slice(0, text.indexOf(unreadable)).split('\n').length }));
 }
 
-/** As people save the file: UTF-8, or UTF-16 with the byte order mark by which Windows tells it apart. */
+/** Decodes a file as UTF-8, or as UTF-16 if it begins with the byte order mark that Windows writes. */
 export function decodeText(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString('hex');
   const whole = bytes.subarray(2, bytes.length - (bytes.length % 2));
@@ -132,10 +150,13 @@ export function decodeText(bytes: Buffer): string {
   return mark === 'feff' ? Buffer.from(whole).swap16().toString('utf16le') : bytes.toString();
 }
 
-/** Tokens of the lexer that stand for no text: the begin of a document, of a plain scalar, and the end of a broken flow. */
+/**
+ * These tokens of the lexer stand for no text. They mark the start of a document or a plain scalar, and the end of a
+ * broken flow collection.
+ */
 const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 
-/** What the text consists of, each with its offset. */
+/** Yields the YAML tokens of the text, each with its offset. */
 export function* tokensOf(text: string): Generator<{ readonly token: string; readonly at: number }> {
   let at = 0;
   for (const token of new Lexer().lex(text)) {

@@ -1,7 +1,7 @@
 /** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
-import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/plan.ts';
+import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/text.ts';

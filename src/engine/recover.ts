@@ -1,8 +1,8 @@
 /** Before its run, `up --recover` resumes or stops active services that do not work. A boot never does that. */
 import { pacemakerTime, readCib } from '../cluster/cib.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config, Service } from '../config/config.ts';
-import { behindTheGate } from '../config/plan.ts';
 import type { Observation } from '../kinds/condition.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';

@@ -1,6 +1,6 @@
 /** Applies the prerequisites file to a run: at its beginning, and when the file is read again during the wait. */
+import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config } from '../config/config.ts';
-import { behindTheGate } from '../config/plan.ts';
 import { describeSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isRestarted, type RunContext, type RunSettings } from './context.ts';

@@ -5,8 +5,8 @@
  * The gate is the last point before muster requests the cluster. gate.ts finds out whether systemd's jobs keep it shut.
  */
 import { behindTheCluster, corosync } from '../cluster/units.ts';
+import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
-import { behindTheGate, servicesBehindTheCluster } from '../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';

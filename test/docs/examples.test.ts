@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Config } from '../../src/config/config.ts';
-import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/plan.ts';
+import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/prerequisite-units.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { leavesOf } from '../../src/kinds/spec.ts';
 import { node, type CliNode } from '../cli/support/node.ts';

@@ -64,6 +64,7 @@ function typeOf(entry: MemoryEntry | undefined): FileType | undefined {
 function entryOf(entry: MemoryEntry | undefined): FileEntry | undefined {
   const type = typeOf(entry);
   if (!entry || !type) return undefined;
-  const mode = entry.mode ?? (type === 'directory' ? 0o755 : type === 'symlink' ? 0o777 : 0o644);
+  const usualModes: Readonly<Record<string, number>> = { directory: 0o755, symlink: 0o777 };
+  const mode = entry.mode ?? usualModes[type] ?? 0o644;
   return { type, owner: entry.owner ?? 0, mode, target: entry.target, modifiedAt: 0, changedAt: 0 };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { lastValidPath } from '../../../src/config/load-config.ts';
+import { lastValidPath } from '../../../src/config/last-valid.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 import { configFile, node, oneFile } from '../../cli/support/node.ts';
 

@@ -1,8 +1,8 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
 import { expect, test } from 'vitest';
+import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/behind-the-gate.ts';
 import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
-import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/plan.ts';
 import { defaultService } from '../../../src/config/read-entries.ts';
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
 import { findObstacles } from '../../../src/diagnose/obstacles.ts';

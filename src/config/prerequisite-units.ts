@@ -1,0 +1,66 @@
+/** Finds the systemd units that the prerequisites depend on, and those among them that must stop after pacemaker. */
+import { loginUnits } from '../cluster/iscsi.ts';
+import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import { mountUnitName } from '../systemd/unit-name.ts';
+import { behindTheGate } from './behind-the-gate.ts';
+import type { Config, Prerequisite } from './config.ts';
+
+/** A prerequisite, or a part of one, that depends on a systemd unit. */
+export interface PrerequisiteUnit {
+  readonly prerequisite: Prerequisite;
+  readonly unit: string;
+  readonly kind: 'unit' | 'mount';
+  /** The state that the unit must have. For a mount it is `active`. */
+  readonly state: 'active' | 'finished' | 'inactive';
+  /** True if muster starts the unit. */
+  readonly started: boolean;
+  /** True if the unit is one of several parts of which not all are needed (`any`, `atLeast`). */
+  readonly alternative: boolean;
+}
+
+/** Returns the units that the prerequisites depend on. Parts of `not` are left out, because they may be missing. */
+export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
+  return config.prerequisites.flatMap(prerequisite => unitsOf(prerequisite, prerequisite.spec, false));
+}
+
+function unitsOf(prerequisite: Prerequisite, spec: ConditionSpec, alternative: boolean): PrerequisiteUnit[] {
+  const { kind, settings } = spec;
+  if (kind === 'not') return [];
+  if (kind === 'unit') {
+    const { unit, state, start } = settings;
+    return [{ prerequisite, unit, kind, state, started: start === true, alternative }];
+  }
+  if (kind === 'mount') {
+    const unit = mountUnitName(settings.mount);
+    return unit === undefined ? [] : [{ prerequisite, unit, kind, state: 'active', started: false, alternative }];
+  }
+
+  const parts = partsOf(spec);
+  const isAlternative = alternative || neededParts(spec) !== parts.length;
+  return parts.flatMap(part => unitsOf(prerequisite, part, isAlternative));
+}
+
+/** Returns how many parts of a combination must be met. */
+function neededParts(spec: ConditionSpec): number {
+  if (spec.kind === 'any') return 1;
+  if (spec.kind === 'atLeast') return spec.settings.count;
+  return partsOf(spec).length;
+}
+
+/**
+ * Returns the units that must stop after pacemaker, because a resource that cannot stop gets this node fenced.
+ * Alternatives and optional units are included, because any of them may carry the cluster. Prerequisites that only
+ * services after pacemaker require are left out.
+ */
+export function unitsUnderTheCluster(config: Config): string[] {
+  const behind = behindTheGate(config);
+  const own = new Set(config.services.map(service => service.unit));
+  const units = prerequisiteUnits(config).filter(
+    ({ prerequisite, state }) => state === 'active' && !behind.has(prerequisite.name),
+  );
+
+  const usesIscsi = config.prerequisites.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'iscsi'));
+  const iscsiUnits = usesIscsi ? [...loginUnits, 'iscsid.service'] : [];
+  const all = new Set([...units.map(({ unit }) => unit), ...iscsiUnits, ...config.stopAfterPacemaker]);
+  return [...all].filter(unit => !own.has(unit));
+}

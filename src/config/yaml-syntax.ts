@@ -1,0 +1,156 @@
+/** Turns the errors of the YAML parser into problems that point at the cause and say how to fix it. */
+import type { Document, ErrorCode, YAMLError } from 'yaml';
+import type { Problem } from './diagnostic.ts';
+import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
+
+/** muster reports at most this many unclosed brackets, because each costs a pass through the text. */
+const mostUnclosed = 10;
+export const tooDeep: Problem = ['too-deep', 'this is nested too deeply'];
+
+/** Reports the syntax errors of a document. Returns true if it has none. */
+export function checkSyntax({ errors, warnings, directives }: Document.Parsed, source: Source): boolean {
+  const { text } = source;
+  const found = [...errors, ...warnings];
+  const exhausted = found.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
+  if (exhausted) {
+    source.report(spanOf(exhausted, text), ...tooDeep);
+    return false;
+  }
+
+  const isOtherVersion = directives.yaml.version !== '1.2';
+  if (isOtherVersion) reportSyntax(source, span(0, Infinity), 'the file must be YAML 1.2', 'remove the `%YAML` line');
+
+  const openQuote = found.find(({ message }) => message.startsWith('Missing closing'));
+  if (openQuote) reportOpenQuote(openQuote, source);
+
+  const templates = templatesIn(text);
+  for (const template of templates) {
+    const hint = 'write the value itself; braces that belong to a value need quotes around it';
+    reportSyntax(source, template, 'muster does not fill in templates and variables', hint);
+  }
+
+  // After an open quote, a template or an unexpected token, the parser misreads everything.
+  const [unexpected = Infinity] = startsOf(found, 'UNEXPECTED_TOKEN');
+  const misread = Math.min(openQuote?.pos[0] ?? Infinity, templates[0]?.range[0] ?? Infinity, unexpected);
+  const shown = found.filter(each => each !== openQuote && each.pos[0] <= misread);
+  const others = shown.filter(each => !isUnclosed(each));
+  reportUnclosed(shown.filter(isUnclosed), source);
+  reportErrors(others, found, source);
+
+  return found.length === 0 && templates.length === 0 && !isOtherVersion;
+}
+
+function reportSyntax(source: Source, at: SourceSpan, message: string, hint: string): void {
+  source.report(at, 'yaml-syntax', message, { hint });
+}
+
+/** Returns the offsets at which the errors with this code begin. */
+function startsOf(errors: readonly YAMLError[], code: ErrorCode): ReadonlySet<number> {
+  return new Set(errors.filter(each => each.code === code).map(({ pos }) => pos[0]));
+}
+
+/** An unclosed quote runs to the end of the file, so it is the last quote that begins. */
+function reportOpenQuote({ pos }: YAMLError, source: Source): void {
+  let [start] = pos;
+  for (const { token, at } of tokensOf(source.text)) if (/^["']/.test(token)) start = at;
+  const hint = 'put the same quote at the end of the value; everything after it is read as part of the value';
+  reportSyntax(source, span(start, Infinity), 'this quote is not closed', hint);
+}
+
+/** Reports the errors in `shown`. `all` has every error of the document. */
+function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], source: Source): void {
+  // A key that is indented further than the one above becomes the second line of that one's value, with a `: ` in it.
+  // The parser reports these two errors for that, at one place.
+  const multiline = startsOf(all, 'MULTILINE_IMPLICIT_KEY');
+  const block = startsOf(all, 'BLOCK_AS_IMPLICIT_KEY');
+
+  for (const error of shown) {
+    const at = spanOf(error, source.text);
+    const isIndented = multiline.has(error.pos[0]) && block.has(error.pos[0]);
+    if (isIndented && error.code === 'MULTILINE_IMPLICIT_KEY') continue;
+    if (isIndented && error.code === 'BLOCK_AS_IMPLICIT_KEY') {
+      const hint = 'start keys of the same level in the same column';
+      reportSyntax(source, at, 'the next line is indented further, so it is read as part of this value', hint);
+    } else source.report(at, ...problemOf(error, source.text));
+  }
+}
+
+function spanOf({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
+  const indent = /^ +(?=\S)/.exec(text.slice(start, start + 1000))?.[0].length ?? 0;
+  return span(start + indent, end);
+}
+
+function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Problem {
+  if (/\[[\da-f.]*:[\da-f:.]+(%[\w.-]+)?\]:?$/i.test(text.slice(Math.max(0, start - 80), start))) {
+    const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
+    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint }];
+  }
+  if (message.startsWith('Missing ,')) {
+    const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
+    return ['yaml-syntax', 'a `,` is missing before this', { hint }];
+  }
+  const sentence = sentences[code] ?? message.slice(0, 1).toLowerCase() + message.slice(1, 200);
+  return [code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax', sentence, { hint: hints[code] }];
+}
+
+const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
+  MULTIPLE_DOCS: 'a second document starts here',
+  TAB_AS_INDENT: 'a tab cannot indent YAML',
+  BLOCK_AS_IMPLICIT_KEY: 'a second `key: value` starts on the same line',
+  BLOCK_IN_FLOW: 'a second `key: value` starts within this value',
+  MULTILINE_IMPLICIT_KEY: 'there is no `:` after this',
+  TAG_RESOLVE_FAILED: 'tags (`!something`) are not allowed',
+  UNEXPECTED_TOKEN: 'this does not fit what comes before it',
+};
+
+const hints: Readonly<Partial<Record<ErrorCode, string>>> = {
+  MULTIPLE_DOCS: 'keep one document: remove this `---` and what belongs to it',
+  TAB_AS_INDENT: 'use spaces',
+  BLOCK_AS_IMPLICIT_KEY: 'put quotes around a value that contains `: `, or start a new line',
+  BLOCK_IN_FLOW: 'put quotes around a value that contains `: `',
+  BAD_SCALAR_START: 'put quotes around the value',
+  BAD_DIRECTIVE: 'remove the line: a file needs no `%` directives',
+  MISSING_CHAR: 'check for an unclosed quote or bracket above',
+};
+
+/** Finds `{{ x }}` and `${X}` outside of quotes, which YAML would read as nested mappings. */
+function templatesIn(text: string): SourceSpan[] {
+  if (!/[{$]\{/.test(text)) return [];
+
+  const found: SourceSpan[] = [];
+  let behind = 0;
+  for (const { token, at } of tokensOf(text)) {
+    const before = text.charAt(at - 1);
+    if (token !== '{' || at <= behind || (before !== '{' && before !== '$')) continue;
+
+    const close = before === '{' ? '}}' : '}';
+    const [line = ''] = text.slice(at, at + 1000).split(/[\r\n]/, 1);
+    const length = line.indexOf(close);
+    behind = at + (length < 0 ? 1 : length + close.length);
+    found.push(span(at - 1, behind));
+  }
+  return found;
+}
+
+function isUnclosed({ message }: YAMLError): boolean {
+  return /^Flow (map|sequence) .*must .*end with a/.test(message);
+}
+
+/** Points at the innermost open bracket. The parser points where it noticed, which may be many lines further down. */
+function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
+  const reported = new Set<number>();
+  for (const { message, pos } of errors.slice(0, mostUnclosed)) {
+    const [opening, closing] = message.startsWith('Flow map') ? ['{', '}'] : ['[', ']'];
+    const open: number[] = [];
+    for (const { token, at } of tokensOf(source.text)) {
+      if (at >= pos[0]) break;
+      if (token === opening) open.push(at);
+      if (token === closing) open.pop();
+    }
+
+    const start = open.at(-1) ?? pos[0];
+    const hint = `put \`${closing}\` after its last entry`;
+    if (!reported.has(start)) source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint });
+    reported.add(start);
+  }
+}
