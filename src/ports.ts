@@ -1,4 +1,4 @@
-/** Everything of the real world that muster touches. The real ports are in host/ and systemd/. */
+/** The interfaces through which muster touches the real world. Their real implementations are in host/ and systemd/. */
 import type { Milliseconds } from './lib/duration.ts';
 import type { NetworkReasonCode } from './lib/reason-code.ts';
 import type { Systemd } from './systemd/systemd.ts';
@@ -9,25 +9,25 @@ export interface Ports {
   readonly commands: Commands;
   readonly files: Files;
   readonly network: Network;
-  /** A number in [0, 1), for jitter only. */
+  /** Returns a random number in [0, 1). muster uses it only for jitter. */
   readonly random: () => number;
 }
 
 export interface Clock {
-  /** Monotonic milliseconds since the boot, the same for all processes. */
+  /** Returns the monotonic milliseconds since the boot, which are the same for all processes. */
   now(): Milliseconds;
-  /** The wall clock, for reports only: it may jump. */
+  /** Returns the time of the wall clock. Only reports use it, because it may jump. */
   wallTime(): Date;
   /** Resolves after `duration`; rejects with the signal's reason on abort and leaves no timer behind. */
   sleep(duration: Milliseconds, signal: AbortSignal): Promise<void>;
 }
 
 export interface CommandResult {
-  /** Undefined when it did not exit by itself: see the other fields. */
+  /** The exit status, or undefined if the command did not exit by itself. The other fields then say why. */
   readonly exitCode: number | undefined;
   readonly signal: string | undefined;
   readonly timedOut: boolean;
-  /** Why it could not be started (`ENOENT`, `EACCES`), else undefined. */
+  /** The reason why the command could not be started, such as `ENOENT` or `EACCES`. */
   readonly spawnError: string | undefined;
   readonly stdout: string;
   readonly stderr: string;
@@ -36,19 +36,25 @@ export interface CommandResult {
 export interface CommandOptions {
   readonly timeout: Milliseconds;
   readonly signal: AbortSignal;
-  /** Bytes kept of each output stream; the rest is read and dropped. Default 1 MiB. */
+  /** The number of bytes to keep of each output stream, by default 1 MiB. The rest is read and dropped. */
   readonly maxOutput?: number;
   /**
-   * Outside of the sandbox that the boot unit puts muster in, as a unit of its own: for the administrator's programs, and those that
-   * need more than to read. Without a sandbox it is no different.
+   * True if the command runs as a unit of its own, outside the sandbox of the boot unit. This is for the
+   * administrator's programs, and for those that must do more than read. Without a sandbox it makes no difference.
    */
   readonly outside?: boolean;
 }
 
 export interface Commands {
-  /** Runs argv without a shell, in its own process group, all of which is killed at the timeout or on abort. Never throws but on abort. */
+  /**
+   * Runs argv without a shell, in its own process group. The whole group is killed at the timeout or on abort. Throws
+   * only on abort.
+   */
   run(argv: readonly string[], options: CommandOptions): Promise<CommandResult>;
-  /** Runs a command whose output lines, complaints among them, are events; resolves with how it ended, or when `signal` aborts. Never throws. */
+  /**
+   * Runs a command and calls `line` for each line of its stdout and stderr. Resolves with how it ended, also when
+   * `signal` aborts. Never throws.
+   */
   follow(argv: readonly string[], line: (text: string) => void, signal: AbortSignal): Promise<string>;
 }
 
@@ -58,17 +64,20 @@ export interface FileEntry {
   readonly type: FileType;
   /** The user id of the owner. */
   readonly owner: number;
-  /** Permission bits with sticky and set-id bits: `0o1777`. */
+  /** The permission bits, including the sticky and set-id bits, as in `0o1777`. */
   readonly mode: number;
-  /** Where a symlink points, as written in it; undefined for anything else. */
+  /** The target of a symlink as it is written in the link, or undefined for any other type. */
   readonly target: string | undefined;
-  /** When its content changed last, on the wall clock. */
+  /** The time of the wall clock at which the content last changed. */
   readonly modifiedAt: Milliseconds;
-  /** When it was put there or changed in any way, whatever time its content claims: files of packages are as old as their build. */
+  /**
+   * The time at which the file was created or changed in any way. It can be later than `modifiedAt`, because files of
+   * packages keep the time of their build.
+   */
   readonly changedAt: Milliseconds;
 }
 
-/** In bytes, as df shows it: without what is reserved for root. */
+/** The space of a file system in bytes. As in df, it leaves out what is reserved for root. */
 export interface Space {
   readonly free: number;
   readonly size: number;
@@ -78,25 +87,25 @@ export interface Space {
 
 /** Paths are absolute. A missing path is no error and gives undefined. Any other error of the system is thrown. */
 export interface Files {
-  /** At most `limit` bytes (default 1 MiB), read as UTF-8 unless `decode` knows better. */
+  /** Reads at most `limit` bytes, by default 1 MiB. It decodes them as UTF-8 unless `decode` is given. */
   read(path: string, limit?: number, decode?: (bytes: Buffer) => string): Promise<string | undefined>;
-  /** Follows links. */
+  /** Returns the type of the file, following links. */
   type(path: string): Promise<FileType | undefined>;
-  /** The names in a folder, unsorted. */
+  /** Returns the names in a folder, unsorted. */
   list(path: string): Promise<readonly string[] | undefined>;
-  /** What is at `path` itself: a link is not followed. */
+  /** Describes the entry at `path` itself, without following a link. */
   entry(path: string): Promise<FileEntry | undefined>;
-  /** Of the file system that holds `path`. */
+  /** Returns the space of the file system that holds `path`. */
   space(path: string): Promise<Space | undefined>;
-  /** The SHA-256 of a plain file in hex, and its permission bits. Throws for any other type. */
+  /** Returns the SHA-256 of a plain file in hex, and its permission bits. Throws for any other type. */
   digest(path: string): Promise<{ readonly sha256: string; readonly mode: number } | undefined>;
-  /** The path without any symbolic link. */
+  /** Returns the path with all symbolic links resolved. */
   realPath(path: string): Promise<string | undefined>;
   /**
    * Calls back at first, and whenever `path` may have been created, removed, replaced, written or given other
    * permissions, until abort. The folders above may be missing or replaced. It may call too often, but never too seldom
-   * on a file system that reports its events. A last name `*` stands for all names in its folder. `mounts: false` is
-   * for muster's own folders: nothing is mounted over them, and it takes a process to hear of mounts.
+   * on a file system that reports its events. A last name `*` stands for all names in its folder. `mounts: false` saves
+   * the process that watches mounts. It is for muster's own folders, because nothing is mounted over them.
    */
   watch(path: string, changed: () => void, signal: AbortSignal, options?: { readonly mounts: false }): void;
   /** Calls back whenever something may have been mounted, remounted or unmounted anywhere, until abort. */
@@ -106,19 +115,22 @@ export interface Files {
    * disk when this resolves. Creates the folders above, readable by all. Default mode: 0644.
    */
   write(path: string, text: string, mode?: number): Promise<void>;
-  /** The same with the content of another file. */
+  /** Works like `write`, with the content of another file. */
   copy(from: string, to: string, mode: number): Promise<void>;
   remove(path: string): Promise<void>;
-  /** Leaves a folder that is not empty. */
+  /** Removes a folder if it is empty, and otherwise leaves it. */
   removeFolder(path: string): Promise<void>;
-  /** What others have linked into it is on the disk when this resolves. */
+  /** Flushes a folder, so that the links that other programs have made in it are on the disk. */
   syncFolder(path: string): Promise<void>;
 }
 
 export interface NetworkFailure {
-  /** In words, for people. */
+  /** The reason in words, for people. */
   readonly reason: string;
-  /** Where anything depends on it. Of several addresses one that refuses counts, and then only what is true of all. */
+  /**
+   * The reason as a code, if any decision depends on it. With several addresses, one refusal is enough for `refused`.
+   * Any other code must be true of all addresses.
+   */
   readonly reasonCode?: NetworkReasonCode | undefined;
 }
 
@@ -131,21 +143,21 @@ export interface HttpAnswer {
 }
 
 export interface HttpRequest {
-  /** `http:` or `https:`. A user and password in it are sent as `Authorization`. */
+  /** An `http:` or `https:` URL. A user and password in it are sent as `Authorization`. */
   readonly url: string;
-  /** Default GET. No request has a body. */
+  /** The method, by default GET. No request has a body. */
   readonly method?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** PEM text: the only authorities to trust; undefined for those of the system. */
+  /** The only authorities to trust, as PEM text. Without it, those of the system apply. */
   readonly ca: string | undefined;
-  /** Without it the body is left empty, and the status is the answer as soon as it is there. */
+  /** True if the body is needed. Otherwise the body stays empty, and the request ends as soon as the status arrives. */
   readonly wantsBody: boolean;
 }
 
 export type CertificateProblem = 'untrusted' | 'not-yet-valid' | 'expired' | 'other-name';
 
 export interface HttpFailure extends NetworkFailure {
-  /** What is wrong with the server's certificate, when that is why. */
+  /** The problem of the server's certificate, if that caused the failure. */
   readonly certificate?: CertificateProblem;
 }
 
@@ -153,17 +165,23 @@ export type RecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'NS' | 'PTR' | 'SRV' | 
 
 export interface NameQuery {
   readonly name: string;
-  /** Undefined: addresses of both families. */
+  /** The type of record. Without it, the query asks for addresses of both families. */
   readonly type: RecordType | undefined;
-  /** `10.0.0.53:53` or `[fd00::53]:53`; undefined: the system's resolver, which for addresses is getaddrinfo. */
+  /**
+   * The name server, as in `10.0.0.53:53` or `[fd00::53]:53`. Without it, the system's resolver answers, which for
+   * addresses is getaddrinfo.
+   */
   readonly server: string | undefined;
 }
 
-/** Addresses as they are, any other record as some text; or why there are none. */
+/**
+ * The records that were found, or the reason why there are none. A record that is not an address comes as free-form
+ * text.
+ */
 export type NameAnswer = { readonly answers: readonly string[] } | NetworkFailure;
 
 export interface Network {
-  /** Opens a TCP or unix connection and closes it again. All addresses of a name are tried. Never throws but on abort. */
+  /** Opens a TCP or unix connection and closes it again. All addresses of a name are tried. Throws only on abort. */
   connect(
     target: { readonly host: string; readonly port: number } | { readonly path: string },
     timeout: Milliseconds,
@@ -171,7 +189,7 @@ export interface Network {
   ): Promise<Connection>;
   /**
    * Sends an empty UDP datagram to an address, and says how that failed: `refused` if nobody listens, and `silent` if
-   * nothing comes back. With `every`, it sends more of them until the timeout. Never throws but on abort.
+   * nothing comes back. With `every`, it sends more of them until the timeout. Throws only on abort.
    */
   knock(
     target: { readonly address: string; readonly port: number; readonly every?: Milliseconds },
@@ -179,8 +197,8 @@ export interface Network {
     signal: AbortSignal,
   ): Promise<NetworkFailure>;
   /**
-   * GET over HTTP on a unix socket, or over TLS on a local port without verifying the certificate. A string is the reason of a
-   * failure. Never throws but on abort.
+   * Sends a GET over HTTP on a unix socket, or over TLS to a local port without verifying the certificate. A string is
+   * the reason for a failure. Throws only on abort.
    */
   getLocal(
     target: { readonly socket: string } | { readonly tlsPort: number; readonly host: string },
@@ -188,17 +206,20 @@ export interface Network {
     timeout: Milliseconds,
     signal: AbortSignal,
   ): Promise<Pick<HttpAnswer, 'status'> | string>;
-  /** One request, certificates verified, redirects not followed; at most 1 MiB of the body. Never throws but on abort. */
+  /**
+   * Sends one request and reads at most 1 MiB of the body. It verifies certificates and follows no redirects. Throws
+   * only on abort.
+   */
   get(request: HttpRequest, timeout: Milliseconds, signal: AbortSignal): Promise<HttpAnswer | HttpFailure>;
-  /** Never throws but on abort. */
+  /** Looks up a name. Throws only on abort. */
   resolve(query: NameQuery, timeout: Milliseconds, signal: AbortSignal): Promise<NameAnswer>;
 }
 
-/** What this process runs from, and so what an installation of it consists of. */
+/** The files that this process runs from, which are also the files that an installation copies. */
 export type Program =
-  /** One file that needs nothing else. */
+  /** muster runs as one executable file that needs nothing else. */
   | { readonly form: 'executable'; readonly executable: string }
-  /** One file that the bundler made, and the Node binary that runs it. */
+  /** muster runs as one bundled file, on a separate Node binary. */
   | { readonly form: 'bundle'; readonly bundle: string; readonly runtime: string }
-  /** The source, which is not installed. */
+  /** muster runs from its source, which cannot be installed. */
   | { readonly form: 'source' };

@@ -9,7 +9,7 @@ import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
 import { labelled } from './messages/catalogue.ts';
 
-/** Put in by the bundler; absent when run from source. */
+/** The bundler defines this constant. It is absent when muster runs from source. */
 declare const MUSTER_VERSION: string | undefined;
 const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-source';
 
@@ -21,10 +21,11 @@ const threads = '16';
 /** Runs the command line that this process was started with, and ends the process. */
 export async function runProcess(): Promise<void> {
   process.env['UV_THREADPOOL_SIZE'] ??= threads;
-  // Hundreds of looks may listen to one signal to abort. Before 24 Node would call that a leak, on stderr.
+  // Hundreds of checks may listen to one abort signal. Before version 24, Node would warn of a leak on stderr.
   setMaxListeners(0);
-  // Until it has ended in its own way; Node would end with 0 as soon as nothing is left to wait for.
+  // The status is 1 until muster sets its own, because Node would exit with 0 as soon as nothing is left to wait for.
   process.exitCode = 1;
+
   // A reader that goes away (`muster up | head`), or a full disk, must not end a run half-way.
   process.stderr.on('error', () => undefined);
   let written = true;
@@ -33,18 +34,20 @@ export async function runProcess(): Promise<void> {
     written = false;
     process.stderr.write(`muster: ${labelled('result-unwritten', { reason: message })}\n`);
   });
+
   const progress = unblockedOutput(2);
   const context: CliContext = { console: createConsole(progress), system: createSystem(version) };
   const exitCode = await runCli(process.argv.slice(2), context, version).catch((error: unknown) => {
     const trace = error instanceof Error ? error.stack : String(error);
     process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
-    // At boot the next attempt may be spared.
+    // At boot this status makes systemd restart muster, because the next attempt may not hit the bug.
     return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
-  // Flushed, then ended: nothing that was left open may hold up a boot.
+
+  // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
   const end = () => process.stderr.write('', () => exit(written ? exitCode : exitCode || 1));
-  // An error of stdout is told to its listener a moment later than to the callback.
+  // An error of stdout reaches its listener a moment later than it reaches the callback.
   process.stdout.write('', () => setImmediate(end));
 }
 
@@ -53,10 +56,10 @@ export async function runProcess(): Promise<void> {
  * program then, and ends with the same status.
  */
 function exit(code: number): void {
-  const isLooking = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));
-  // Node has this from 22.15 on. Before it, the end waits for the mount.
+  const hasBusyThread = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));
+  // Node has `execve` from 22.15 on. With an older Node, the exit waits for the mount.
   const { execve } = process as { execve?: (file: string, args: readonly string[], environment: object) => never };
-  if (isLooking) execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
+  if (hasBusyThread) execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
   process.exit(code);
 }
 
@@ -64,14 +67,14 @@ function exit(code: number): void {
 function createConsole(progress: Output | undefined): Console {
   const result = (text: string) => void process.stdout.write(text);
   return {
-    // Behind all progress, where both go to the same reader.
+    // The result waits until all progress is written, because both may go to the same reader.
     out: progress ? text => void progress.drained().then(() => result(text)) : result,
     err: progress?.write ?? (text => void process.stderr.write(text)),
     outIsOpen: () => process.stdout.writable,
     outIsTerminal: process.stdout.isTTY,
     errIsTerminal: process.stderr.isTTY,
     errIsJournal: isJournal(2),
-    // Not `process.stdin.isTTY`: that would make a stream of it.
+    // Reading `process.stdin.isTTY` would create a stream for stdin, so this uses `isatty`.
     confirm: isatty(0) && process.stderr.isTTY ? confirm : undefined,
     columns: () => process.stderr.columns || process.stdout.columns || 80,
     rows: () => process.stderr.rows || process.stdout.rows || 24,
@@ -79,7 +82,7 @@ function createConsole(progress: Output | undefined): Console {
   };
 }
 
-/** Anything but a yes is a no, the end of the input and Ctrl-C included. */
+/** Asks a question on the terminal. Anything but a yes counts as a no, including the end of the input and Ctrl-C. */
 async function confirm(question: string): Promise<boolean> {
   const asking = createInterface({ input: process.stdin, output: process.stderr });
   const ended = Promise.withResolvers<string>();

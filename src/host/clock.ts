@@ -7,7 +7,7 @@ import type { Clock } from '../ports.ts';
 export const longestTimer: Milliseconds = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
-  // CLOCK_MONOTONIC, the same for all processes; `performance.now()` begins with each of them.
+  // This is CLOCK_MONOTONIC, which all processes share. `performance.now()` would start at 0 in each process.
   now: () => Number(process.hrtime.bigint() / 1000n) / 1000,
   wallTime: () => new Date(),
   async sleep(duration, signal) {

@@ -1,4 +1,6 @@
-/** Running other programs. The only importer of execa, loaded at the first command: it takes 35 ms. */
+/**
+ * Runs other programs. Only this file imports execa, and it waits for the first command, because loading takes 35 ms.
+ */
 import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
@@ -10,15 +12,18 @@ import { longestTimer, systemClock } from './clock.ts';
 import { throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
-/** How long a killed command may take to die, and an ended one to empty its pipes. */
+/** The time that a killed command gets to die, and that an ended command gets to empty its pipes. */
 const grace: Milliseconds = 200;
 const noEnd = { exitCode: undefined, signal: undefined, timedOut: false, spawnError: undefined };
 const empty: CommandResult = { ...noEnd, stdout: '', stderr: '' };
 const killed = { signal: 'SIGKILL', timedOut: true };
 
-type Tell = (text: string) => void;
+type TextListener = (text: string) => void;
 
-/** What a program may rely on. Nothing of the caller's: a check must give the same answer by hand and at boot. */
+/**
+ * Returns the environment of every program. It inherits nothing, because a check must give the same answer by hand and
+ * at boot.
+ */
 const environment = () => ({
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
   LANG: 'C.UTF-8',
@@ -28,7 +33,7 @@ const environment = () => ({
 export const hostCommands: Commands = {
   async run(argv, options) {
     if (options.outside !== true) return runHere(argv, options);
-    // By hand and at boot the same words start the program, so both find it, and fail to, in the same way.
+    // The same command line starts the program by hand and at boot, so both find it, or miss it, in the same way.
     const run = isInSandbox() ? runOutside : runHere;
     return withStartProblem(await run(throughShell(argv, environment()), options));
   },
@@ -43,10 +48,11 @@ export const hostCommands: Commands = {
   },
 };
 
-async function runHere(argv: readonly string[], options: CommandOptions, line?: Tell): Promise<CommandResult> {
+async function runHere(argv: readonly string[], options: CommandOptions, line?: TextListener): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
   const { execa } = await import('execa');
   signal.throwIfAborted();
+
   const subprocess = execa(argv[0] ?? '', argv.slice(1), {
     cwd: '/',
     env: environment(),
@@ -56,18 +62,20 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
     timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
     cancelSignal: signal,
     killSignal: 'SIGKILL',
-    // Nothing is stronger, and the timer would keep muster alive.
+    // No signal is stronger than SIGKILL, and execa's timer would keep muster alive.
     forceKillAfterDelay: false,
     killDescendants: true,
-    // It would install signal handlers beside those of muster.
+    // execa's cleanup would install signal handlers beside those of muster.
     cleanup: false,
     // At `maxBuffer` execa kills the command. Here the command goes on, and the rest of its output is dropped.
     buffer: false,
     reject: false,
   });
   if (subprocess.pid === undefined) return { ...empty, spawnError: (await subprocess).code ?? 'UNKNOWN' };
+
   const stdout = collect(subprocess.stdout, maxOutput, line);
   const stderr = collect(subprocess.stderr, maxOutput, line);
+
   let draining: NodeJS.Timeout | undefined;
   // Releases the pipes and the event loop, even if the process is stuck in the kernel.
   const letGo = (): void => {
@@ -78,14 +86,15 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
   };
   // execa waits for the pipes, which a daemon that the command left behind may keep open.
   subprocess.nodeChildProcess.once('exit', () => (draining = setTimeout(letGo, grace).unref()));
-  // It also waits for the exit, which never comes if the process is stuck in the kernel.
+
+  // execa also waits for the exit, which never comes if the process is stuck in the kernel.
   const end = await within(subprocess, timeout + grace, systemClock, signal).finally(letGo);
   const how = end === timedOut || end.timedOut ? killed : { exitCode: end.exitCode, signal: end.signal };
   return { ...noEnd, ...how, stdout: stdout(), stderr: stderr() };
 }
 
-/** Keeps the first `limit` bytes, and tells all lines. */
-function collect(stream: Readable, limit: number, line: Tell | undefined): () => string {
+/** Keeps the first `limit` bytes of a stream, and passes every line to `line`. */
+function collect(stream: Readable, limit: number, line: TextListener | undefined): () => string {
   const split = line && createLineSplitter(line);
   const decoder = new StringDecoder();
   const kept: Buffer[] = [];
@@ -98,18 +107,23 @@ function collect(stream: Readable, limit: number, line: Tell | undefined): () =>
   return () => Buffer.concat(kept).toString();
 }
 
-/** A longer line is told in parts. With execa's `lines`, a program that never ends its line would fill the memory. */
+/**
+ * A longer line is passed on in parts. With execa's `lines`, a program that never ends its line would fill the memory.
+ */
 const longestLine = 64 * 1024;
 
-/** Takes text in any portions and tells whole lines; the last one without its end is not told. */
-export function createLineSplitter(tell: Tell): Tell {
+/**
+ * Returns a function that takes text in any portions and passes on whole lines. It holds back a last line without a
+ * line end.
+ */
+export function createLineSplitter(onLine: TextListener): TextListener {
   let rest = '';
   return text => {
     const lines = (rest + text).split('\n');
     rest = lines.pop() ?? '';
-    lines.forEach(line => tell(line));
+    lines.forEach(line => onLine(line));
     if (rest.length <= longestLine) return;
-    tell(rest);
+    onLine(rest);
     rest = '';
   };
 }
@@ -123,9 +137,9 @@ const patienceForSystemd = 2000;
 let units = 0;
 
 /**
- * Runs a program as a unit of its own, outside of the sandbox of muster's boot unit: what an administrator tried by
- * hand must see and do the same at boot. systemd-run hands on the pipes and tells how the program ended. Each try is a
- * start for systemd, so frequent looks such as crm_mon stay inside.
+ * Runs a program as a unit of its own, outside the sandbox of muster's boot unit. A command that an administrator tried
+ * by hand must see and do the same at boot. systemd-run passes on the pipes and reports how the program ended. Each try
+ * is a start for systemd, so frequent checks such as crm_mon stay inside.
  */
 async function runOutside(argv: readonly string[], options: CommandOptions): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
@@ -133,12 +147,14 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
   units += 1;
   // No unit of an earlier process can have this name.
   const unit = `muster-look-${process.pid}-${units}.service`;
+
   const kill = (): void => {
     const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };
-    // Nobody waits for it.
+    // muster does not wait for the kill.
     runHere(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(() => undefined);
   };
   signal.addEventListener('abort', kill, { once: true });
+
   try {
     const asked = outsideArgv(argv, { unit, timeout });
     return resultOutside(await runHere(asked, { ...options, timeout: timeout + patienceForSystemd }), unit, maxOutput);
@@ -149,7 +165,10 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
 
 type Outside = Readonly<{ unit: string; timeout: Milliseconds }>;
 
-/** All that it starts ends with it, at the latest at the timeout, which holds even where muster is gone. */
+/**
+ * Returns the systemd-run command for a program. All its processes end with it, at the latest at the timeout, even if
+ * muster is gone.
+ */
 export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside): string[] {
   const properties = [
     ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
@@ -162,28 +181,33 @@ export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside)
     ...['systemd-run', `--unit=${unit}`, '--collect', '--pipe', '--wait'],
     ...properties.map(property => `--property=${property}`),
     '--',
-    // systemd puts in variables; `$$` is a dollar.
+    // systemd expands variables in the command, and reads `$$` as one dollar sign.
     ...argv.map(word => word.replaceAll('$', () => '$$')),
   ];
 }
 
 const ending = /^Finished with result: (\S+)\nMain processes terminated with: code=(\w+)(?:\/|, )status=(\S+)\n/;
 
-/** What the program itself would have answered. systemd-run reports on stderr, after the program's own. */
+/**
+ * Converts the result of systemd-run into the result of the program itself. systemd-run reports on stderr, after the
+ * program's own output.
+ */
 export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
   const own = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
-  // The last that is said, so that no program makes up its own end.
+  // Only the last such line counts, so that a program cannot fake its own result.
   const end = own.lastIndexOf('Finished with result: ');
   const [, how, code, status = ''] = ending.exec(own.slice(end)) ?? [];
   if (result.spawnError !== undefined) return { ...result, stderr: own };
+
   const refusal = lastLine(own) || 'systemd does not answer';
   // The program may never have run: its exit status would be that of systemd-run, and `not` would take it for a no.
   if (how === undefined && (result.timedOut || Buffer.byteLength(own) < maxOutput))
     return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusal };
   if (how === undefined) return { ...result, stderr: own };
+
   const ended = { ...result, stderr: own.slice(0, end), exitCode: undefined };
   if (how === 'timeout') return { ...ended, ...killed };
-  // 252 says `KILL`, 257 `9/KILL`.
+  // systemd 252 prints `KILL`, and 257 prints `9/KILL`.
   if (code !== 'exited') return { ...ended, signal: `SIG${status.split('/').at(-1) ?? ''}` };
   return { ...ended, exitCode: parseInt(status, 10) };
 }

@@ -1,6 +1,9 @@
-/** The codes in the errors of the system. */
+/** Reads the codes of system errors, such as `ENOENT`. */
 
-/** Whether an error of the file system says that nothing is there: a part of the path is missing, or is no folder. */
+/**
+ * Checks whether an error of the file system means that nothing is there. A part of the path is then missing, or is not
+ * a folder.
+ */
 export function isAbsence(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes(codeOf(error));
 }

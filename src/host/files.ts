@@ -1,4 +1,7 @@
-/** The file system. Nothing here blocks the event loop: a look at a dead network mount hangs alone. */
+/**
+ * Implements the port for files. Nothing here blocks the event loop, so a dead network mount holds up only the call
+ * that touches it.
+ */
 import { createHash } from 'node:crypto';
 import { constants, createReadStream, type Stats } from 'node:fs';
 import * as fs from 'node:fs/promises';
@@ -49,15 +52,16 @@ export const hostFiles: Files = {
 
 let writes = 0;
 
-/** If it throws, the old file is untouched. */
+/** Replaces a file by writing a temporary file and renaming it. If this throws, the old file is untouched. */
 async function replace(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
   const folder = dirname(path);
   const first = await fs.mkdir(folder, { recursive: true, mode: 0o755 });
   // A new folder is on the disk only when its parent is.
   for (let made = folder; first && made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
+
   const temporary = join(folder, `.${basename(path)}.${process.pid}.${++writes}.tmp`);
   try {
-    // A killed process with the same id may have left it.
+    // A killed process with the same id may have left a file of this name.
     await fs.rm(temporary, { force: true });
     await writeNew(temporary, mode, content);
     await fs.rename(temporary, path);
@@ -65,13 +69,14 @@ async function replace(path: string, mode: number, content: () => string | Async
     await fs.rm(temporary, { force: true });
     throw error;
   }
+
   await syncFolder(folder);
 }
 
 async function writeNew(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
   await using file = await fs.open(path, 'wx', mode);
   await fs.writeFile(file, content());
-  // The umask has taken bits away.
+  // The umask may have removed bits from the mode.
   await file.chmod(mode);
   await file.sync();
 }
@@ -83,7 +88,10 @@ async function syncFolder(folder: string): Promise<void> {
 
 const measuring = new Map<string, Promise<Space | undefined>>();
 
-/** A question to a dead file system blocks a thread of this process, so a poll joins the one before it. */
+/**
+ * A call to a dead file system blocks a thread of this process. So a new call shares the answer of one that is still
+ * running.
+ */
 function space(path: string): Promise<Space | undefined> {
   const measure = async (): Promise<Space> => {
     const { bsize, blocks, bfree, bavail, files, ffree } = await fs.statfs(path);
@@ -95,9 +103,9 @@ function space(path: string): Promise<Space | undefined> {
   return answer;
 }
 
-async function unlessAbsent<Value>(look: () => Promise<Value>): Promise<Value | undefined> {
+async function unlessAbsent<Value>(operation: () => Promise<Value>): Promise<Value | undefined> {
   try {
-    return await look();
+    return await operation();
   } catch (error) {
     if (isAbsence(error)) return undefined;
     throw error;
@@ -109,8 +117,9 @@ async function readBytes(path: string, limit: number): Promise<Buffer> {
   await using file = await fs.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const buffer = Buffer.allocUnsafe(Math.min(limit, 64 * 1024));
   const parts: Buffer[] = [];
+
   for (let size = 0; size < limit;) {
-    // Without a position, so that it works for /proc and pipes as well.
+    // The read has no position, so that it works for /proc and pipes as well.
     const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, limit - size));
     if (bytesRead === 0) break;
     parts.push(Buffer.from(buffer.subarray(0, bytesRead)));

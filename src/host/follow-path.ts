@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 const mostLinks = 40;
 
-/** Where a link points; empty if it is no link. */
+/** Returns the target of a link, or an empty text if the path is not a link. */
 type TargetOf = (path: string) => Promise<string>;
 
 /** Walks a path name by name, through its links. Returns where the walk has ended. */
@@ -12,6 +12,7 @@ export async function followPath(path: string, targetOf: TargetOf): Promise<stri
   const names: string[] = namesIn(path);
   let way = '/';
   let links = 0;
+
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
     const target = await targetOf(join(way, name));
     if (target === '' || links === mostLinks) way = join(way, name);

@@ -1,4 +1,4 @@
-/** Connections, names and HTTP, with the reason of a failure in words. */
+/** Implements the port for the network: connections, name lookups and HTTP. Each failure has its reason in words. */
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
@@ -43,9 +43,10 @@ export const hostNetwork: Network = {
   /** Verifies the certificate as the system's own programs do. Redirects are not followed. */
   async get({ url, method, headers, ca, wantsBody }, timeout, signal) {
     const target = new URL(url);
-    // These take 40 ms to load, so only a run that makes a request loads them.
+    // These modules take 40 ms to load, so only a run that makes a request loads them.
     const tls = target.protocol === 'http:' ? undefined : await import('node:tls');
     const { request } = await (tls ? import('node:https') : import('node:http'));
+
     const own = { 'user-agent': 'muster', accept: '*/*' };
     // curl also takes lines that end in LF alone. A lax parser is a risk only for those who pass answers on.
     const options = { agent: false, method, headers: { ...own, ...headers }, insecureHTTPParser: true };
@@ -72,7 +73,10 @@ function checkAsCurl(tls: typeof Tls): typeof Tls.checkServerIdentity {
   };
 }
 
-/** `ask` answers for itself when its limit fires. If that was the caller's abort, this throws. */
+/**
+ * Calls `ask` with a signal that fires at the timeout or on abort, and `ask` must then return. Throws if the caller has
+ * aborted.
+ */
 async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: AbortSignal) => Promise<T>): Promise<T> {
   abort.throwIfAborted();
   const answer = await ask(AbortSignal.any([abort, AbortSignal.timeout(time)]));
@@ -80,10 +84,11 @@ async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: A
   return answer;
 }
 
-/** All addresses at once: one that is dead must not use up the time of one that works. */
+/** Tries all addresses of a host at once, because a dead address must not use up the time of one that works. */
 async function tryHost(name: string, port: number, signal: AbortSignal): Promise<Connection> {
   const found = isIP(name.replace(/%.*/, '')) === 0 ? await lookUp(name, 0, signal) : { answers: [name] };
   if ('reason' in found) return { open: false, ...found };
+
   const opened = new AbortController();
   const ending = AbortSignal.any([signal, opened.signal]);
   const trying = found.answers.slice(0, mostAddresses).map(async host => {
@@ -91,6 +96,7 @@ async function tryHost(name: string, port: number, signal: AbortSignal): Promise
     if (connection.open) opened.abort();
     return connection;
   });
+
   const tries = await Promise.all(trying);
   const failures = tries.filter(one => !one.open);
   return tries.find(one => one.open) ?? { open: false, ...combine(failures, found.answers) };
@@ -100,12 +106,12 @@ function combine(failures: readonly NetworkFailure[], addresses: readonly string
   const [first = { reason: '' }] = failures;
   const each = failures.map(({ reason }, i) => `${addresses[i] ?? ''} ${reason}`);
   const reason = failures.every(({ reason }) => reason === first.reason) ? first.reason : each.join(', ');
-  const whys = failures.map(({ reasonCode }) => reasonCode);
-  const isShared = whys.every(why => why === first.reasonCode) || whys.every(isBlind);
-  return { reason, reasonCode: isShared ? first.reasonCode : whys.find(why => why === 'refused') };
+  const codes = failures.map(({ reasonCode }) => reasonCode);
+  const isShared = codes.every(code => code === first.reasonCode) || codes.every(isBlind);
+  return { reason, reasonCode: isShared ? first.reasonCode : codes.find(code => code === 'refused') };
 }
 
-/** When the signal ends it, there was no answer. */
+/** Tries to connect to one address. If the signal ends the attempt, the result is "no answer". */
 async function tryOne(target: NetConnectOpts, address: string, signal: AbortSignal): Promise<Connection> {
   const open: Open<'open'> = finish => {
     const socket = connect(target);
@@ -134,6 +140,7 @@ const serverFailures: Readonly<Record<string, NetworkFailure>> = {
 async function resolveName({ name, type, server }: NameQuery, signal: AbortSignal): Promise<NameAnswer> {
   if (server === undefined && type === undefined) return lookUp(name, 0, signal);
   if (server === undefined && (type === 'A' || type === 'AAAA')) return lookUp(name, type === 'A' ? 4 : 6, signal);
+
   const resolver = new Resolver({ timeout: 2000, tries: 3 });
   if (server !== undefined) resolver.setServers([server]);
   const tries = (type === undefined ? ['A', 'AAAA'] : [type]).map(async (each): Promise<NameAnswer> => {
@@ -144,6 +151,7 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
       return serverFailures[codeOf(error)] ?? failureOf(error);
     }
   });
+
   const all = await untilAborted(Promise.all(tries), signal).catch((): NameAnswer[] => [silentServer]);
   resolver.cancel();
   const answers = all.flatMap(one => ('answers' in one ? one.answers : []));
@@ -151,15 +159,21 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
 }
 
 const running = new Map<string, Promise<NameAnswer>>();
-/** Late answers. With a dead first name server, each takes 5 s or more, and the caller may have given up by then. */
+/**
+ * The answers that came late, kept for the next caller. With a dead first name server, each takes 5 s or more, and the
+ * caller may have given up by then.
+ */
 const slow = new Map<string, { readonly answer: NameAnswer; readonly at: number }>();
 const slowFrom = 2000;
-/** How long such an answer serves; halfway a new one is asked for. A name that does not resolve may do so soon. */
+/**
+ * The time for which a late answer is reused. muster asks again after half of it. A missing name gets less time,
+ * because it may resolve soon.
+ */
 const servesFor = { found: 60_000, missing: 5000 };
 
 /**
- * By getaddrinfo: /etc/hosts, DNS and whatever else nsswitch.conf says. It cannot be cancelled and holds a thread, so a
- * name that is asked for again while the first call hangs waits for that one.
+ * Looks up a name with getaddrinfo, which uses /etc/hosts, DNS and whatever else nsswitch.conf names. The call cannot
+ * be cancelled and holds a thread. So a second lookup of the same name waits for the first.
  */
 export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSignal): Promise<NameAnswer> {
   const key = `${family} ${name}`;
@@ -167,6 +181,7 @@ export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSigna
   const age = late ? performance.now() - late.at : Infinity;
   const limit = late && 'answers' in late.answer ? servesFor.found : servesFor.missing;
   if (late && age < limit / 2) return late.answer;
+
   const call = running.get(key) ?? askSystem(key, name, family);
   running.set(key, call);
   return late && age < limit ? late.answer : untilAborted(call, signal).catch(() => silentServer);
@@ -186,7 +201,7 @@ async function askSystem(key: string, name: string, family: number): Promise<Nam
 const mostBody = 1024 * 1024;
 const longestStatusLine = 4096;
 
-/** Never throws but on abort. */
+/** Works like `askOnce`, but turns an error into a failure. Throws only on abort. */
 function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal): Promise<T | HttpFailure> {
   return askOnce(open, signal, timeout).catch((error: unknown) => {
     signal.throwIfAborted();
@@ -201,6 +216,7 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
       // The lax parser lets these through, and curl does not.
       const isGarbled = !response.httpVersion.startsWith('1.') || response.rawHeaders.some(text => text.includes('\0'));
       if (isGarbled) finish({ reason: 'does not speak HTTP' });
+
       let body = '';
       const answer = (): void => finish({ status: response.statusCode ?? 0, body });
       if (!wantsBody) answer();
@@ -225,46 +241,47 @@ async function overTls(host: string, port: number, path: string): Promise<Open<H
 function overSocket(socket: string, path: string): Open<HttpAnswer> {
   return finish => {
     const connection = connect({ path: socket }).setEncoding('latin1');
-    let told = '';
+    let received = '';
     const answer = (): void => {
-      const status = /^HTTP\/1\.[01] (\d{3})\b/.exec(told)?.[1];
-      const reason = told === '' ? 'connection closed without an answer' : 'does not speak HTTP';
+      const status = /^HTTP\/1\.[01] (\d{3})\b/.exec(received)?.[1];
+      const reason = received === '' ? 'connection closed without an answer' : 'does not speak HTTP';
       finish(status === undefined ? { reason } : { status: Number(status), body: '' });
     };
+
     connection.write(`GET ${path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`);
     return connection.on('end', answer).on('data', (text: string) => {
-      told += text;
-      if (told.includes('\n') || told.length > longestStatusLine) answer();
+      received += text;
+      if (received.includes('\n') || received.length > longestStatusLine) answer();
     });
   };
 }
 
-/** Reading the system's authorities takes 150 ms, so it is done once. */
-let ofSystem: Tls.SecureContext | undefined;
+/** Reading the system's authorities takes 150 ms, so muster keeps the result. */
+let systemContext: Tls.SecureContext | undefined;
 
 function trusting(tls: typeof Tls, ca: string | undefined): Tls.SecureContext {
   // As curl and openssl do: an intermediate authority in the file is trusted like a root.
   if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
-  return (ofSystem ??= tls.createSecureContext({ ca: systemAuthorities(tls) }));
+  return (systemContext ??= tls.createSecureContext({ ca: systemAuthorities(tls) }));
 }
 
-/** The same certificates in one file: Debian and Ubuntu, RHEL, SUSE. */
+/** The files that hold all of the system's authorities on Debian and Ubuntu, on RHEL, and on SUSE. */
 const bundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
   '/etc/ssl/ca-bundle.pem',
 ];
 
-/** The authorities that the system's own programs trust, not those that Node brings along. */
+/** Returns the authorities that the system's own programs trust, not those that Node brings along. */
 export function systemAuthorities(tls: typeof Tls): string[] {
-  // Node has this from 22.15 on.
+  // Node has `getCACertificates` from 22.15 on.
   const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
   if (getCACertificates) return getCACertificates('system');
   for (const path of [process.env['SSL_CERT_FILE'], ...bundles]) {
     try {
       if (path !== undefined) return [readFileSync(path, 'utf8')];
     } catch {
-      // It is another distribution's.
+      // The path belongs to another distribution, so the loop tries the next one.
     }
   }
   return [];
@@ -317,7 +334,9 @@ export function failureOf(error: unknown): HttpFailure {
 
 type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.EventEmitter & { destroy(): unknown };
 
-/** One connection for one answer. Rejects on abort, and with what `open` throws. Leaves no connection. */
+/**
+ * Opens one connection for one answer, and always closes it. Rejects on abort, and with any error that `open` throws.
+ */
 async function askOnce<T>(open: Open<T>, signal: AbortSignal, limit?: Milliseconds): Promise<T | HttpFailure> {
   signal.throwIfAborted();
   const { promise, resolve } = Promise.withResolvers<T | HttpFailure>();

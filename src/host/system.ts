@@ -1,4 +1,7 @@
-/** This process on its machine: its ports, identity, lock, signals and console, and what it tells systemd. */
+/**
+ * Connects this process to its machine. It provides the ports, the identity, the lock, signals, the console and
+ * notifications to systemd.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -28,14 +31,14 @@ import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
 import { hostNetwork } from './network.ts';
 
-/** This machine, for run-process.ts to put in. */
+/** Returns the real system, which run-process.ts hands to the command line. */
 export function createSystem(version: string) {
   const { env } = process;
   const notify = notifier(env);
   const isService = isBootUnit();
   return {
     host: { clock: systemClock, commands: hostCommands, files: hostFiles, network: hostNetwork, random: Math.random },
-    // Loaded on use: --help and --version need no D-Bus.
+    // The D-Bus code loads on first use, because --help and --version do not need it.
     connect: async (bus: 'system' | 'user', patience: Patience) => {
       const { connectSystemd } = await import('../systemd/dbus-systemd.ts');
       return connectSystemd({ bus, patience });
@@ -52,7 +55,7 @@ export function createSystem(version: string) {
     folders: (bus: 'system' | 'user') => folders(bus, env),
     lock: acquireLock,
     tellConsole,
-    // Somebody else's service, whose environment a shell has inherited, is not ours to speak for.
+    // A shell may have inherited the environment of another service, and muster must not notify systemd in its name.
     notify: isService ? notify : undefined,
     giveSign,
     program: runningProgram,
@@ -63,7 +66,7 @@ export function createSystem(version: string) {
     stopOnSignals(stop: Stop, onHangup?: () => void) {
       process.on('SIGINT', () => stop.request('SIGINT'));
       process.on('SIGTERM', () => stop.request('SIGTERM'));
-      // A terminal that is gone: the run must not die half-way between corosync and pacemaker.
+      // SIGHUP means that the terminal is gone. The run must not die half-way between corosync and pacemaker then.
       process.on('SIGHUP', onHangup ?? (() => stop.request('SIGTERM')));
     },
   };
@@ -77,11 +80,12 @@ function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: str
 }
 
 /**
- * One line on the machine's console, or nothing when there is none, or one that takes nothing. Never waits, never
- * throws.
+ * Writes one line to the machine's console. Does nothing if there is no console or it accepts no output. Never blocks
+ * and never throws.
  */
 async function tellConsole(line: string): Promise<void> {
-  // A serial line without a reader would hold the write, and a terminal that has no session would become ours.
+  // A serial line without a reader would block the write, and a terminal without a session would become muster's
+  // controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(() => undefined);
 }
@@ -104,9 +108,9 @@ const notifyLimit = 5000;
 type Notify = (assignments: readonly string[]) => Promise<void>;
 
 /**
- * sd_notify(3) for the service that this process is the main process of; undefined when systemd does not listen.
- * Resolves when systemd has taken the message, or will not; never rejects. Takes the variable out of `environment`, so
- * that no program that muster runs can speak for it.
+ * Returns sd_notify(3) for the service whose main process this is, or undefined if systemd does not listen. A
+ * notification resolves when systemd has taken the message or will not take it, and never rejects. NOTIFY_SOCKET is
+ * removed from `environment`, so that no program that muster runs can notify in its name.
  */
 export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
   const { NOTIFY_SOCKET } = environment;
@@ -122,7 +126,7 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   };
 }
 
-/** What this process runs from. */
+/** Returns the files that this process runs from. */
 function runningProgram(): Program {
   const { execPath, argv } = process;
   if (isSea()) return { form: 'executable', executable: execPath };
@@ -133,20 +137,21 @@ function runningProgram(): Program {
 
 export type Lock =
   | { readonly acquired: true; readonly release: () => void }
-  /** `holder` is what the holder wrote of itself; empty when it has not come to that yet. */
+  /** `holder` is the text that the holder wrote about itself. It is empty if the holder has not written it yet. */
   | { readonly acquired: false; readonly holder: string };
 
 /**
- * One run at a time. Node has no flock(2): the program `flock` takes the lock on a descriptor that it shares with us,
- * so it is still ours when that program has ended, and it dies with this process, however that dies. `holder` tells
+ * Takes the lock that allows one run at a time. Node has no flock(2), so the program `flock` locks a descriptor that it
+ * shares with this process. The lock outlasts that program, and ends with this process, however it dies. `holder` shows
  * others who has the lock and since when. Throws if locking itself fails.
  */
 export async function acquireLock(path: string, holder: string): Promise<Lock> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-  // Never removed, not even by its holder: another process may hold the same name's older file.
-  // Through a link it would empty and write what somebody else pointed it at.
+  // Not even the holder removes the file, because another process may then hold a lock on the older file of that name.
+  // O_NOFOLLOW keeps muster from emptying and writing a file that somebody else has linked here.
   const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
   const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, 0o644);
+
   let isHeld = false;
   try {
     isHeld = await tryLock(descriptor, path);
@@ -154,6 +159,7 @@ export async function acquireLock(path: string, holder: string): Promise<Lock> {
     if (!isHeld) closeSync(descriptor);
   }
   if (!isHeld) return { acquired: false, holder: readFileSync(path, 'utf8') };
+
   note(descriptor, holder);
   const release = (): void => {
     if (!isHeld) return;
@@ -164,7 +170,7 @@ export async function acquireLock(path: string, holder: string): Promise<Lock> {
   return { acquired: true, release };
 }
 
-/** `flock -n 3`: 0 for taken, 1 for held by another. */
+/** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
   const flock = spawn('flock', ['-n', '3'], { cwd: '/', stdio: ['ignore', 'ignore', 'ignore', descriptor] });
   const [code] = (await once(flock, 'exit').catch((cause: unknown) => {

@@ -4,20 +4,20 @@
  */
 import type { CommandResult } from '../ports.ts';
 
-/** The shell begins its own complaints with this name, which tells them from those of the program. */
+/** The shell begins its own error messages with this name, which sets them apart from those of the program. */
 const shellName = 'muster-exec';
 const complaint = new RegExp(`^${shellName}: .*`, 'm');
 /** The exit statuses of a POSIX shell for a program that it cannot start. */
 const notExecuted = 126;
 const notFound = 127;
 
-/** The shell reads none of the words, and the program takes its place. */
+/** Wraps argv in a shell that interprets none of the words, and that replaces itself with the program. */
 function executed(argv: readonly string[]): string[] {
   return ['/bin/sh', '-c', 'exec "$@"', shellName, ...argv];
 }
 
 /**
- * The argv that runs a program with these variables only. The first shell chooses the SELinux domain, as in
+ * Returns the argv that runs a program with these variables only. The first shell chooses the SELinux domain, as in
  * muster.service. The second is there because env would take a program with `=` in its path for a variable.
  */
 export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
@@ -29,13 +29,13 @@ export function throughShell(argv: readonly string[], environment: Readonly<Reco
 export function withStartProblem(result: CommandResult): CommandResult {
   const { exitCode, stderr } = result;
   if (exitCode !== notExecuted && exitCode !== notFound) return result;
-  const [said] = complaint.exec(stderr) ?? [];
-  if (said === undefined) return result;
-  return { ...result, exitCode: undefined, stderr: '', spawnError: errorCodeOf(said, exitCode) };
+  const [message] = complaint.exec(stderr) ?? [];
+  if (message === undefined) return result;
+  return { ...result, exitCode: undefined, stderr: '', spawnError: errorCodeOf(message, exitCode) };
 }
 
-function errorCodeOf(said: string, exitCode: number): string {
-  if (/(Permission denied|Is a directory)$/i.test(said)) return 'EACCES';
-  if (exitCode === notFound || /(No such file or directory|Not a directory)$/.test(said)) return 'ENOENT';
+function errorCodeOf(message: string, exitCode: number): string {
+  if (/(Permission denied|Is a directory)$/i.test(message)) return 'EACCES';
+  if (exitCode === notFound || /(No such file or directory|Not a directory)$/.test(message)) return 'ENOENT';
   return 'ENOEXEC';
 }

@@ -3,21 +3,23 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { codeOf } from './error-code.ts';
 
-/** Half an hour of a live view. What comes after it is dropped, each piece as a whole. */
+/**
+ * muster holds this much unread output, which is half an hour of a live view. It drops further pieces, each as a whole.
+ */
 const mostHeld = 1024 * 1024;
-const lookAgainAfter = 50;
+const retryDelay = 50;
 
 export interface Output {
-  /** Never waits: what a reader does not take now is written when it does, in order. */
+  /** Writes without waiting. Text that the reader does not take now is written later, in order. */
   readonly write: (text: string) => void;
   /** Resolves when all is written, or nobody will ever read it. */
   drained(): Promise<void>;
 }
 
 /**
- * Output to a terminal or pipe that does not block muster. Node writes to both synchronously, so after Ctrl-S or in an
- * idle pager the whole program would stop, perhaps between corosync and pacemaker. Undefined for a file, which never
- * blocks, and for a socket, which cannot be opened again.
+ * Returns an output to a terminal or pipe that does not block muster. Node writes to both synchronously. After Ctrl-S
+ * or in an idle pager the whole program would stop, perhaps between corosync and pacemaker. Returns undefined for a
+ * file, which never blocks, and for a socket, which cannot be opened again.
  */
 export function unblockedOutput(descriptor: number): Output | undefined {
   const opened = openAgain(descriptor);
@@ -32,7 +34,7 @@ export function unblockedOutput(descriptor: number): Output | undefined {
       bytes -= written;
       if (written === piece.length) continue;
       held.unshift(piece.subarray(written));
-      await sleep(lookAgainAfter);
+      await sleep(retryDelay);
     }
   };
 
@@ -47,7 +49,10 @@ export function unblockedOutput(descriptor: number): Output | undefined {
   };
 }
 
-/** A description of its own: that of the shell, which others write to as well, keeps its mode. */
+/**
+ * Opens the terminal or pipe again, without blocking. The open file of the shell keeps its mode, because other programs
+ * write to it too.
+ */
 function openAgain(descriptor: number): number | undefined {
   try {
     if (!isatty(descriptor) && !fstatSync(descriptor).isFIFO()) return undefined;
@@ -56,7 +61,7 @@ function openAgain(descriptor: number): number | undefined {
     if (isatty(opened) || fstatSync(opened).isFIFO()) return opened;
     closeSync(opened);
   } catch {
-    // Another user's terminal, behind `su`.
+    // After `su`, the terminal belongs to another user and cannot be opened.
   }
   return undefined;
 }

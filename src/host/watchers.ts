@@ -29,48 +29,48 @@ const silentTypes: ReadonlySet<number> = new Set([
 
 /**
  * Watches a path by inotify, even if it does not exist. It watches each folder of the path, and of the targets of its
- * links, down to the first missing one. After any change there, it follows the path again. Where inotify does not tell
- * all, it also does so after `lookEvery`.
+ * links, down to the first missing one. After any change there, it follows the path again. Where inotify misses
+ * changes, it also does so after `pollInterval`.
  */
-export function createPathWatcher(mounts: MountWatcher, lookEvery = 2000): Files['watch'] {
+export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Files['watch'] {
   return (path, changed, signal) => {
-    /** A function, because TypeScript would assume that the value cannot change during a wait. */
-    const isOver = () => signal.aborted;
+    /** This is a function, because TypeScript would assume that the value cannot change during a wait. */
+    const isAborted = () => signal.aborted;
     const watchers = new Map<string, FSWatcher>();
-    /** What the latest walk has found. */
+    /** The watches that the latest walk needs, and whether inotify may miss a change on that path. */
     let way = { keys: new Set<string>(), isSilent: false };
     let timer: NodeJS.Timeout | undefined;
 
     const walk = oneAtATime(async () => {
       clearTimeout(timer);
-      if (isOver()) return;
+      if (isAborted()) return;
       way = { keys: new Set(), isSilent: false };
-      await followPath(path, step).catch(doubt);
+      await followPath(path, step).catch(pollAfterError);
       closeUnused();
-      if (isOver()) return;
-      if (way.isSilent) timer = setTimeout(walk, lookEvery);
-      // What happened before the last folder was armed has told nobody: look now.
+      if (isAborted()) return;
+      if (way.isSilent) timer = setTimeout(walk, pollInterval);
+      // No event has reported the changes before the last folder was watched, so the caller must check now.
       changed();
     });
 
-    /** Arms a folder before it looks into it, so that no change falls between. */
+    /** Watches a folder before it reads an entry in it, so that no change falls between the two. */
     async function step(next: string): Promise<string> {
-      await arm(dirname(next), basename(next)).catch(doubt);
+      await arm(dirname(next), basename(next)).catch(pollAfterError);
       return (await lstat(next)).isSymbolicLink() ? readlink(next) : '';
     }
 
     async function arm(folder: string, name: string): Promise<void> {
       const { dev, ino } = await stat(folder);
-      // With the inode: a folder that was replaced, or mounted over, needs a new watch.
+      // The key includes the inode, because a folder that was replaced or mounted over needs a new watch.
       const key = `${dev}:${ino}:${folder}:${name}`;
       way.keys.add(key);
       const { type } = await statfs(folder).catch(() => ({ type: 0 }));
       const isSilent = silentTypes.has(type >>> 0);
       way.isSilent ||= isSilent;
-      if (isSilent || isOver() || watchers.has(key)) return;
+      if (isSilent || isAborted() || watchers.has(key)) return;
       const watcher = watchFolder(folder, (_event, about) => {
         if (about === basename(folder)) {
-          // It was itself moved or removed, and one that is made in its place may get the same inode.
+          // The watched folder itself was moved or removed, and a new folder in its place may get the same inode.
           watcher.close();
           if (watchers.get(key) === watcher) watchers.delete(key);
         } else if (about !== null && about !== name && name !== '*') return;
@@ -80,21 +80,24 @@ export function createPathWatcher(mounts: MountWatcher, lookEvery = 2000): Files
       watcher.on('error', walk);
     }
 
-    /** No event says when the server of a file system is back, or this user has inotify watches again (ENOSPC). */
-    function doubt(error: unknown): void {
+    /**
+     * Switches to polling after an error. No event says when the server of a file system is back, or when inotify
+     * watches are available again (ENOSPC).
+     */
+    function pollAfterError(error: unknown): void {
       way.isSilent ||= !isAbsence(error);
     }
 
     function closeUnused(): void {
       clearTimeout(timer);
       for (const [key, watcher] of watchers) {
-        if (way.keys.has(key) && !isOver()) continue;
+        if (way.keys.has(key) && !isAborted()) continue;
         watcher.close();
         watchers.delete(key);
       }
     }
 
-    if (isOver()) return;
+    if (isAborted()) return;
     mounts.listen(walk, signal);
     signal.addEventListener('abort', closeUnused, { once: true });
     walk();
@@ -102,10 +105,14 @@ export function createPathWatcher(mounts: MountWatcher, lookEvery = 2000): Files
 }
 
 /**
- * findmnt does not say when it has begun to listen: a change in that gap is found by telling anyway after these delays.
+ * findmnt does not say when it has begun to listen. So muster reports a possible change after these delays, to cover
+ * that gap.
  */
-const tellAnywayAfter = [1000, 4000];
-/** Without findmnt, or when it dies: so often it is tried again, and paths are looked at as if a mount had changed. */
+const notifyAnywayAfter = [1000, 4000];
+/**
+ * If findmnt is missing or dies, muster starts it again after this time, and checks the paths as if a mount had
+ * changed.
+ */
 const startAgainAfter = 2000;
 
 type MountWatcher = { readonly listen: Files['watchMounts'] };
@@ -117,7 +124,7 @@ type Needed = Pick<Ports, 'clock' | 'commands'>;
  */
 export function createMountWatcher(ports: Needed = { clock: systemClock, commands: hostCommands }): MountWatcher {
   const listeners = new Set<() => void>();
-  const tell = (): void => [...listeners].forEach(changed => changed());
+  const notify = (): void => [...listeners].forEach(changed => changed());
   let running: AbortController | undefined;
 
   function remove(changed: () => void): void {
@@ -133,23 +140,28 @@ export function createMountWatcher(ports: Needed = { clock: systemClock, command
       signal.addEventListener('abort', () => remove(changed), { once: true });
       if (running) return;
       running = new AbortController();
-      followMounts(ports, tell, running.signal).catch(ignoreAbort(running.signal));
+      followMounts(ports, notify, running.signal).catch(ignoreAbort(running.signal));
     },
   };
 }
 
-async function followMounts({ clock, commands }: Needed, tell: () => void, signal: AbortSignal): Promise<void> {
+async function followMounts({ clock, commands }: Needed, notify: () => void, signal: AbortSignal): Promise<void> {
   // A drop-in with ReadWritePaths= gives muster its own table of mounts, which a remount outside does not change.
   const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
-  const tellAnyway = async (until: AbortSignal) => {
-    for (const delay of tellAnywayAfter) await clock.sleep(delay, until).then(tell, ignoreAbort(until));
+  const notifyAnyway = async (until: AbortSignal) => {
+    for (const delay of notifyAnywayAfter) await clock.sleep(delay, until).then(notify, ignoreAbort(until));
   };
+
   while (!signal.aborted) {
     const over = new AbortController();
-    void tellAnyway(AbortSignal.any([signal, over.signal]));
-    await commands.follow(['findmnt', '--poll', ...table, '--noheadings', '--raw', '--output', 'TARGET'], tell, signal);
+    void notifyAnyway(AbortSignal.any([signal, over.signal]));
+    await commands.follow(
+      ['findmnt', '--poll', ...table, '--noheadings', '--raw', '--output', 'TARGET'],
+      notify,
+      signal,
+    );
     over.abort();
     await clock.sleep(startAgainAfter, signal);
-    tell();
+    notify();
   }
 }

@@ -4,9 +4,11 @@
  */
 
 export interface AdviceStep {
-  /** Empty if the commands need no words. */
+  /** The words of the step. They are empty if the commands need no explanation. */
   readonly text: string;
-  /** Each one can be pasted into a shell. A word in capitals stands for something that muster cannot know. */
+  /**
+   * The commands, each ready to paste into a shell. A word in capitals stands for something that muster cannot know.
+   */
   readonly commands: readonly string[];
 }
 
@@ -17,14 +19,17 @@ const programs = [
   String.raw`nmcli|networkctl|iscsiadm|lsblk|findmnt|chronyc|ntpq|ip|ss|nc|getent|ausearch|dmesg|uptime|vmstat`,
   String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser|modprobe|man`,
 ].join('|');
-/** These are also words of a sentence, so only an option, a path, a number or a placeholder makes them a command. */
+/**
+ * These programs are also ordinary words. They count as a command only before an option, a path, a number or a
+ * placeholder.
+ */
 const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch';
 const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-/A-Z\d])`;
 
 const inQuotes = String.raw`'[^']*'|"[^"]*"|\\.`;
 const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`, 's');
-/** A sentence may begin with a program too, as in `crm_mon did not answer`. */
-const ofSentence = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
+/** Matches the signs of a sentence, because a sentence may begin with a program too, as in `crm_mon did not answer`. */
+const sentenceMarks = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
 
 export function stepsOf(advice: string): AdviceStep[] {
   const steps: AdviceStep[] = [];
@@ -33,6 +38,7 @@ export function stepsOf(advice: string): AdviceStep[] {
     const found = leadingCommand(rest);
     const part = found ?? leadingWords(rest);
     rest = rest.slice(part.length + '; '.length);
+
     if (found === undefined) steps.push({ text: part, commands: [] });
     else {
       const { text = '', commands = [] } = steps.pop() ?? {};
@@ -44,8 +50,9 @@ export function stepsOf(advice: string): AdviceStep[] {
 
 function leadingCommand(text: string): string | undefined {
   const [found] = command.exec(text) ?? [];
-  const bare = found?.replaceAll(new RegExp(inQuotes, 'g'), '');
-  return bare === undefined || ofSentence.test(bare) ? undefined : found;
+  if (found === undefined) return undefined;
+  const bare = found.replaceAll(new RegExp(inQuotes, 'g'), '');
+  return sentenceMarks.test(bare) ? undefined : found;
 }
 
 /** Words end at a semicolon, or at the colon before a command. Neither counts in backticks or brackets. */
@@ -61,22 +68,26 @@ export function hasCommand(advice: string): boolean {
   return stepsOf(advice).some(({ commands }) => commands.length > 0);
 }
 
-/** The words of a step, with the colon that leads to its commands. */
+/** Returns the words of a step, with the colon that leads to its commands. */
 export function leadOf({ text, commands }: AdviceStep): string {
   return commands.length === 0 ? text : `${text || 'run'}:`;
 }
 
-/** The words of a command, of which those in quotes stay together. */
+/** Splits a command into words. Words in quotes stay together. */
 export function shellWords(line: string): string[] {
   return line.match(new RegExp(String.raw`(?:${inQuotes}|\S)+`, 'g')) ?? [];
 }
 
 const adviceKeys = ['advice', 'remedy', 'hint'];
 
-/** A copy of a JSON document in which each object with an advice has its `steps`. Events stay as they were recorded. */
+/**
+ * Returns a copy of a JSON document in which each object with an advice has its `steps`. Events stay as they were
+ * recorded.
+ */
 export function withSteps(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withSteps);
   if (typeof value !== 'object' || value === null) return value;
+
   const entries = Object.entries(value).flatMap(([key, inner]: [string, unknown]): [string, unknown][] => {
     if (key === 'events') return [[key, inner]];
     if (!adviceKeys.includes(key) || typeof inner !== 'string') return [[key, withSteps(inner)]];

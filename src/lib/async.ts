@@ -1,9 +1,12 @@
-/** Waits that end in time, on abort, or one after the other. */
+/** Helpers that limit a wait by a time or a signal, and that keep runs of a task from overlapping. */
 import type { Milliseconds } from './duration.ts';
 
 export const timedOut: unique symbol = Symbol('timed out');
 
-/** `promise`, or `timedOut` when `limit` passes first; rejects when `signal` aborts first. Leaves no timer and no listener. */
+/**
+ * Resolves like `promise`, or with `timedOut` if `limit` passes first. Rejects if `signal` aborts first. Leaves no
+ * timer and no listener behind.
+ */
 export async function within<T>(
   promise: Promise<T>,
   limit: Milliseconds,
@@ -13,14 +16,17 @@ export async function within<T>(
   // Nobody awaits the promise once it is too late, and its failure must not end the process then.
   promise.catch(() => undefined);
   signal.throwIfAborted();
+
   const timer = new AbortController();
   const aborted = Promise.withResolvers<never>();
   const onAbort = () => aborted.reject(signal.reason as Error);
   signal.addEventListener('abort', onAbort, { once: true });
+
   const never = () => new Promise<never>(() => undefined);
   const late = Number.isFinite(limit)
     ? clock.sleep(limit, timer.signal).then<typeof timedOut>(() => timedOut, never)
     : never();
+
   try {
     return await Promise.race([promise, aborted.promise, late]);
   } finally {
@@ -31,17 +37,18 @@ export async function within<T>(
 
 export interface OneAtATime {
   (): void;
-  /** Resolves once nothing runs and nothing is wanted. */
+  /** Resolves once no run is in progress and none is requested. */
   idle(): Promise<void>;
 }
 
 /**
- * Runs `work` on demand, never twice at once. Demands made while it runs are answered by one more run: what it has seen
- * may be older than they are.
+ * Runs `work` on demand, never twice at once. Demands during a run cause one more run, because the current run may have
+ * read older data.
  */
 export function oneAtATime(work: () => Promise<void>): OneAtATime {
   const state = { running: false, wanted: false };
   let current = Promise.resolve();
+
   const run = async (): Promise<void> => {
     state.running = true;
     try {
@@ -53,6 +60,7 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
       state.running = false;
     }
   };
+
   const demand = () => {
     state.wanted = true;
     if (!state.running) current = run();
@@ -60,7 +68,7 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
   return Object.assign(demand, { idle: () => current });
 }
 
-/** Has the work done once more, if there is any, and waits for it. */
+/** Runs `work` once more, if it is defined, and waits for it to end. */
 export async function lookAgain(work: OneAtATime | undefined): Promise<void> {
   work?.();
   await work?.idle();
@@ -79,7 +87,7 @@ export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal
   });
 }
 
-/** For `catch`: an error after the abort is ignored, an earlier one is thrown. */
+/** Returns a handler for `catch` that ignores an error after the abort, and throws an earlier one. */
 export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined {
   return error => {
     if (!signal.aborted) throw error;
@@ -87,7 +95,7 @@ export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined 
   };
 }
 
-/** For `using`: a signal that aborts at the end of the block, or earlier with one of `signals`. */
+/** Returns a signal for a `using` declaration. It aborts at the end of the block, or earlier with one of `signals`. */
 export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
   const own = new AbortController();
   const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);

@@ -3,7 +3,10 @@ export type Milliseconds = number;
 
 const units: Readonly<Record<string, Milliseconds>> = { ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
 
-/** The words of systemd.time(7) and some plurals. Months and years are left out, because `5M` may be meant as minutes. */
+/**
+ * The unit words of systemd.time(7) and some plurals. Months and years are left out, because `5M` may be meant as
+ * minutes.
+ */
 const wordsByLength: readonly (readonly [Milliseconds, string])[] = [
   [0.001, 'usec us µs'],
   [1, 'milliseconds millisecond msecs msec ms'],
@@ -41,7 +44,10 @@ export function formatDuration(duration: Milliseconds): string {
   return parts.flatMap(([unit, count]) => (count > 0 ? `${count}${unit}` : [])).join(' ');
 }
 
-/** In the words of the file, which {@link parseDuration} reads: one number with the largest unit that needs no fraction. */
+/**
+ * Writes a duration as the file has it and {@link parseDuration} reads it. The result is one number with the largest
+ * unit that needs no fraction.
+ */
 export function writeDuration(duration: Milliseconds): string {
   if (duration === 0) return '0s';
   const [name, unit] = Object.entries(units).findLast(([, size]) => duration > 0 && duration % size === 0) ?? ['ms', 1];

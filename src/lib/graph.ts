@@ -1,9 +1,12 @@
-/** The order of names that come after each other, and cycles among them. */
+/** Graph algorithms over names: topological order, cycles and a breadth-first walk. */
 
-/** Each name with the names that it comes after. Unknown ones among those are ignored. */
+/** Maps each name to the names that it comes after. A name that is not a key of the map is ignored. */
 type Edges = ReadonlyMap<string, readonly string[]>;
 
-/** The layer of each name in a topological order, from 0. A name that is on a cycle or comes after one is left out. */
+/**
+ * Returns the layer of each name in a topological order, from 0. A name that is on a cycle or comes after one is left
+ * out.
+ */
 export function layersOf(edges: Edges): ReadonlyMap<string, number> {
   const followers = new Map<string, { name: string; waitsFor: number }[]>([...edges.keys()].map(name => [name, []]));
   const layers = new Map<string, number>();
@@ -12,14 +15,15 @@ export function layersOf(edges: Edges): ReadonlyMap<string, number> {
     for (const other of after) followers.get(other)?.push(follower);
     if (follower.waitsFor === 0) layers.set(name, 0);
   }
-  // The loop includes names that it adds itself.
+
+  // The loop also visits the names that it adds to the map.
   for (const [name, layer] of layers)
     for (const follower of followers.get(name) ?? [])
       if (--follower.waitsFor === 0) layers.set(follower.name, layer + 1);
   return layers;
 }
 
-/** A way through the graph, by its last name. */
+/** A path through the graph, as a list that is linked backwards from its last name. */
 export interface Chain {
   readonly name: string;
   readonly before: Chain | undefined;
@@ -33,8 +37,8 @@ export function namesOf(chain: Chain | undefined): string[] {
 }
 
 /**
- * Shortest cycles first, each starting at its first member in the graph's order, at most `limit`. A member of a
- * reported cycle is not in another one, because fixing the first may fix the others.
+ * Returns at most `limit` cycles, the shortest first. Each starts at its first member in the graph's order. No name is
+ * in two of them, because fixing one cycle may fix the others.
  */
 export function findCycles(edges: Edges, limit: number): string[][] {
   if (limit === 0) return [];
@@ -42,20 +46,25 @@ export function findCycles(edges: Edges, limit: number): string[][] {
   // A name that has a place in a topological order is on no cycle.
   const trim = () => layersOf(untried).forEach((_, name) => untried.delete(name));
   trim();
+
   let shortest: string[] | undefined;
   for (const name of untried.keys()) {
     shortest = cycleThrough(name, untried, shortest?.length ?? Infinity) ?? shortest;
     if (shortest?.length === 1) break;
-    // The shortest way through this name is known now, and most of that way is no cycle without it.
+    // The shortest cycle through this name is known now. Without the name, most other members are on no cycle and can
+    // go too.
     untried.delete(name);
     trim();
   }
+
   if (!shortest) return [];
   const members = new Set(shortest);
   return [shortest, ...findCycles(new Map([...edges].filter(([name]) => !members.has(name))), limit - 1)];
 }
 
-/** Breadth first, so the first way back is a shortest one. Undefined if none is shorter than `limit`. */
+/**
+ * Returns a shortest cycle through `start`, found breadth first. Returns undefined if no cycle is shorter than `limit`.
+ */
 function cycleThrough(start: string, edges: Edges, limit: number): string[] | undefined {
   const reached = new Map<string, Chain>([[start, { name: start, before: undefined, length: 1 }]]);
   for (const chain of reached.values()) {
@@ -68,7 +77,7 @@ function cycleThrough(start: string, edges: Edges, limit: number): string[] | un
   return undefined;
 }
 
-/** By unit, the units that lead to it: the start first, itself last. */
+/** Maps each unit to the path that leads to it. A path begins with a start unit and ends with the unit itself. */
 export type Ways = Map<string, readonly string[]>;
 
 /** Walks level by level, so that each level costs one or two round trips. `next` returns where each unit leads. */

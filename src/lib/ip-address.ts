@@ -1,4 +1,7 @@
-/** The one text form of an IP address (RFC 5952 for IPv6), undefined for anything else: names, zones and prefixes included. */
+/**
+ * Returns the canonical form of an IP address (RFC 5952 for IPv6). Returns undefined for anything else, including
+ * names, zones and prefixes.
+ */
 export function canonicalAddress(text: string): string | undefined {
   if (text.includes(':'))
     return /^[0-9a-fA-F:.]{2,45}$/.test(text) ? URL.parse(`http://[${text}]/`)?.hostname.slice(1, -1) : undefined;
@@ -6,7 +9,7 @@ export function canonicalAddress(text: string): string | undefined {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) && text.split('.').every(isByte) ? text : undefined;
 }
 
-/** The network that an address in its canonical form is in, canonical too: `10.9.0.5` and 24 give `10.9.0.0`. */
+/** Returns the network of an address, both in canonical form: `10.9.0.5` and 24 give `10.9.0.0`. */
 export function networkAddress(address: string, length: number): string {
   const isSix = address.includes(':');
   const bits = isSix ? 16 : 8;

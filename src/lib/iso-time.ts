@@ -1,4 +1,4 @@
-/** Milliseconds since the epoch of an ISO 8601 time; NaN for anything else. */
+/** Converts an ISO 8601 time to milliseconds since the epoch. Returns NaN for anything else. */
 export function millisecondsOf(time: string): number {
   return Date.parse(time);
 }
@@ -7,12 +7,15 @@ export function dateOf(time: string): Date {
   return new Date(time);
 }
 
-/** In UTC. */
+/** Formats milliseconds since the epoch as an ISO 8601 time in UTC. */
 export function isoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }
 
-/** For people: `2026-03-01 03:12:09 +01:00`, or `UTC`, by the clock of the place where it was written. */
+/**
+ * Formats an ISO 8601 time for people, as in `2026-03-01 03:12:09 +01:00`. It keeps the time zone, and writes `Z` as
+ * `UTC`.
+ */
 export function formatMoment(time: string): string {
   const match = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[+-]\d\d:?\d\d)$/.exec(time);
   return match ? `${match[1]} ${match[2]} ${match[3] === 'Z' ? 'UTC' : match[3]}` : time;

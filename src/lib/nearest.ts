@@ -1,7 +1,10 @@
-/** The candidate a person most likely meant by `word`; undefined when none is close enough to be worth a guess. */
+/**
+ * Returns the candidate that a person most likely meant by `word`, or undefined if none is close enough for a guess.
+ */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.slice(0, 64).toLowerCase();
-  const limit = typed.length <= 5 ? 1 : typed.length <= 9 ? 2 : 3;
+  const limit = allowedTypos(typed);
+
   let best: string | undefined;
   let bestDistance = limit + 1;
   for (const candidate of candidates) {
@@ -12,12 +15,21 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
-/** Insertions, deletions, substitutions and swaps of neighbours (optimal string alignment); Infinity beyond `limit`. */
+function allowedTypos(word: string): number {
+  if (word.length <= 5) return 1;
+  return word.length <= 9 ? 2 : 3;
+}
+
+/**
+ * Counts insertions, deletions, substitutions and swaps of neighbours (optimal string alignment). Gives up with
+ * Infinity beyond `limit`.
+ */
 function editDistance(from: string, to: string, limit: number): number {
   const at = (row: readonly number[], column: number) => row[column] ?? Infinity;
   let beforeLast: number[] = [];
   let last = Array.from({ length: to.length + 1 }, (_, i) => i);
   let least = 0;
+
   for (let row = 1; row <= from.length; row++) {
     const current = [row];
     const leastBefore = least;
@@ -34,7 +46,8 @@ function editDistance(from: string, to: string, limit: number): number {
       current.push(distance);
       least = Math.min(least, distance);
     }
-    // Two rows: a swap reaches over one.
+
+    // The last two rows must both exceed the limit, because a swap skips one row.
     if (Math.min(least, leastBefore) > limit) return Infinity;
     [beforeLast, last] = [last, current];
   }

@@ -7,14 +7,14 @@ type UnitReasonCode =
   /** The unit has failed, and muster starts it again. */
   | 'started-again';
 
-/** Why there is no connection, no echo, or no answer to a question for a name. */
+/** The reasons code a connection, a ping or the lookup of a name has failed. */
 export type NetworkReasonCode =
-  /** The other side answers: nobody listens there. */
+  /** The other side answers that nothing listens on the port. */
   | 'refused'
   | 'silent'
-  /** Of the last router, or of this node on its own network: nobody has that address. */
+  /** The last router, or this node on its own network, reports that no host has the address. */
   | 'no-route'
-  /** No way leads there from this node. */
+  /** This node has no route to the address. */
   | 'unreachable'
   | 'network-down'
   | 'no-local-address'
@@ -22,15 +22,15 @@ export type NetworkReasonCode =
   | 'name-server-silent'
   | 'name-server-failed';
 
-/** Why a node is no working member of its cluster. */
+/** The reasons code a node is not a working member of its cluster. */
 export type ClusterReasonCode =
-  /** None of its ring addresses is on an interface. */
+  /** None of the node's ring addresses is on an interface. */
   | 'no-ring-address'
-  /** Its ring name resolves to a loopback address. */
+  /** The node's ring name resolves to a loopback address. */
   | 'ring-loopback'
   | 'not-member'
   | 'not-quorate'
-  /** Not quorate until all nodes have been seen once (wait_for_all). */
+  /** The node has no quorum until all nodes have been seen once (wait_for_all). */
   | 'waits-for-all'
   /** Pacemaker's controller has not joined: it knows no nodes. */
   | 'no-nodes'
@@ -39,12 +39,14 @@ export type ClusterReasonCode =
   | 'no-dc'
   | 'unclean'
   | 'offline'
-  /** A remote node without the key that the cluster connects with. */
+  /** A remote node lacks the key that the cluster connects with. */
   | 'no-remote-key'
   /** Pacemaker has ended and asked not to be started again. */
   | 'ended-for-good';
 
-/** This node could not even ask: that says nothing of the other side. */
-export function isBlind(why: ReasonCode | undefined): boolean {
-  return why === 'unreachable' || why === 'network-down' || why === 'no-local-address' || why === 'name-server-silent';
+/** Checks whether this node could not even send its request. Such a failure says nothing about the other side. */
+export function isBlind(code: ReasonCode | undefined): boolean {
+  return (
+    code === 'unreachable' || code === 'network-down' || code === 'no-local-address' || code === 'name-server-silent'
+  );
 }

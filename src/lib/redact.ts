@@ -4,19 +4,19 @@ type Mask = (secret: string) => string;
 
 const hidden: Mask = () => '***';
 
-/** As long as the secret, line ends kept, so that places in the text stay where they are. */
+/** Masks a secret with stars of the same length and keeps its line ends, so that no position in the text moves. */
 export const sameLength: Mask = secret => secret.replace(/\S/gu, '*');
 
 // Every repetition is bounded, so that no text takes quadratic time.
 const secretName = String.raw`[\w.-]{0,40}(?:passw(?:or)?d|passphrase|passwort|secret|token|credentials?|signature|api[-_]?key|access[-_]?key|secret[-_]?key|(?<![a-z])(?:auth|pass|pwd|sig))`;
 const value = String.raw`"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^\s"',;&\]}]+`;
 
-/** Each keeps its first group and hides the second. */
+/** Each rule keeps its first group and hides the second. */
 const rules: readonly RegExp[] = [
   // https://user:password@host, also with a slash in the password, and cut off before the `@`
   /(\b[a-z][a-z0-9+.-]{0,20}:\/\/(?!\[))([^\s/?#@"'`]{0,300}:(?!\d{1,5}(?:[/?#\s"'`,]|$))[^\s"'`]{0,300}(?=@)|[^\s/?#"'`]{0,300}(?=@))/gi,
   /(\b[a-z][a-z0-9+.-]{0,20}:\/\/(?!\[)[^\s/?#@:"'`]{0,300}:)(?!\d{1,5}(?:[/?#\s"'`,]|$))([^\s"'`@]{1,300})(?=[\s"'`]|$)/gi,
-  // ?key=value&other=value; but for what a socket of pcsd-ruby has there
+  // ?key=value&other=value, except for the parameters that the socket of pcsd-ruby has
   /([?&;](?!(?:umask|backlog)=)[^\s=&#"'`?]{1,80}=)([^\s&;#"'`]+)/g,
   // Authorization: Bearer …
   /(\b(?:proxy-)?authorization["']?\s{0,20}[:=]\s{0,20}["']?)((?:[a-z]{1,20}\s{1,9})?[^\s"'`]+)/gi,
@@ -35,12 +35,15 @@ const rules: readonly RegExp[] = [
   /((?<!\bjournalctl(?: -\w){0,3} )(?<![\w-])(?:-u|--user|--proxy-user)["']?(?:\s{0,20},\s{0,20}|\s{0,20}\n\s{0,20}-\s{1,20}|\s+|=)["']?[^\s:"'`]{1,300}:)([^\s"'`,\]]+)/g,
 ];
 
-/** Something of this is in all that a rule finds. Most texts have none of it, and the rules are many, and long to compile. */
+/**
+ * Every text that a rule matches also matches this pattern. Most texts do not, so they skip the many rules, which are
+ * slow to compile.
+ */
 const suspicious = /[="']|:\/\/|(?<![\w-])-|authorization|cookie|bearer|\bx-/i;
 
 /**
- * The text with `***` for the password in a URL, the values of its query, `Authorization` and cookies, and what follows
- * names such as `--password` and `TOKEN=`. Safe to apply again.
+ * Replaces secrets with `***`. It hides the password and the query values of a URL, `Authorization`, cookies, and the
+ * values of names such as `--password` and `TOKEN=`. Applying it twice is safe.
  */
 export function redact(text: string, mask: Mask = hidden): string {
   if (!suspicious.test(text)) return text;
@@ -53,7 +56,7 @@ export function redact(text: string, mask: Mask = hidden): string {
   );
 }
 
-/** Options of one letter whose value is a secret, by the program's name; `fence_` stands for all that begin so. */
+/** The one-letter options whose value is a secret, by the name of the program. `fence_` stands for all fence agents. */
 const shortOptions: readonly (readonly [program: RegExp, options: readonly string[], onlyAttached?: boolean])[] = [
   [/^(mysql|mariadb)/, ['-p'], true],
   [/^(sshpass$|fence_)/, ['-p']],
@@ -66,7 +69,10 @@ const shortOptions: readonly (readonly [program: RegExp, options: readonly strin
 const secretOption = new RegExp(String.raw`^--?${secretName}$`, 'i');
 const header = /^(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]*(?:key|token|auth|secret))\s*:\s*/i;
 
-/** The arguments of a command, each with its secrets hidden: more is known of them than of a text. */
+/**
+ * Hides the secrets in the arguments of a command. It finds more than `redact`, because it knows the program and where
+ * each argument ends.
+ */
 export function redactWords(words: readonly string[], mask: Mask = hidden): readonly string[] {
   const own = shortOptions.filter(([program]) =>
     words.some(word => program.test(word.slice(word.lastIndexOf('/') + 1))),
@@ -74,26 +80,35 @@ export function redactWords(words: readonly string[], mask: Mask = hidden): read
   const attached = own.flatMap(([, options]) => options);
   const separate = own.flatMap(([, options, onlyAttached]) => (onlyAttached === true ? [] : options));
   const hideAfter = (start: string, word: string) => start + mask(word.slice(start.length));
+
   return words.map((word, i) => {
     const before = words[i - 1] ?? '';
     if (separate.includes(before) || (secretOption.test(before) && !word.startsWith('-'))) return mask(word);
+
     const option = attached.find(each => word.startsWith(each) && word !== each);
     if (option !== undefined) return hideAfter(option, word);
+
     const user = /^(-u|--user|--proxy-user)$/.test(before) ? /^[^:]*:(?=.)/.exec(word)?.[0] : undefined;
     const name = user ?? header.exec(word)?.[0];
     return name === undefined ? redact(word, mask) : hideAfter(name, word);
   });
 }
 
-/** A URL's user and password, also without a scheme or with signs in the password that a URL does not allow. */
+/** Matches the password in a URL, even without a scheme or with characters that a URL does not allow. */
 const userAndPassword = /(?<=[\w*]:)(?!\/\/)[^\s"'`]{1,300}(?=@[\w[])/g;
-/** The words of a list or a command line. First a quoted text counts as one word, then each word in it. */
+/**
+ * These patterns split a list or a command line into words. The first takes a quoted text as one word, and the second
+ * splits it too.
+ */
 const wordPatterns = [
   /(?<=")(?<![^\s,[]")[^"\n]{1,500}(?="(?:[\s,\]]|$))|(?<=')(?<![^\s,[]')[^'\n]{1,500}(?='(?:[\s,\]]|$))|(?!-\s)[^\s,"'`[\]{}]+/g,
   /(?!-\s)[^\s,"'`[\]{}]+/g,
 ];
 
-/** A piece of the prerequisites file, or a message that quotes one. It may be a command or a URL with a mistake. */
+/**
+ * Hides the secrets in a piece of the prerequisites file, or in a message that quotes one. The piece may be a mistyped
+ * command or URL.
+ */
 export function redactFileText(text: string, mask: Mask = hidden): string {
   return wordPatterns.reduce(
     (left, word) => {
@@ -104,7 +119,7 @@ export function redactFileText(text: string, mask: Mask = hidden): string {
   );
 }
 
-/** So many characters in a row count as a piece of an argument. Fewer would make holes in every other word. */
+/** This many characters in a row count as a piece of an argument. A lower number would hide too many harmless words. */
 const shortestPiece = 4;
 
 /** Hides each word of `text` that is a word of `secrets`, or has a piece of one. It needs to know no option. */
@@ -119,11 +134,14 @@ export function withoutPiecesOf(secrets: readonly string[], text: string): strin
   return text.replace(/\S+/g, word => (isSecret(word) ? hidden(word) : word));
 }
 
-/** What a command printed: redacted like any text, and without the secrets of its own arguments wherever they stand. */
+/**
+ * Redacts the output of a command like any text. It also hides the secrets of the command's arguments wherever they
+ * appear.
+ */
 export function redactOutput(text: string, words: readonly string[]): string {
   const secrets = new Set<string>();
   redactWords(words, secret => {
-    // Shorter ones would make holes in every other word.
+    // Hiding shorter secrets would damage too many harmless words.
     if (secret.length >= 4) secrets.add(secret);
     return secret;
   });

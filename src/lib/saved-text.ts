@@ -1,11 +1,11 @@
-/** Files of other programs that look right in an editor, but were saved in a way that their program misreads. */
+/** Finds files of other programs that look right in an editor, but were saved in a way that their program misreads. */
 
 interface Fault {
-  /** Ends with the character that is the trouble, if a single one is. */
+  /** The pattern that finds the fault. If a single character causes the fault, the match ends with it. */
   readonly pattern: RegExp;
-  /** Follows the line and its file. */
+  /** The words that follow "line 3 of FILE" in the message. */
   readonly is: string;
-  /** The command that mends `file`. `bytes` are those of the character, for sed. */
+  /** Returns the command that fixes `file`. `bytes` are the bytes of the faulty character, escaped for sed. */
   readonly mend: (file: string, bytes: string, line: number) => string;
 }
 
@@ -40,9 +40,9 @@ const curlyQuote: Fault = {
   is: 'has a curly quote',
   mend: (file, bytes) => `sed -i 's/${bytes}/"/g' ${file}`,
 };
-/** Comments do no harm. */
+/** The pattern skips comments, because Latin-1 does no harm there. */
 const latin1: Fault = { pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m, is: 'is not UTF-8', mend: recode('ISO-8859-1') };
-/** It does no harm after a number, and most lines of fstab end with one. */
+/** A carriage return does no harm after a number, and most lines of fstab end with a number. */
 const returnAfterOptions: Fault = {
   pattern: /^[ \t]*[^#\s]\S*(?:[ \t]+\S+){1,3}[ \t]*\r$/m,
   is: 'ends with a carriage return',
@@ -54,7 +54,7 @@ const returnAfterBackslash: Fault = {
   mend: withoutReturns,
 };
 
-/** The shell ends the value there, but systemd does not. */
+/** The shell ends a value at a comment, but systemd does not. */
 const commentAfterValue: Fault = {
   pattern: /^[ \t]*\w+=(?:"[^"\n]*"|'[^'\n]*'|[^\s"'#]*)[ \t]+#/m,
   is: 'has a comment behind the value',
@@ -64,18 +64,21 @@ const commentAfterValue: Fault = {
 interface Reader {
   readonly files: RegExp;
   readonly program: string;
-  /** The first one that is found counts. */
+  /** The faults that the program misreads. muster reports the first one that it finds. */
   readonly misreads: readonly Fault[];
-  /** It does not even start with such a file. */
+  /** True if the program does not even start with such a file. */
   readonly refuses?: true;
 }
 
-/** What muster reads of such a file. The largest real ones have some 10 KiB. */
+/** muster reads at most this much of such a file. The largest real files have about 10 KiB. */
 const largest = 1024 * 1024;
 
 const always = [utf16, mark, oldMac, space];
 
-/** Seen with corosync 3.1.7 and 3.1.9, systemd 252 and 257 and glibc 2.36. DRBD by its source. */
+/**
+ * These faults were seen with corosync 3.1.7 and 3.1.9, systemd 252 and 257, and glibc 2.36. Those of DRBD come from
+ * reading its source.
+ */
 const readers: readonly Reader[] = [
   { files: /^\/etc\/corosync\//, program: 'corosync', misreads: [...always, markdown], refuses: true },
   { files: /^\/etc\/drbd\.d\//, program: 'drbdadm', misreads: [...always, markdown] },
@@ -94,7 +97,10 @@ export interface Misreading {
   readonly isRefused: boolean;
 }
 
-/** `text` is the file as UTF-8, with U+FFFD and NUL where it is something else. */
+/**
+ * Returns the first fault that makes a program misread `file`. `text` is the file decoded as UTF-8, so other encodings
+ * show as U+FFFD and NUL.
+ */
 export function misreading(file: string, text: string): Misreading | undefined {
   const reader = readers.find(({ files }) => files.test(file));
   if (!reader) return undefined;
@@ -104,9 +110,11 @@ export function misreading(file: string, text: string): Misreading | undefined {
       remedy: `this is probably the wrong file; see: head ${file}`,
       isRefused: false,
     };
+
   for (const { pattern, is, mend } of reader.misreads) {
     const found = pattern.exec(text);
     if (!found) continue;
+
     const upTo = text.slice(0, found.index + found[0].length);
     const line = pattern === oldMac.pattern ? 1 : upTo.split('\n').length;
     const bytes = Buffer.from(upTo.slice(-1)).toString('hex').toUpperCase().replace(/../g, '\\x$&');
@@ -119,7 +127,7 @@ export function misreading(file: string, text: string): Misreading | undefined {
   return undefined;
 }
 
-/** The text as its author sees it, so that one misreading does not look like ten mistakes. */
+/** Returns the text as its author sees it in an editor, so that one misreading does not look like ten mistakes. */
 export function asMeant<Text extends string | undefined>(file: string, text: Text): Text | string {
   if (text === undefined || misreading(file, text) === undefined) return text;
   const letters = text.includes('\0') ? text.replace(/^\ufffd\ufffd|\0/g, '') : text;

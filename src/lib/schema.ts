@@ -1,23 +1,24 @@
-/** The parts that all schemas of the file share. */
+/** The parts that all schemas of the file share: notes for the JSON Schema, and the type of durations. */
 import * as z from 'zod/mini';
 import { durationPattern, formatDuration, parseDuration, type Milliseconds } from './duration.ts';
 
-// What a definition of the file's fields says beside validating: for the JSON Schema, and through it for editors.
-
-/** Keywords of JSON Schema, about the text as it stands in the file. */
+/** The JSON Schema keywords of a field, which editors use. They describe the text as it stands in the file. */
 export interface SchemaNote {
   readonly description?: string;
   readonly examples?: readonly unknown[];
   readonly default?: unknown;
   /** The checks of the definition as a regular expression. It may accept more than they do, but never less. */
   readonly pattern?: string;
-  /** What each word of an enumeration means, by the word. */
+  /** The meaning of each word of an enumeration. */
   readonly values?: Readonly<Record<string, string>>;
 }
 
 const notes = z.registry<SchemaNote>();
 
-/** The same definition, with a note to it. A definition around it (optional, with a default) inherits what it does not say itself. */
+/**
+ * Attaches a note to a schema and returns that schema. A wrapper, such as an optional one, inherits the keywords that
+ * it does not set itself.
+ */
 export function noted<Schema extends z.core.$ZodType>(schema: Schema, note: SchemaNote): Schema {
   (notes as { add(schema: z.core.$ZodType, note: SchemaNote): unknown }).add(schema, note);
   return schema;
@@ -27,12 +28,13 @@ export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
   return notes.get(schema);
 }
 
-// A duration as a field of the file: text or a number of seconds in, milliseconds out. Messages are complete sentences for the user.
-
-/** No wait in the file is longer: a week, far beyond any use and far below what a timer can hold. */
+/** No wait in the file may be longer than a week. That is far beyond any use, and far below what a timer can hold. */
 export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
 
-/** A duration of at least `least` (default: more than nothing). */
+/**
+ * Returns the schema of a duration of at least `least`. It reads a text or a number of seconds, and yields
+ * milliseconds. Its messages are complete sentences for the user.
+ */
 export function duration(least: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
   const text = z.string({ error: 'must be a duration, such as `30s`' });
   const toMilliseconds = z.transform((value: string, context): Milliseconds => {

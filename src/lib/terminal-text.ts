@@ -1,4 +1,4 @@
-/** Text of unknown origin made safe and measurable for a terminal. */
+/** Makes text of unknown origin safe for a terminal, and measures its width. */
 
 const joined = String.raw`\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u206f\ufeff`;
 // Bidirectional overrides are in the set because they make a line look different from what it says.
@@ -12,20 +12,21 @@ export function printable(text: string): string {
   return text.replace(unsafe, '\ufffd');
 }
 
-/** The same for a text of several lines, which stay lines. */
+/** Works like `printable`, but keeps the line ends. */
 export function printableLines(text: string): string {
   return text.split('\n').map(printable).join('\n');
 }
 
-/** How many columns a terminal gives to one code point. */
+/** Returns the number of columns that a terminal gives to one code point. */
 export function columnsOf(character: string): 0 | 1 | 2 {
-  // ASCII, dashes and dots, arrows: most texts have nothing else, and these expressions are long to compile.
+  // Most texts have only ASCII, dashes, dots and arrows. They skip the two expressions below, which are slow to
+  // compile.
   if (character < '\u0080' || /^[\u2010-\u2027\u2190-\u21ff]$/.test(character)) return 1;
   if (zeroWidth.test(character)) return 0;
   return doubleWidth.test(character) ? 2 : 1;
 }
 
-/** A word of the user's in backticks: printable, on one line and not longer than `limit` characters. */
+/** Puts a word of the user in backticks. The result is printable, on one line, and cut to `limit` characters. */
 export function quote(text: string, limit = 60): string {
   const characters = Array.from(printable(text.slice(0, 4 * limit)));
   return `\`${characters.length > limit ? `${characters.slice(0, limit - 1).join('')}…` : characters.join('')}\``;

@@ -1,26 +1,26 @@
-/** Numbers, lists and errors as parts of a sentence. */
+/** Formats numbers, lists and errors as parts of a sentence. */
 
-/** `1 attempt`, `2 attempts`. */
+/** Returns a number with its noun, as in `1 attempt` or `2 attempts`. */
 export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** `once`, `3 times`. */
+/** Returns a frequency, as in `once` or `3 times`. */
 export function times(number: number): string {
   return number === 1 ? 'once' : `${number} times`;
 }
 
-/** `a, b and c`; of a long list the first few and how many more. */
+/** Joins names as in `a, b and c`. Beyond `most` names, it says only how many more there are. */
 export function joinNames(names: readonly string[], most = names.length): string {
   if (names.length > most) return shortList(names, most);
   const last = names.at(-1) ?? '';
   return names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${last}` : last;
 }
 
-/** So many of a long list are named in a message. */
+/** A message names at most this many items of a long list. */
 export const mostNamed = 5;
 
-/** `a, b, c`; of more than `most` the first ones and how many more. */
+/** Joins names as in `a, b, c`. Beyond `most` names, it says only how many more there are. */
 export function shortList(names: readonly string[], most = 5, separator = ', '): string {
   const more = names.length - most;
   return `${names.slice(0, most).join(separator)}${more > 0 ? ` and ${more} more` : ''}`;
@@ -34,7 +34,7 @@ export function messageOf(error: unknown): string {
 /** Joins the parts of a reason or an advice, without the empty ones. */
 export const clauses = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('; ');
 
-/** The label followed by the names; empty without names. */
+/** Returns the label followed by the names, or an empty text if there are no names. */
 export function listing(label: string, names: readonly string[], separator = ', '): string {
   return names.length === 0 ? '' : `${label} ${names.join(separator)}`;
 }

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 const names = ['setTimeout', 'setInterval'] as const;
 /** Files share a worker: those of the real world have to find what the one before took away. */
 const saved = Symbol.for('muster: real timers');
-const shared = globalThis as unknown as { [saved]?: Record<string, unknown> };
+const shared: typeof globalThis & { [saved]?: Record<string, unknown> } = globalThis;
 const real = (shared[saved] ??= Object.fromEntries(names.map(name => [name, globalThis[name]])));
 const mayWait = /\/test\/host\//.test(expect.getState().testPath ?? '');
 

@@ -43,7 +43,8 @@ function machine(initial: FolderContent = {}): Machine {
   const state = (unit: string) => join(root, unit);
   for (const unit of ['corosync.service', 'pacemaker.service']) writeFileSync(state(unit), inOrder);
   for (const name of ['mkdir', 'mv', 'rm', 'sync', 'systemctl']) {
-    const real = name === 'sync' ? ':' : name === 'systemctl' ? `cat "${root}/$3"` : `/bin/${name} "$@"`;
+    const standIns: Readonly<Record<string, string>> = { sync: ':', systemctl: `cat "${root}/$3"` };
+    const real = standIns[name] ?? `/bin/${name} "$@"`;
     const path = join(programs, name);
     writeFileSync(
       path,

@@ -15,7 +15,7 @@ afterEach(() => vi.useRealTimers());
 test('an answer that takes longer than anybody waits serves the next looks, while a new one is asked for', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   const calls: PromiseWithResolvers<{ address: string; family: number }[]>[] = [];
-  vi.mocked(lookup as unknown as () => Promise<unknown>).mockImplementation(() => {
+  vi.mocked<(name: string) => Promise<unknown>>(lookup).mockImplementation(() => {
     const call = Promise.withResolvers<{ address: string; family: number }[]>();
     calls.push(call);
     return call.promise;
