@@ -1,4 +1,7 @@
-/** The only importer of dbus-next. That name is an alias of `@jellybrick/dbus-next`, since upstream is unmaintained. */
+/**
+ * Keeps a connection to D-Bus. Only this file imports dbus-next, which is an alias of `@jellybrick/dbus-next` because
+ * upstream is unmaintained.
+ */
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { Message, MessageType, sessionBus } from 'dbus-next';
@@ -10,18 +13,24 @@ export type BusCall = Pick<Message, 'destination' | 'path' | 'interface' | 'memb
 export type BusSignal = Pick<Message, 'sender' | 'path' | 'interface' | 'member' | 'body'>;
 type MessageBus = ReturnType<typeof sessionBus>;
 
-/** `lost`: the connection or systemd went away before the answer. The call may have been carried out or not. */
+/**
+ * The end of a call. With `lost`, the connection or systemd went away before the answer, so the call may or may not
+ * have been carried out.
+ */
 export type CallEnd =
   | { readonly kind: 'reply'; readonly sender: string; readonly body: readonly unknown[] }
   | { readonly kind: 'error'; readonly sender: string; readonly refused: Refusal }
   | { readonly kind: 'lost' | 'timeout' | 'closed' | 'withdrawn'; readonly error: Error };
 
 export interface SendOptions {
-  /** It goes before all that waits, and past the limit of calls in flight. Other calls are repeated when `lost`. */
+  /**
+   * True if the call skips the queue and the limit of calls in flight. Only calls that are not urgent are repeated when
+   * `lost`.
+   */
   readonly isUrgent?: boolean;
-  /** The call is not sent once this has fired. */
+  /** The call is not sent once this signal has aborted. */
   readonly signal?: AbortSignal | undefined;
-  /** The answer costs systemd seconds on a busy machine. */
+  /** True if the answer takes systemd seconds on a busy machine. */
   readonly isCostly?: boolean;
 }
 
@@ -33,32 +42,33 @@ interface Pending extends SendOptions {
 }
 
 export const systemBusSocket = '/run/dbus/system_bus_socket';
-/** dbus-daemon drops us at 128 replies outstanding. */
+/** dbus-daemon drops a client that has 128 replies outstanding. */
 const maxInFlight = 64;
 const reconnectDelay = { first: 10, longest: 500 };
-/** How soon to repeat a call if systemd was not on the bus, because it was re-executing itself. */
+/** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
 const absentDelay: Milliseconds = 20;
-/** The bus works, but systemd is not on it, or left it with our call unanswered. */
+/** These errors mean that the bus works, but systemd is not on it or has left it without answering the call. */
 const absence = /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
 
 /**
- * A connection to the bus that comes back. Calls made while it is away wait for it, up to their timeout. It uses no
- * introspection and no proxies, which lose signals when systemd re-executes. Replies and signals are handled in the
- * order of the wire.
+ * A connection to the bus that reconnects by itself. Calls made while it is down wait for it, up to their timeout. It
+ * uses no introspection and no proxies, which lose signals when systemd re-executes. Replies and signals are handled in
+ * the order in which they arrive.
  */
 export abstract class BusConnection {
   readonly #socket: string;
   readonly #patience: Patience;
   readonly #pending = new Set<Pending>();
-  /** By serial. */
+  /** The calls that wait for their answer, by serial number. */
   readonly #sent = new Map<number, Pending>();
   #queue: Pending[] = [];
   #bus: MessageBus | undefined;
   #stream: Duplex | undefined;
   #reconnect: NodeJS.Timeout | undefined;
   #delay: Milliseconds = 0;
-  /** On this connection, and on any so far. */
+  /** True once a call on the current connection has been answered. */
   #answered = false;
+  /** True once a call on any connection has been answered. */
   #everAnswered = false;
   #lastFailure = 'no answer yet';
   #closed = false;
@@ -68,7 +78,9 @@ export abstract class BusConnection {
     this.#patience = patience;
   }
 
-  /** Urgent calls made in here are the first of a new connection. They leave once the bus has authenticated us. */
+  /**
+   * Runs for each new connection. Its urgent calls are the first ones, and leave once the bus has authenticated muster.
+   */
   protected abstract opened(): void;
   protected abstract signalled(signal: BusSignal): void;
 
@@ -93,6 +105,7 @@ export abstract class BusConnection {
     const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
     const pending: Pending = { ...options, call, settle, expiry };
     this.#pending.add(pending);
+
     if (this.#closed) this.#abandon(pending, 'closed');
     else if (options.isUrgent && this.#bus) this.#transmit(this.#bus, pending);
     else {
@@ -141,9 +154,11 @@ export abstract class BusConnection {
       this.#finish(pending, { kind: 'withdrawn', error: pending.signal.reason as Error });
       return;
     }
+
     const serial = bus.newSerial();
     this.#sent.set(serial, pending);
-    // Not bus.call(): its promise settles after the signals of the same chunk, so JobRemoved would overtake the reply.
+    // The promise of bus.call() would settle after the signals of the same chunk, so JobRemoved would overtake the
+    // reply.
     if (this.#stream?.writable !== false)
       bus.send(new Message({ ...pending.call, body: [...pending.call.body], serial }));
   }
@@ -162,6 +177,7 @@ export abstract class BusConnection {
     this.#everAnswered = true;
     // If this connection is lost, try again at once: a restarted bus takes connections before it runs.
     this.#delay = 0;
+
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
     else if (absence.test(errorName)) this.#absent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
     else {
@@ -172,12 +188,12 @@ export abstract class BusConnection {
   }
 
   #absent(pending: Pending, mayBeCarriedOut: boolean): void {
-    const again = () => {
+    const resend = () => {
       this.#queue.unshift(pending);
       this.#flush();
     };
     if (pending.isUrgent && mayBeCarriedOut) this.#abandon(pending, 'lost');
-    else pending.resend = setTimeout(again, absentDelay);
+    else pending.resend = setTimeout(resend, absentDelay);
   }
 
   #lost(bus: MessageBus, reason: string): void {
@@ -224,20 +240,23 @@ export abstract class BusConnection {
   }
 }
 
-/** The test of sd_booted(3). systemd does not run in a chroot, in most containers and in a rescue shell. */
+/**
+ * Checks, as sd_booted(3) does, whether systemd is not running. It does not run in a chroot, in most containers and in
+ * a rescue shell.
+ */
 export function lacksSystemd(socket: string): boolean {
   return socket === systemBusSocket && !existsSync('/run/systemd/system');
 }
 
-/** `NoSuchUnit` of `org.freedesktop.systemd1.NoSuchUnit`. */
+/** Returns the last part of an error name, such as `NoSuchUnit` for `org.freedesktop.systemd1.NoSuchUnit`. */
 export function errorWord(name: string): string {
   const word = name.slice(name.lastIndexOf('.') + 1);
   return word === 'InteractiveAuthorizationRequired' ? 'AccessDenied' : word;
 }
 
 /**
- * Runs `work` so that an exception in it cannot stop the caller's loop: it is thrown again by itself, as the bug it is.
- * Needed under dbus-next, which answers an exception in a message listener with an error message to the sender.
+ * Runs `work` so that an exception cannot stop the caller's loop. The exception is a bug, so a microtask throws it
+ * again. dbus-next would answer an exception in a message listener with an error message to the sender.
  */
 export function contain(work: () => void): void {
   try {

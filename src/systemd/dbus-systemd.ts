@@ -1,4 +1,4 @@
-/** systemd over one D-Bus connection, without a `systemctl` process and without polling. */
+/** Talks to systemd over one D-Bus connection, without a `systemctl` process and without polling. */
 import { basename } from 'node:path';
 import { lacksSystemd, systemBusSocket, type CallEnd } from './dbus-connection.ts';
 import { Jobs } from './jobs.ts';
@@ -10,7 +10,7 @@ import { NameWatch, UnitWatch } from './watch.ts';
 
 export type Bus = 'system' | 'user';
 
-/** As systemctl has it. */
+/** The timeouts are those that systemctl uses. */
 const usual: Patience = { first: 25_000, later: 25_000 };
 /** In a chroot nobody will ever answer. */
 const hopeless: Patience = { first: 100, later: 100 };
@@ -31,7 +31,7 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     return (await manager.ask<{ value: Value }>(purpose, getProperty(path, of, name))).value;
   }
 
-  /** Nobody follows such a job, so the unit needs no reference and no match rule. */
+  /** Queues a job that muster does not follow, so the unit needs no reference and no match rule. */
   async function queueAlone(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
     const call = toManager(method, 'ss', checked(unit), mode);
     const end = await new Promise<CallEnd>(resolve => manager.send(call, resolve));
@@ -41,8 +41,8 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
   }
 
   return {
-    watch: (unit, tell, signal) => unitWatch.add(unit, tell, signal),
-    watchName: (name, tell, signal) => nameWatch.add(name, tell, signal),
+    watch: (unit, listener, signal) => unitWatch.add(unit, listener, signal),
+    watchName: (name, listener, signal) => nameWatch.add(name, listener, signal),
     async name(name) {
       const [owned, activatable] = await Promise.all([
         manager.ask<boolean>(`tell whether ${name} has an owner`, toBus('NameHasOwner', 's', name)),
@@ -58,6 +58,7 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
         const answer = `${rows.length} units when asked for ${possible.length}: ${possible.join(' ')}`;
         throw new SystemdError('systemd-strange', { answer });
       }
+
       const states = new Map(possible.map((name, i) => [name, decodeRow(name, rows[i]).state]));
       return units.map(name => states.get(name) ?? impossibleUnit(name));
     },
@@ -98,7 +99,7 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     systemState: () => property('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
     version: () => property('tell its Version', managerPath, interfaces.manager, 'Version'),
     async unitFiles() {
-      // systemd reads all of them from the disk. 252 takes 3 s for 200 while both cores are busy.
+      // systemd reads all unit files from the disk. Version 252 takes 3 s for 200 files while both cores are busy.
       const rows = await manager.ask<FileRow[]>('list its unit files', toManager('ListUnitFiles'), { isCostly: true });
       return rows.map(([path, state]) => ({ name: basename(path), path, state }));
     },
@@ -123,8 +124,8 @@ function checked(unit: string): string {
 }
 
 /**
- * The socket of the bus: what `address` or the environment says (as `unix:path=/…`), else where systemd puts it. Throws
- * SystemdError when there is none or it is of a kind that a systemd bus never has.
+ * Returns the socket of the bus that `address` or the environment names (as `unix:path=/…`), or else systemd's usual
+ * one. Throws SystemdError if there is none, or if it is of a kind that a systemd bus never has.
  */
 export function busSocket(bus: Bus, address: string | undefined, environment: NodeJS.ProcessEnv): string {
   const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
@@ -135,12 +136,16 @@ export function busSocket(bus: Bus, address: string | undefined, environment: No
   throw new SystemdError('bus-unknown');
 }
 
-/** An address is a list with `;`, each `transport:key=value,…` with %-escapes; the first unix path is taken. */
+/**
+ * Returns the first unix path of a bus address. An address is a list of `transport:key=value,…` with %-escapes,
+ * separated by `;`.
+ */
 function pathOf(address: string, source: string): string {
   const escaped = /(?:^|;)unix:(?:[^;]*,)?path=([^,;]+)/.exec(address)?.[1];
   if (escaped === undefined) throw new SystemdError('bus-address', { source, address });
   const path = escaped.replace(/%([0-9a-f]{2})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
-  // dbus-next splits an address at these without a way to escape them: better no connection than one to another path.
+  // dbus-next splits an address at these characters and cannot escape them. No connection is better than one to the
+  // wrong path.
   if (/[;:,]/.test(path)) throw new SystemdError('bus-path', { source, path });
   return path;
 }

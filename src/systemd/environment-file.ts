@@ -1,10 +1,13 @@
-/** The settings of a daemon in /etc/default (Debian, Ubuntu) or /etc/sysconfig, read like an EnvironmentFile=. */
+/**
+ * Reads the settings of a daemon from /etc/default (Debian, Ubuntu) or /etc/sysconfig, as systemd reads an
+ * EnvironmentFile=.
+ */
 import type { Files } from '../ports.ts';
 
 export interface DaemonSettings {
-  /** Undefined if there is no such file. */
+  /** The path of the file, or undefined if the daemon has none. */
   readonly file: string | undefined;
-  /** Without empty ones, which the daemons take for unset. */
+  /** The variables of the file. Empty ones are left out, because the daemons treat them as unset. */
   readonly values: ReadonlyMap<string, string>;
 }
 

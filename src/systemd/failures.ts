@@ -1,6 +1,6 @@
 /**
- * Why a unit is down, by what systemd says of it: a code, the fact and the remedy. They are worded here and nowhere
- * else. A fact follows the name of the unit, or "it". In a remedy `{unit}` stands for that name.
+ * Explains why a unit is down, from what systemd says about it. Each explanation has a code, a fact and a remedy, and
+ * only this file words them. A fact follows the name of the unit, or "it". In a remedy, `{unit}` stands for that name.
  */
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
@@ -99,7 +99,7 @@ export const downs = {
   'queue-timeout': { fact: "waited too long in systemd's queue", remedy: seeWhy },
 } as const satisfies Readonly<Record<string, { readonly fact: string; readonly remedy: string }>>;
 
-/** How the last main process of a unit ended. A unit that is no service has an empty result. */
+/** The way in which the last main process of a unit ended. A unit that is not a service has an empty result. */
 export interface UnitEnd {
   readonly activeState: string;
   readonly subState: string;
@@ -109,12 +109,12 @@ export interface UnitEnd {
   readonly failedCommand?: FailedCommand | undefined;
 }
 
-/** What to do about a failed unit whose cause is not known. */
+/** Returns the remedy for a failed unit whose cause is not known. */
 export function inspectUnitRemedy(unit: string): string {
   return down('unit-failed', unit).remedy;
 }
 
-/** Undefined for a unit that systemd could load. */
+/** Explains why systemd could not load a unit. Returns undefined if it could. */
 export function whyNotLoaded(
   name: string,
   { loadState, loadError = '' }: { readonly loadState: string; readonly loadError?: string },
@@ -124,7 +124,7 @@ export function whyNotLoaded(
   return ['bad-setting', 'error'].includes(loadState) ? withWords(down('unit-bad', name), loadError) : undefined;
 }
 
-/** What is to be said of a unit, up or down, as it was collected for a diagnosis. */
+/** Describes the state of a unit that was collected for a diagnosis, whether it is up or down. */
 export function factOf(unit: UnitEnd & { readonly unit: string; readonly loadState: string }): string {
   if (unit.loadState === 'unknown') return 'is in an unknown state, because systemd does not answer';
   if (isUp(unit)) return `is ${stateOf(unit)}`;
@@ -135,14 +135,14 @@ export function whyServiceDown(unit: UnitDetails): WhyDown {
   return whyForGood(unit) ?? whyDown(unit.name, endOf(unit));
 }
 
-/** CLD_* codes: 1 is an exit, higher ones are a death by signal. */
+/** Extracts how a unit ended. The CLD_* code 1 means an exit, and higher codes mean a death by signal. */
 export function endOf({ activeState, subState, service }: UnitDetails): UnitEnd {
   const { result = '', mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
   const exitStatus = mainExitCode === 1 ? mainExitStatus : null;
   return { activeState, subState, result, exitStatus, signal: mainExitCode > 1 ? mainExitStatus : null, failedCommand };
 }
 
-/** `active (running)`, `inactive`. */
+/** Formats the state of a unit, as in `active (running)` or `inactive`. */
 export function stateOf({ activeState, subState }: Pick<UnitEnd, 'activeState' | 'subState'>): string {
   const isMore = subState !== '' && subState !== activeState && subState !== 'dead';
   return isMore ? `${activeState} (${subState})` : activeState;
@@ -151,40 +151,72 @@ export function stateOf({ activeState, subState }: Pick<UnitEnd, 'activeState' |
 /** Pacemaker's daemons exit with CRM_EX_FATAL to stay down. Their unit files count that as a success. */
 function whyForGood({ id, name, activeState, service }: UnitDetails): WhyDown | undefined {
   if (activeState !== 'inactive' || service?.mainExitCode !== 1 || service.mainExitStatus !== 100) return undefined;
-  const why = down('ended-for-good', name);
-  if (id === 'pacemaker.service') return why;
+  const ended = down('ended-for-good', name);
+  if (id === 'pacemaker.service') return ended;
   const fact = 'shut down for good with exit status 100, because it cannot accept connections';
-  return id === 'pacemaker_remote.service' ? { ...why, fact } : undefined;
+  return id === 'pacemaker_remote.service' ? { ...ended, fact } : undefined;
 }
 
-/** SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS. */
+/** These signals mean a crash: SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV and SIGSYS. */
 const crashes: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 11, 31]);
 
-/** systemd.exec(5), "Process exit codes", where the number alone says too little. */
+/**
+ * The meanings of the exit statuses whose number alone says too little, from "Process exit codes" in systemd.exec(5).
+ */
 const exitStatuses: Readonly<Record<number, string>> = {
   200: ', its working directory is missing',
   217: ', its user does not exist',
 };
 
-/** How a unit ended that is not up. The order counts: the first that fits explains most. */
+/** Explains how a unit ended that is not up. The order matters, because the first explanation that fits says most. */
 export function whyDown(name: string, end: UnitEnd): WhyDown {
-  const { activeState, result, exitStatus, signal, failedCommand } = end;
-  const bySignal = signal === null ? '' : `signal ${signal}`;
-  const status = exitStatus === null ? bySignal : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
-  if (result === '' || result === 'success') {
-    if (activeState === 'failed') return down('unit-failed', name);
-    if (status !== '' && activeState === 'inactive') return down('unit-ended', name, status);
-    return { ...down('unit-down', name), fact: `is ${stateOf(end)}` };
-  }
+  if (end.result === '' || end.result === 'success') return whyDownWithoutError(name, end);
+  return whyUnableToRun(name, end) ?? whyCutShort(name, end) ?? whyFailed(name, end);
+}
+
+function describeSignal({ signal }: UnitEnd): string {
+  return signal === null ? '' : `signal ${signal}`;
+}
+
+/** Returns the exit status or the signal of the main process in words, or an empty text if it has neither. */
+function describeExit(end: UnitEnd): string {
+  const { exitStatus } = end;
+  return exitStatus === null ? describeSignal(end) : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
+}
+
+/** Explains a unit that is down although its Result names no error. */
+function whyDownWithoutError(name: string, end: UnitEnd): WhyDown {
+  const status = describeExit(end);
+  if (end.activeState === 'failed') return down('unit-failed', name);
+  if (status !== '' && end.activeState === 'inactive') return down('unit-ended', name, status);
+  return { ...down('unit-down', name), fact: `is ${stateOf(end)}` };
+}
+
+/** Explains a unit that lacked memory, its program or something else that it needs to run. */
+function whyUnableToRun(name: string, end: UnitEnd): WhyDown | undefined {
+  const { result, exitStatus } = end;
+  const status = describeExit(end);
   if (result === 'oom-kill') return down('out-of-memory', name);
   if (exitStatus === 203) return down('program-missing', name, status);
   if (result === 'resources') return down('environment-file-missing', name);
   if (exitStatus !== null && exitStatus >= 200 && exitStatus <= 245) return down('unit-set-up-failed', name, status);
+  return undefined;
+}
+
+/** Explains a unit that a limit, a crash or a signal has ended. */
+function whyCutShort(name: string, end: UnitEnd): WhyDown | undefined {
+  const { result, signal } = end;
+  const bySignal = describeSignal(end);
   if (result === 'start-limit-hit') return down('start-limit', name);
   if (result === 'timeout') return down('start-timeout', name);
   if (result === 'core-dump' || (signal !== null && crashes.has(signal))) return down('crashed', name, bySignal);
   if (result === 'signal') return down('killed', name, bySignal);
   if (result === 'watchdog') return down('killed', name, 'watchdog');
+  return undefined;
+}
+
+/** Explains every remaining Result, which is most often the exit status of one of the unit's commands. */
+function whyFailed(name: string, { result, exitStatus, failedCommand }: UnitEnd): WhyDown {
   if (result === 'exec-condition') return down('exec-condition', name);
   if (result !== 'exit-code') return down('unit-failed', name, result);
   if (exitStatus !== null && exitStatus !== 0) return down('unit-exited', name, `status ${exitStatus}`);
@@ -192,20 +224,25 @@ export function whyDown(name: string, end: UnitEnd): WhyDown {
   return down('start-command-failed', name, `${failedCommand.line}, exit status ${failedCommand.exitStatus}`);
 }
 
-/** Why a start did not bring the unit up, by the result of its job and by the unit right after it. */
+/** Explains why a start did not bring the unit up, from the result of its job and the unit's state right after it. */
 export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
   const { name, activeState } = unit;
   if (result === 'canceled') return down('start-cancelled', name);
-  // Before the first start the results of both are false as well: then they say nothing.
+
+  // Before the first start, ConditionResult and AssertResult are false as well, but mean nothing.
   const tested = (result === 'done' || result === 'lost') && activeState === 'inactive' && unit.conditionAt > 0;
   if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return whySkipped(unit);
+
   if (unit.service?.result === 'exec-condition') return down('exec-condition', name);
   if (result === 'dependency') return whyForGood(unit) ?? down('dependency-down', name);
   if (result === 'timeout') return whyForGood(unit) ?? down('queue-timeout', name);
   return whyServiceDown(unit);
 }
 
-/** systemd names in its message which unit it means: this one, or one that it requires. */
+/**
+ * Explains why systemd refused a start. Its message names the unit that it means, which is this one or one that this
+ * one requires.
+ */
 export function whyRefused(name: string, { error, message }: Refusal): WhyDown {
   switch (error) {
     case 'UnitMasked':
@@ -221,7 +258,7 @@ export function whyRefused(name: string, { error, message }: Refusal): WhyDown {
   }
 }
 
-/** A Condition…= or Assert…= kept it from starting. */
+/** Explains which Condition…= or Assert…= kept the unit from starting. */
 export function whySkipped(unit: UnitFacts): WhyDown {
   const kernel = unit.conditions.find(({ type, result }) => type === kernelCondition && result === 'unmet');
   if (kernel && !unit.conditionResult) return whyKeptByKernel(kernel);
@@ -231,18 +268,20 @@ export function whySkipped(unit: UnitFacts): WhyDown {
 const kernelCondition = 'ConditionKernelCommandLine';
 
 /**
- * The ConditionKernelCommandLine= that keeps a unit from starting in this boot, evaluated as systemd does. Undefined if
- * none does. Throws if the command line cannot be read.
+ * Returns the ConditionKernelCommandLine= that keeps a unit from starting in this boot, if any. It evaluates the
+ * conditions as systemd does. Throws if the command line cannot be read.
  */
 export async function unmetKernelCondition(
   { conditions }: Pick<UnitFacts, 'conditions'>,
   files: Pick<Files, 'read' | 'type'>,
 ): Promise<UnitCondition | undefined> {
   if (!conditions.some(({ type }) => type === kernelCondition)) return undefined;
+
   const words = await kernelWords(files);
   const fails = ({ type, parameter, negated }: UnitCondition) =>
     type === kernelCondition && words.some(word => matches(word, parameter)) === negated;
   const plain = conditions.find(condition => !condition.triggering && fails(condition));
+
   // One of the conditions with `|` has to be true. If another kind is among them, the result cannot be known here.
   const triggering = conditions.filter(condition => condition.triggering);
   return plain ?? (triggering.every(fails) ? triggering[0] : undefined);
@@ -261,7 +300,10 @@ async function kernelWords(files: Pick<Files, 'read' | 'type'>): Promise<string[
   return words.map(word => word.replaceAll(/["']/g, ''));
 }
 
-/** Most often `nocluster`, which keeps a node out of its cluster for one boot. */
+/**
+ * Explains an unmet condition on the kernel command line. Most often that is `nocluster`, which keeps a node out of its
+ * cluster for one boot.
+ */
 export function whyKeptByKernel(condition: UnitCondition): WhyDown {
   const { negated, parameter } = condition;
   const which = negated ? parameter : `the lack of ${parameter}`;
@@ -273,8 +315,9 @@ export function whyKeptByKernel(condition: UnitCondition): WhyDown {
 }
 
 /**
- * The conditions and asserts that kept it from starting: `ConditionPathExists=/etc/x`. Empty when none did. After a
- * daemon-reload systemd no longer knows which of them it was, so all possible ones are named.
+ * Lists the conditions and asserts that kept the unit from starting, as in `ConditionPathExists=/etc/x`. The text is
+ * empty if none did. After a daemon-reload systemd no longer knows which of them it was, so the text names all possible
+ * ones.
  */
 export function unmetConditions(unit: UnitFacts): string {
   const asked = [
@@ -299,21 +342,21 @@ function down<Code extends DownCode>(code: Code, unit: string, detail = ''): Why
   };
 }
 
-/** Adds what systemd itself says. */
-function withWords<Code>(why: WhyDown<Code>, words: string): WhyDown<Code> {
-  return words === '' ? why : { ...why, fact: `${why.fact}: ${words}` };
+/** Appends systemd's own words to the fact. */
+function withWords<Code>(reason: WhyDown<Code>, words: string): WhyDown<Code> {
+  return words === '' ? reason : { ...reason, fact: `${reason.fact}: ${words}` };
 }
 
-/** A job of somebody else's that a request would have to override. */
+/** Somebody else's job, which a request of muster would have to override. */
 export interface JobInTheWay {
   readonly unit: string;
-  /** `stop`, `start`, … */
+  /** The type of the job, such as `stop` or `start`. */
   readonly type: string;
 }
 
 /**
- * Which job a TransactionIsDestructive is about: only systemd's message tells, since 239 in the words of 252 and 257.
- * Undefined: another refusal, or other words.
+ * Returns the job that a TransactionIsDestructive refusal is about. Only systemd's message names it, and versions 239
+ * to 257 use the same words. Returns undefined for another refusal or another wording.
  */
 export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefined {
   if (error !== 'TransactionIsDestructive') return undefined;

@@ -4,33 +4,45 @@ import { decodeDetails, decodeJob, time, type Properties } from './properties.ts
 import { SystemdError, type Job, type JobEnd, type JobRequest } from './systemd.ts';
 import { isUnitName, unitPath } from './unit-name.ts';
 
-/** One request of ours, from before it is sent till its job has ended and the unit is known. */
+/** One request of muster. It is tracked from before it is sent until its job has ended and the unit has been read. */
 interface Tracked {
   readonly unit: string;
   readonly path: string;
-  /** When it was asked for, on systemd's clock. */
+  /** The time of the request, on systemd's clock. */
   readonly requestedAt: number;
   readonly ended: PromiseWithResolvers<JobEnd>;
-  /** What signals said since the request, by interface: all that remains of a unit that systemd forgets at its end. */
+  /**
+   * The properties that signals have reported since the request, by interface. Nothing else remains of a unit that
+   * systemd unloads at its end.
+   */
   readonly changes: Record<string, Properties>;
   jobId?: number;
   hasEnded?: true;
 }
 
+/** The part of the manager's client that jobs need. */
+export type JobManager = Pick<
+  ManagerClient,
+  'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
+>;
+
 const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', 'StateChangeTimestampMonotonic'];
 
-/** Start and stop jobs. A job ends by its JobRemoved, or as `lost` when that went by while the bus was away. */
+/**
+ * Requests and follows start and stop jobs. A job ends with its JobRemoved signal, or as `lost` if the bus was away at
+ * that moment.
+ */
 export class Jobs {
-  readonly #manager: ManagerClient;
+  readonly #manager: JobManager;
   readonly #tracked = new Set<Tracked>();
-  /** Units that are listened to and held until we close, so that a request for one is a single message. */
+  /** The units that muster listens to and holds until `close`, so that a request for one is a single message. */
   readonly #expected = new Set<string>();
   /** Units that systemd keeps loaded for muster. A second reference makes systemd before 251 loop endlessly. */
   readonly #held = new Set<string>();
-  /** JobRemoved of jobs whose request has no answer yet. */
+  /** The results of jobs that ended while a request still had no answer, by job id. */
   readonly #removed = new Map<number, string>();
 
-  constructor(manager: ManagerClient) {
+  constructor(manager: JobManager) {
     this.#manager = manager;
     manager.events.on('renewed', rulesLost => this.#renew(rulesLost));
     manager.events.on('jobRemoved', (id, result) => {
@@ -45,25 +57,28 @@ export class Jobs {
     });
   }
 
-  /** Sends now what a request would have to send beside itself. */
+  /** Sends the match rules and references of these units now, so that a later request need not send them. */
   expect(units: readonly string[]): void {
     for (const unit of units) this.#expected.add(unit);
     this.#manager.batch(() => units.filter(isUnitName).forEach(unit => this.#hold(unit)));
   }
 
-  /** Written to the socket in this very tick when connected. Mode `fail`: nobody else's job is ever replaced. */
+  /**
+   * Requests a job, and writes to the socket in this very tick if connected. The job mode `fail` never replaces
+   * somebody else's job.
+   */
   async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequest> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
     return this.#track(unit, tracked => {
       if (!this.#held.has(unit)) this.#manager.addMatch(ruleFor(unit));
       const answer = this.#send(tracked, method, signal);
-      // Behind the request, so that the start does not wait for it.
+      // The reference goes out after the request, so that the start does not wait for it.
       this.#hold(unit, { isListening: true });
       return answer;
     });
   }
 
-  /** The current job of a unit, no matter who requested it. */
+  /** Follows the current job of a unit, no matter who requested it. */
   follow(unit: string): Promise<Job> {
     return this.#track(unit, async tracked => {
       this.#hold(unit);
@@ -81,9 +96,10 @@ export class Jobs {
   async #track<Answer>(unit: string, ask: (tracked: Tracked) => Promise<Answer>): Promise<Answer> {
     const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
     const tracked: Tracked = { unit, path: unitPath(unit), requestedAt, ended: Promise.withResolvers(), changes: {} };
-    // Nobody need be waiting when we close.
+    // `close` rejects this promise, and there may be nobody who awaits it.
     tracked.ended.promise.catch(() => undefined);
     this.#tracked.add(tracked);
+
     try {
       return await this.#manager.batch(() => ask(tracked));
     } finally {
@@ -93,7 +109,7 @@ export class Jobs {
 
   async #send(tracked: Tracked, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
     const { promise, resolve, reject } = Promise.withResolvers<JobRequest | 'lost'>();
-    // Not after the await: the job must be accepted in the order of the wire, before its JobRemoved.
+    // This callback accepts the job, because after the await its JobRemoved might already have been handled.
     const settle = (end: CallEnd) => {
       if (end.kind === 'reply') resolve({ job: this.#accept(tracked, idOf(end.body[0])) });
       else if (end.kind === 'error') resolve({ refused: end.refused });
@@ -101,18 +117,20 @@ export class Jobs {
       else reject(end.error);
     };
     this.#manager.send(toManager(method, 'ss', tracked.unit, 'fail'), settle, signal);
+
     const answer = await promise;
     if (answer !== 'lost') return answer;
-    // The request may have been carried out, and a second start is not always harmless. A queued job counts as ours,
-    // since systemd would merge the two. Only a unit that nothing happened to is asked for again. A oneshot that ran
-    // and was forgotten within that moment looks the same, and may run twice.
+
+    // The request may have been carried out, and a second start is not always harmless. A queued job counts as
+    // muster's, since systemd would merge the two. muster repeats the request only if nothing has happened to the unit.
+    // A oneshot that ran and was forgotten within that moment looks the same, and may run twice.
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
     const hasChanged = timestamps.some(key => time(key)(unit) >= tracked.requestedAt);
     return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, method, signal);
   }
 
-  /** A JobRemoved that is handled after this finds the job. Without an id the job has ended unseen. */
+  /** Records the id of the job, so that a later JobRemoved finds it. Without an id, the job has ended unseen. */
   #accept(tracked: Tracked, id = 0): Job {
     tracked.jobId = id;
     const result = id === 0 ? 'lost' : this.#removed.get(id);
@@ -121,7 +139,10 @@ export class Jobs {
     return { id, ended: tracked.ended.promise };
   }
 
-  /** After a time without signals: which jobs are still there? */
+  /**
+   * Checks which jobs still exist after a time without signals. It first renews the rules and references if they were
+   * lost.
+   */
   #renew(rulesLost: boolean): void {
     for (const unit of rulesLost ? [...this.#held] : []) {
       this.#held.delete(unit);
@@ -130,7 +151,7 @@ export class Jobs {
     for (const tracked of this.#tracked) {
       if (tracked.hasEnded || tracked.jobId === undefined) continue;
       this.#manager.send(getProperty(tracked.path, interfaces.unit, 'Job'), end => {
-        // Had it ended after our rule was made, JobRemoved would have come before this answer.
+        // If the job had ended after the match rule was made, JobRemoved would have come before this answer.
         if (end.kind === 'reply' && jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
       });
     }
@@ -156,8 +177,9 @@ export class Jobs {
   }
 
   /**
-   * Listens to the unit, and has systemd keep it in memory till we have read it: no signal says which condition was not
-   * met. Only for units that are started: a reference costs systemd a rule on the bus, which drops it at too many.
+   * Listens to the unit, and has systemd keep it in memory until muster has read it. No signal says which condition was
+   * not met. muster holds only the units that it starts. Each reference costs systemd a rule on the bus, and the bus
+   * drops a client with too many.
    */
   #hold(unit: string, { isListening = false } = {}): void {
     if (this.#held.has(unit)) return;
@@ -179,7 +201,10 @@ export class Jobs {
   }
 }
 
-/** Without arg0: the interface of the unit's type tells its Result, right before the Unit interface tells its state. */
+/**
+ * Returns the match rule for a unit's changes. It has no arg0, because the interface of the unit's type reports the
+ * Result. That signal comes right before the Unit interface reports the state.
+ */
 function ruleFor(unit: string): string {
   return `${signalsOf.properties},path='${unitPath(unit)}'`;
 }

@@ -1,4 +1,4 @@
-/** Calls to systemd's manager, and its signals. */
+/** Sends calls to systemd's manager, and turns its signals into events. */
 import { EventEmitter } from 'node:events';
 import { BusConnection, type BusCall, type BusSignal, type CallEnd, type SendOptions } from './dbus-connection.ts';
 import { unwrap, type Properties } from './properties.ts';
@@ -32,22 +32,22 @@ export function toBus(member: string, signature = '', ...body: unknown[]): BusCa
   return { destination: busName, path: busPath, interface: busName, member, signature, body };
 }
 
-/** Without a name it gets all properties of the interface. */
+/** Builds the call that reads one property. Without a name, the call reads all properties of the interface. */
 export function getProperty(path: string, of: string, name?: string): BusCall {
   const call = name === undefined ? toManager('GetAll', 's', of) : toManager('Get', 'ss', of, name);
   return { ...call, path, interface: interfaces.properties };
 }
 
-interface ManagerEvents {
+export interface ManagerEvents {
   /** Signals may have been missed: systemd has re-executed itself, or the connection is new and has no match rules. */
   renewed: [rulesLost: boolean];
   reloaded: [];
   unitLoaded: [path: string];
-  /** The only signal of a job that is queued for a unit which does not change by it. */
+  /** systemd has queued a job. No other signal reports a job that does not change the state of its unit. */
   jobNew: [id: number, unit: string];
   jobRemoved: [id: number, result: string];
   unitChanged: [path: string, interfaceName: string, changed: Properties];
-  /** Of the names that have a match rule. */
+  /** A name on the bus has gained or lost its owner. Only names with a match rule are reported. */
   ownerChanged: [name: string, owned: boolean];
 }
 
@@ -63,12 +63,14 @@ export class ManagerClient extends BusConnection {
     });
   }
 
-  /** An urgent call. `settle` gets the answer before any later signal is handled. */
+  /** Sends an urgent call. `settle` gets the answer before any later signal is handled. */
   send(call: BusCall, settle: (end: CallEnd) => void = () => undefined, signal?: AbortSignal): void {
     this.submit(call, { isUrgent: true, signal }, settle);
   }
 
-  /** For a call that may be carried out twice. Returns the first value of the reply, or null for the `usual` error. */
+  /**
+   * Sends a call that is safe to carry out twice. Returns the first value of the reply, or null for the `usual` error.
+   */
   async ask<Value = void>(purpose: string, call: BusCall, { usual = '', isCostly = false } = {}): Promise<Value> {
     const end = await new Promise<CallEnd>(resolve => this.submit(call, { isCostly }, resolve));
     if (end.kind === 'reply') return end.body[0] as Value;
@@ -78,12 +80,12 @@ export class ManagerClient extends BusConnection {
     throw new SystemdError('systemd-refused', { purpose, reason: `${message} (${error})` });
   }
 
-  /** Loads the unit if need be. */
+  /** Reads all properties of one interface of a unit. systemd loads the unit if necessary. */
   async readAll(unit: string, of: string): Promise<Properties> {
     return unwrap(await this.ask<unknown>(`tell about ${unit}`, getProperty(unitPath(unit), of)));
   }
 
-  /** The calls for the two interfaces leave together. */
+  /** Reads the Unit and Service interfaces of a unit. Both calls leave in one write. */
   readUnit(unit: string): Promise<[unit: Properties, service: Properties | undefined]> {
     const readService = () => (unitType(unit) === 'service' ? this.readAll(unit, interfaces.service) : undefined);
     return this.batch(() => Promise.all([this.readAll(unit, interfaces.unit), readService()]));
@@ -101,7 +103,10 @@ export class ManagerClient extends BusConnection {
     this.send(toBus('RemoveMatch', 's', `type='signal',${rule}`));
   }
 
-  /** All this is sent before the first answer of the bus, and before anything else gets to systemd. */
+  /**
+   * Sends the match rules and the subscription before the first answer of the bus, and before any other call gets to
+   * systemd.
+   */
   protected opened(): void {
     this.#owner = undefined;
     this.addMatch(`${signalsOf.owners},arg0='${systemdName}'`);

@@ -1,4 +1,4 @@
-/** What systemd says of a unit. This is the one place that knows the D-Bus types of its properties. */
+/** Decodes what systemd says about a unit. Only this file knows the D-Bus types of its properties. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { redactWords } from '../lib/redact.ts';
 
@@ -12,7 +12,10 @@ export interface QueuedJob {
   readonly type: string | undefined;
 }
 
-/** A unit as ListUnitsByNames and PropertiesChanged tell it: cheap, for any number of units at once. */
+/**
+ * The state of a unit as ListUnitsByNames and PropertiesChanged report it. It is cheap to read for any number of units
+ * at once.
+ */
 export interface UnitState {
   /** The name that was asked for; `id` is the real one (they differ for an alias). */
   readonly name: string;
@@ -25,7 +28,7 @@ export interface UnitState {
 
 /** One Condition…= or Assert…= line and how it last evaluated. */
 export interface UnitCondition {
-  /** `ConditionPathExists` and the like. */
+  /** The name of the setting, such as `ConditionPathExists`. */
   readonly type: string;
   readonly triggering: boolean;
   readonly negated: boolean;
@@ -34,12 +37,12 @@ export interface UnitCondition {
 }
 
 export interface FailedCommand {
-  /** As in the unit file, but without secrets. */
+  /** The line as it stands in the unit file, but without secrets. */
   readonly line: string;
   readonly exitStatus: number;
 }
 
-/** Property name to plain value. 64-bit numbers are BigInt, byte arrays Buffers. */
+/** Maps the name of a property to its plain value. 64-bit numbers are BigInts, and byte arrays are Buffers. */
 export type Properties = Readonly<Record<string, unknown>>;
 type Reader<Value> = (from: Properties) => Value;
 type Read<Fields> = { readonly [Name in keyof Fields]: Fields[Name] extends Reader<infer Value> ? Value : never };
@@ -70,7 +73,7 @@ const unitFields = {
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),
-  /** Loaded units with `Conflicts=` of this one. */
+  /** The loaded units that name this one in `Conflicts=`. */
   conflictedBy: list('ConflictedBy'),
   upheldBy: list('UpheldBy'),
   triggeredBy: list('TriggeredBy'),
@@ -80,20 +83,23 @@ const unitFields = {
   activeEnterAt: time('ActiveEnterTimestampMonotonic'),
   activeExitAt: time('ActiveExitTimestampMonotonic'),
   inactiveEnterAt: time('InactiveEnterTimestampMonotonic'),
-  /** Later than all of these where a failure was reset: that makes it inactive, and its Result a success. */
+  /**
+   * The time of the last change of state. It is later than the four above after a reset of a failure, which makes the
+   * unit inactive and its Result a success.
+   */
   stateChangeAt: time('StateChangeTimestampMonotonic'),
 };
 
-/** What `settingFields` read. */
+/** The names of the properties that `settingFields` reads. */
 export const settingNames = ['Type', 'TimeoutStartUSec', 'TimeoutStopUSec', 'NotifyAccess', 'ExecStartPre', 'Restart'];
 
 const settingFields = {
   type: text('Type'),
   timeoutStartMs: time('TimeoutStartUSec'),
   timeoutStopMs: time('TimeoutStopUSec'),
-  /** Whose sd_notify(3) systemd listens to: `none`, `main`, `exec` or `all`. */
+  /** The processes whose sd_notify(3) systemd accepts: `none`, `main`, `exec` or `all`. */
   notifyAccess: text('NotifyAccess'),
-  /** Those of `execStartPre` without the prefix `-`: if one fails, the service does not start. */
+  /** The ExecStartPre= commands without the prefix `-`. If one of them fails, the service does not start. */
   mustSucceed: commandsBefore(([, , mayFail]) => !mayFail),
   execStartPre: commandsBefore(() => true),
   restart: text('Restart'),
@@ -101,24 +107,27 @@ const settingFields = {
 
 const serviceFields = {
   ...settingFields,
-  /** `success`, `exit-code`, `signal`, `timeout`, `exec-condition`, … */
+  /** The result of the last run, such as `success`, `exit-code`, `signal`, `timeout` or `exec-condition`. */
   result: text('Result'),
   remainAfterExit: flag('RemainAfterExit'),
   restarts: count('NRestarts'),
   mainPid: count('MainPID'),
-  /** The main process that was last, also once it has ended and `mainPid` is 0; 0 for none yet. */
+  /**
+   * The id of the last main process, or 0 if there was none yet. It stays when the process has ended and `mainPid` is
+   * 0.
+   */
   lastPid: count('ExecMainPID'),
-  /** CLD_* code of the last main process: 1 exited, 2 killed, 3 dumped; 0 for none yet. */
+  /** The CLD_* code of the last main process: 1 exited, 2 killed, 3 dumped core. It is 0 if there was none yet. */
   mainExitCode: count('ExecMainCode'),
-  /** Exit status, or signal number when killed. */
+  /** The exit status of the last main process, or the number of the signal that killed it. */
   mainExitStatus: count('ExecMainStatus'),
 };
 
-/** What there is to know of any unit. */
+/** The properties that units of every type have. */
 export type UnitFacts = UnitState & Read<typeof unitFields>;
 /** `service` is undefined for units of other types. */
 export type UnitDetails = UnitFacts & { readonly service: ServiceDetails | undefined };
-/** What stands in the unit file of a service, or is systemd's default: no run of it changes that. */
+/** The settings of a service, from its unit file or systemd's defaults. Running the service does not change them. */
 export type ServiceSettings = Read<typeof settingFields>;
 /** `failedCommand` is the ExecStartPre= or ExecStartPost= line that exited with an error in the last start. */
 export type ServiceDetails = Read<typeof serviceFields> & { readonly failedCommand?: FailedCommand | undefined };
@@ -142,7 +151,7 @@ export function decodeDetails(name: string, unit: Properties, service: Propertie
   return { ...decodeUnit(name, unit), service: service && { ...read(serviceFields, service), failedCommand } };
 }
 
-/** The property Job, `(uo)`. */
+/** Decodes the property Job, whose D-Bus type is `(uo)`. */
 export function decodeJob(value: unknown): QueuedJob | undefined {
   const [id] = (value ?? [0]) as [number];
   return id === 0 ? undefined : { id, type: undefined };
@@ -150,19 +159,25 @@ export function decodeJob(value: unknown): QueuedJob | undefined {
 
 type UnitRow = [string, string, LoadState, ActiveState, string, string, string, number, string];
 
-/** One row of ListUnitsByNames (`ssssssouso`). Signals come from `path`: for an alias, that of the real unit. */
+/**
+ * Decodes one row of ListUnitsByNames (`ssssssouso`). Signals come from `path`, which for an alias is the path of the
+ * real unit.
+ */
 export function decodeRow(name: string, row: unknown): { readonly state: UnitState; readonly path: string } {
   const [id, , loadState, activeState, subState, , path, jobId, type] = row as UnitRow;
   const job = jobId === 0 ? undefined : { id: jobId, type };
   return { path, state: { name, id, loadState, activeState, subState, job } };
 }
 
-/** The state of a name that no unit can have. systemd is never asked: it would skip it, or refuse the whole list. */
+/**
+ * Returns the state for a name that no unit can have. muster never asks systemd, which would skip the name or refuse
+ * the whole list.
+ */
 export function impossibleUnit(name: string): UnitState {
   return { name, id: name, loadState: 'not-found', activeState: 'inactive', subState: 'dead', job: undefined };
 }
 
-/** The state after a PropertiesChanged of the Unit interface. */
+/** Returns the state after a PropertiesChanged signal of the Unit interface. */
 export function applyChange(state: UnitState, changed: Properties): UnitState {
   const activeState = (changed['ActiveState'] ?? state.activeState) as ActiveState;
   const subState = (changed['SubState'] ?? state.subState) as string;
@@ -173,13 +188,15 @@ export function applyChange(state: UnitState, changed: Properties): UnitState {
   return 'Job' in changed ? withJob(after, decodeJob(changed['Job'])?.id) : after;
 }
 
-/** Signals tell the id of a job, not its type. A job that is known keeps its type. */
+/**
+ * Returns the state with this job. Signals report only the id of a job, so a job that is already known keeps its type.
+ */
 export function withJob(state: UnitState, id: number | undefined): UnitState {
   if (id === state.job?.id) return state;
   return { ...state, job: id === undefined ? undefined : { id, type: undefined } };
 }
 
-/** Whether the type of a job is known depends on who told of it, so that is no change of the unit. */
+/** Compares two states. It ignores the type of the job, because a list reports that type and a signal does not. */
 export function isSameState(a: UnitState, b: UnitState): boolean {
   const keys = ['id', 'loadState', 'activeState', 'subState'] as const;
   return keys.every(key => a[key] === b[key]) && a.job?.id === b.job?.id;
@@ -191,21 +208,30 @@ export function unwrap(dictionary: unknown): Properties {
   return Object.fromEntries(entries.map(([key, variant]) => [key, variant.value]));
 }
 
-/** Microseconds as `t`; all bits set is systemd's "infinity". */
+/** Reads a time in microseconds (`t`) as milliseconds. A value with all bits set is systemd's "infinity". */
 export function time(key: string): Reader<Milliseconds> {
   return ({ [key]: value = 0 }) => (value === 0xffff_ffff_ffff_ffffn ? Infinity : Number(value) / 1000);
 }
 
-/** `a(sbbsi)`. The last is how it went: positive, negative, or 0 for not tested. */
+/**
+ * Reads a list of conditions (`a(sbbsi)`). The last field is positive if met, negative if unmet, and 0 if not tested.
+ */
 function conditions(key: string): Reader<readonly UnitCondition[]> {
   return ({ [key]: rows = [] }) =>
     (rows as [string, boolean, boolean, string, number][]).map(([type, triggering, negated, parameter, state]) => {
-      const result = state > 0 ? 'met' : state < 0 ? 'unmet' : 'untested';
-      return { type, triggering, negated, parameter, result };
+      return { type, triggering, negated, parameter, result: conditionResultOf(state) };
     });
 }
 
-/** `(sasbttttuii)`. The rest is four times, the process, its CLD_* code (1 is an exit) and its status. */
+function conditionResultOf(state: number): UnitCondition['result'] {
+  if (state > 0) return 'met';
+  return state < 0 ? 'unmet' : 'untested';
+}
+
+/**
+ * One command of a service (`(sasbttttuii)`). `rest` has four times, the process id, its CLD_* code (1 is an exit) and
+ * its status.
+ */
 type CommandRow = [path: string, argv: readonly string[], mayFail: boolean, ...rest: unknown[]];
 
 function commandsBefore(isWanted: (row: CommandRow) => boolean): Reader<readonly (readonly string[])[]> {

@@ -5,31 +5,31 @@ import type { ServiceSettings, UnitDetails, UnitFacts, UnitState } from './prope
 
 export type * from './properties.ts';
 
-/** How long a call may take, a reconnect included. */
+/** The time limits of a call, including a reconnect. */
 export interface Patience {
-  /** As long as nobody has ever answered: there may be nobody. */
+  /** The limit until the first answer ever arrives, while it is unknown whether systemd is there at all. */
   readonly first: Milliseconds;
   readonly later: Milliseconds;
 }
 
-/** How a job ended, judged by systemd's result and by the unit's state right after it. */
+/** The end of a job, which consists of systemd's result and the unit's state right after it. */
 export interface JobEnd {
   /**
-   * systemd's word (`done`, `failed`, `dependency`, `timeout`, `canceled`, `assert`, `skipped`, `collected`, …), or
-   * `lost` when the bus was away at that moment: then only `unit` tells.
+   * systemd's result, such as `done`, `failed`, `dependency`, `timeout`, `canceled`, `assert`, `skipped` or
+   * `collected`. It is `lost` if the bus was away at that moment, and then only `unit` shows what happened.
    */
   readonly result: string;
   /** The unit right after the job. `done` does not mean active: a failed Condition gives `done` too. */
   readonly unit: UnitDetails;
 }
 
-/** A job of ours. `ended` always settles unless the connection is closed by us (then it rejects). */
+/** A job that muster follows. `ended` always resolves, unless muster closes the connection first, which rejects it. */
 export interface Job {
   readonly id: number;
   readonly ended: Promise<JobEnd>;
 }
 
-/** systemd said no. `error` is the D-Bus error name without its prefix (`UnitMasked`, `NoSuchUnit`, …). */
+/** A refusal by systemd. `error` is the D-Bus error name without its prefix, such as `UnitMasked` or `NoSuchUnit`. */
 export interface Refusal {
   readonly error: string;
   readonly message: string;
@@ -41,21 +41,21 @@ export type JobRequest = { readonly job: Job } | { readonly refused: Refusal };
 export interface ListedJob {
   readonly id: number;
   readonly unit: string;
-  /** `start`, `stop`, `verify-active`, … */
+  /** The type of the job, such as `start`, `stop` or `verify-active`. */
   readonly type: string;
 }
 
 export interface UnitFile {
   readonly name: string;
   readonly path: string;
-  /** `enabled`, `disabled`, `masked`, `static`, … */
+  /** The state of the unit file, such as `enabled`, `disabled`, `masked` or `static`. */
   readonly state: string;
 }
 
 /** A name on the bus that systemd is on. */
 export interface NameState {
   readonly owned: boolean;
-  /** The bus starts the owner of this name at the first call. */
+  /** True if the bus starts the owner of this name at the first call. */
   readonly activatable: boolean;
 }
 
@@ -63,7 +63,7 @@ export interface NameState {
 export class SystemdError extends UserError {
   override readonly name = 'SystemdError';
 
-  /** systemd had no time to answer, as in a reload, and may answer later. Any other error would come again. */
+  /** True if systemd had no time to answer, as in a reload, and may answer later. Any other error would come again. */
   get mayPass(): boolean {
     return ['systemd-silent', 'systemd-late', 'bus-silent', 'bus-lost'].includes(this.code);
   }
@@ -71,32 +71,32 @@ export class SystemdError extends UserError {
 
 export interface Systemd {
   /**
-   * Tells the state of a unit now and after each change, until `signal` aborts. All watches that are begun in one tick
-   * are read in one round trip. After a daemon-reload, a re-exec or a loss of the bus everything is read again.
+   * Reports the state of a unit now and after each change, until `signal` aborts. All watches that begin in one tick
+   * are read in one round trip. After a daemon-reload, a re-exec or a loss of the bus, muster reads everything again.
    */
-  watch(unit: string, tell: (state: UnitState) => void, signal: AbortSignal): void;
+  watch(unit: string, listener: (state: UnitState) => void, signal: AbortSignal): void;
   /**
-   * Tells whether a well-known name on the bus has an owner, now and after each change, until `signal` aborts. After a
-   * loss of the bus it is asked again. Like `name`, it activates nothing.
+   * Reports whether a well-known name on the bus has an owner, now and after each change, until `signal` aborts. After
+   * a loss of the bus, muster asks again. Like `name`, it activates nothing.
    */
-  watchName(name: string, tell: (owned: boolean) => void, signal: AbortSignal): void;
+  watchName(name: string, listener: (owned: boolean) => void, signal: AbortSignal): void;
   name(name: string): Promise<NameState>;
-  /** The states of many units in one round trip, in the order asked. Unknown units come as `not-found`. */
+  /** Returns the states of many units in one round trip, in the order asked. Unknown units come as `not-found`. */
   list(units: readonly string[]): Promise<UnitState[]>;
   /**
-   * All of one unit. Never fails for a valid name: `loadState` tells. A service has 300 properties, which take 10 to
-   * 20 ms to decode, so prefer one of the next three.
+   * Returns all properties of one unit. It never fails for a valid name, and `loadState` shows whether the unit exists.
+   * A service has 300 properties, which take 10 to 20 ms to decode, so prefer one of the next three methods.
    */
   details(unit: string): Promise<UnitDetails>;
   unit(unit: string): Promise<UnitFacts>;
-  /** Undefined for units that are not services. */
+  /** Returns the settings of a service, or undefined for a unit of another type. */
   settings(unit: string): Promise<ServiceSettings | undefined>;
-  /** What it is ordered after, or before. */
+  /** Returns the units that this unit is ordered after, or before. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /**
    * Prepares quick starts of a few units, not of hundreds. It does not change what a start or a stop does. systemd
-   * keeps them in memory until close(). Otherwise it loads and drops a unit that is down at each question (10 ms), and
-   * forgets how a pacemaker ended whose exit status 100 is a success.
+   * keeps the units in memory until close(). Otherwise it loads and drops a unit that is down at each question (10 ms).
+   * It would also forget how a pacemaker ended whose exit status 100 is a success.
    */
   expectStarts(units: readonly string[]): void;
   /**
@@ -104,7 +104,10 @@ export interface Systemd {
    * request waits: it is not sent once `signal` has fired, and rejects with its reason.
    */
   start(unit: string, signal?: AbortSignal): Promise<JobRequest>;
-  /** The current job of a unit, which another start may have made. One that has already ended is `lost`. */
+  /**
+   * Follows the current job of a unit, which another start may have made. A job that has already ended counts as
+   * `lost`.
+   */
   follow(unit: string): Promise<Job>;
   /** Requests a stop in job mode `fail`. */
   stop(unit: string): Promise<JobRequest>;
@@ -115,27 +118,29 @@ export interface Systemd {
   stopAlone(unit: string): Promise<Refusal | undefined>;
   /** Queues a start of this unit in its order, but of none that it pulls in. */
   startAlone(unit: string): Promise<Refusal | undefined>;
-  /** Cancels a job; false when it is gone already. */
+  /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
-  /** Forgets a failure and the start-limit counter. A unit that is not loaded has none: no error. */
+  /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */
   resetFailed(unit: string): Promise<void>;
-  /** What job `jobId` waits for, in words: `chrony-wait.service/start`. Empty when it waits for nothing or is gone. */
+  /**
+   * Returns the jobs that job `jobId` waits for, as in `chrony-wait.service/start`. Returns none if the job is gone.
+   */
   jobsBefore(jobId: number): Promise<string[]>;
-  /** The jobs that wait for job `jobId`. Empty when it is gone. */
+  /** Returns the jobs that wait for job `jobId`, or none if the job is gone. */
   jobsAfter(jobId: number): Promise<ListedJob[]>;
-  /** `starting`, `running`, `degraded`, `stopping`, … */
+  /** Returns the state of the system, such as `starting`, `running`, `degraded` or `stopping`. */
   systemState(): Promise<string>;
-  /** systemd's version, as in `252.39-1~deb12u1`. */
+  /** Returns systemd's version, as in `252.39-1~deb12u1`. */
   version(): Promise<string>;
   unitFiles(): Promise<UnitFile[]>;
-  /** Enable or disable units as systemctl does, without starting or stopping; followed by `reload`. */
+  /** `enable` and `disable` work as in systemctl, and start or stop nothing. The caller must `reload` afterwards. */
   enable(units: readonly string[]): Promise<void>;
   disable(units: readonly string[]): Promise<void>;
   reload(): Promise<void>;
   close(): void;
 }
 
-/** As `systemctl is-active` counts it. Undefined: nothing is known of it yet. */
+/** Checks whether a unit is up, as `systemctl is-active` counts it. A unit whose state is not known yet is not up. */
 export function isUp(state: { readonly activeState: string } | undefined): boolean {
   return state?.activeState === 'active' || state?.activeState === 'reloading' || state?.activeState === 'refreshing';
 }
@@ -145,8 +150,8 @@ export function isDevice({ name }: UnitState): boolean {
 }
 
 /**
- * In the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart` and similar states on the
- * way.
+ * Checks whether a unit waits in the delay of Restart=. systemd 254 and newer pass through `failed-before-auto-restart`
+ * and similar states on the way.
  */
 export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean {
   return subState.startsWith('auto-restart') || subState.endsWith('-before-auto-restart');
@@ -157,7 +162,7 @@ export function startIsQueued({ job }: UnitState): boolean {
   return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
 }
 
-/** The units that pull this one in or trigger it. */
+/** Returns the units that pull this one in or trigger it. */
 export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
   return [...wantedBy, ...requiredBy, ...boundBy, ...upheldBy, ...triggeredBy];
 }

@@ -1,4 +1,4 @@
-/** Unit names by systemd's own rules (systemd.unit(5), systemd-escape(1)). */
+/** Checks and builds unit names by systemd's own rules (systemd.unit(5), systemd-escape(1)). */
 
 export const unitTypes = [
   'service',
@@ -17,7 +17,7 @@ export type UnitType = (typeof unitTypes)[number];
 
 const longest = 255;
 
-/** The part after the last dot; undefined when that is no unit type. */
+/** Returns the part after the last dot, or undefined if that is not a unit type. */
 export function unitType(name: string): UnitType | undefined {
   const suffix = name.slice(name.lastIndexOf('.') + 1);
   return name.includes('.') ? unitTypes.find(type => type === suffix) : undefined;
@@ -28,31 +28,40 @@ export function completeUnitName(name: string): string {
   return unitType(name) ? name : `${name}.service`;
 }
 
-/** Whether a complete name can be that of a unit: one bad name makes ListUnitsByNames fail for all. */
+/** Checks whether a complete name is valid for a unit. One bad name makes ListUnitsByNames fail for all. */
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
   return hasValidPrefix && unitType(name) !== undefined && name.length <= longest;
 }
 
-/** Removes doubled and trailing slashes and `.` parts; undefined for a path that is not absolute or has `..` in it. */
+/**
+ * Removes doubled and trailing slashes and `.` parts. Returns undefined for a path that is not absolute or has `..` in
+ * it.
+ */
 export function simplifyPath(path: string): string | undefined {
   if (!path.startsWith('/') || path.includes('\0')) return undefined;
   const parts = path.split('/').filter(part => part !== '' && part !== '.');
   return parts.includes('..') ? undefined : `/${parts.join('/')}`;
 }
 
-/** The .mount unit of a simplified path: `/srv/data` is `srv-data.mount`. Undefined when systemd could not name it. */
+/**
+ * Returns the .mount unit of a simplified path, or undefined if the name would be too long. `/srv/data` gives
+ * `srv-data.mount`.
+ */
 export function mountUnitName(path: string): string | undefined {
   return nameFromPath(path, 'mount');
 }
 
-/** The .device unit of a simplified path: `/dev/sda` is `dev-sda.device`. Undefined when systemd could not name it. */
+/**
+ * Returns the .device unit of a simplified path, or undefined if the name would be too long. `/dev/sda` gives
+ * `dev-sda.device`.
+ */
 export function deviceUnitName(path: string): string | undefined {
   return nameFromPath(path, 'device');
 }
 
-/** The path that a .device or .mount unit stands for. */
+/** Returns the path that a .device or .mount unit stands for. */
 export function pathOfUnit(name: string): string {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const path = prefix === '-' ? '/' : `/${prefix.replaceAll('-', '/')}`;
@@ -65,12 +74,15 @@ function nameFromPath(path: string, type: UnitType): string | undefined {
   return name.length <= longest ? name : undefined;
 }
 
-/** For a command that somebody is to type: `'srv-my\x2ddata.mount'`, of which a shell would take the backslash away. */
+/**
+ * Quotes a name for a command that somebody will type. Without quotes, a shell would remove the backslash of
+ * `srv-my\x2ddata.mount`.
+ */
 export function shellQuote(name: string): string {
   return /^[\w@.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** The object path of a unit, as sd_bus_path_encode() makes it. */
+/** Returns the D-Bus object path of a unit, as sd_bus_path_encode() makes it. */
 export function unitPath(name: string): string {
   return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => inHex(character, '_'))}`;
 }

@@ -1,4 +1,7 @@
-/** Follows units and names on the bus by their signals. A rule leaves before the question, so no change is missed. */
+/**
+ * Follows units and names on the bus by their signals. muster sends each match rule before it reads the state, so it
+ * misses no change.
+ */
 import { contain, type CallEnd } from './dbus-connection.ts';
 import { interfaces, managerPath, signalsOf, toBus, toManager, type ManagerClient } from './manager.ts';
 import { applyChange, decodeRow, impossibleUnit, isSameState, withJob, type UnitState } from './properties.ts';
@@ -6,24 +9,25 @@ import { isUnitName, unitPath } from './unit-name.ts';
 
 interface Watched<State> {
   readonly name: string;
-  readonly tellers: Map<symbol, (state: State) => void>;
+  readonly listeners: Map<symbol, (state: State) => void>;
   state?: State;
 }
 
 /**
- * So many units (two rules each) and so many names get rules of their own. More share one, since dbus-daemon allows 512
- * a connection. With the shared rule from the start, a booting node would send us the whole boot.
+ * Up to this many units (with two rules each) and names get match rules of their own. More share one rule, because
+ * dbus-daemon allows 512 for a connection. With the shared rule from the start, a booting node would send muster the
+ * signals of the whole boot.
  */
 const maxRules = 50;
 const retryDelay = 1000;
 
-/** Who watches what. Each of them hears of a state once. */
+/** Keeps the listeners of each watched name. Each listener hears of a state once. */
 abstract class Watch<State> {
   protected readonly manager: ManagerClient;
   protected readonly all = new Map<string, Watched<State>>();
   protected readonly rules = new Set<string>();
   protected hasRuleForAll = false;
-  #again: NodeJS.Timeout | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
 
   constructor(manager: ManagerClient) {
     this.manager = manager;
@@ -34,32 +38,33 @@ abstract class Watch<State> {
     });
   }
 
-  /** The first watcher has come, or the last has left. */
+  /** `begin` runs when a name gets its first listener, and `end` when the last one leaves. */
   protected abstract begin(watched: Watched<State>): void;
   protected abstract end(watched: Watched<State>): void;
-  /** Without an argument it reads all. */
+  /** Reads the current state of the given names, or of all watched names. */
   protected abstract read(some?: Watched<State>[]): void;
   protected abstract isSame: (a: State, b: State) => boolean;
 
-  add(name: string, tell: (state: State) => void, signal: AbortSignal): void {
+  add(name: string, listener: (state: State) => void, signal: AbortSignal): void {
     if (signal.aborted) return;
-    const watched: Watched<State> = this.all.get(name) ?? { name, tellers: new Map() };
-    const { tellers, state } = watched;
+    const watched: Watched<State> = this.all.get(name) ?? { name, listeners: new Map() };
+    const { listeners, state } = watched;
     const key = Symbol(name);
     const leave = () => {
-      tellers.delete(key);
-      if (tellers.size === 0 && this.all.delete(name)) this.end(watched);
+      listeners.delete(key);
+      if (listeners.size === 0 && this.all.delete(name)) this.end(watched);
     };
+
     this.all.set(name, watched);
-    tellers.set(key, tell);
+    listeners.set(key, listener);
     signal.addEventListener('abort', leave, { once: true });
-    if (tellers.size === 1) this.begin(watched);
-    // Never from within add() itself: the caller may not be ready for it.
-    if (state !== undefined) queueMicrotask(() => tellers.get(key)?.(state));
+    if (listeners.size === 1) this.begin(watched);
+    // The listener is never called from within add() itself, because the caller may not be ready for it.
+    if (state !== undefined) queueMicrotask(() => listeners.get(key)?.(state));
   }
 
   close(): void {
-    clearTimeout(this.#again);
+    clearTimeout(this.#retryTimer);
     this.all.clear();
   }
 
@@ -67,14 +72,14 @@ abstract class Watch<State> {
     const before = watched.state;
     watched.state = state;
     if (before !== undefined && this.isSame(before, state)) return;
-    for (const tell of [...watched.tellers.values()]) contain(() => tell(state));
+    for (const listener of [...watched.listeners.values()]) contain(() => listener(state));
   }
 
   protected retry({ kind }: CallEnd): void {
-    // Lost: systemd or the bus went away, and everything is read at its return.
+    // A lost call needs no retry, because muster reads everything again when systemd or the bus returns.
     if (kind === 'lost' || kind === 'closed') return;
-    this.#again ??= setTimeout(() => {
-      this.#again = undefined;
+    this.#retryTimer ??= setTimeout(() => {
+      this.#retryTimer = undefined;
       this.read();
     }, retryDelay);
   }
@@ -82,22 +87,22 @@ abstract class Watch<State> {
 
 type WatchedUnit = Watched<UnitState> & { path?: string; readAt?: number };
 
-/** systemd compares each pattern with each unit: beyond this, a list of everything is cheaper. */
+/** systemd compares each pattern with each unit. Beyond this number of patterns, a list of all units is cheaper. */
 const maxPatterns = 10;
-/** A unit that is told as new so soon after we read it was loaded by our reading. */
+/** If systemd reports a unit as new within this time after muster read it, that reading has loaded it. */
 const ownLoads = 500;
 const ownLoadsDelay = 50;
 const changedRule = `${signalsOf.properties},arg0='${interfaces.unit}'`;
 const loadedRule = `${signalsOf.manager},member='UnitNew'`;
 
-/** Every reading of any number of units is one call, so the cost in round trips is constant. */
+/** Watches units. It reads any number of them in one call, so the cost in round trips is constant. */
 export class UnitWatch extends Watch<UnitState> {
   protected isSame = isSameState;
   readonly #byPath = new Map<string, Set<WatchedUnit>>();
   readonly #fresh: WatchedUnit[] = [];
   /** The ids of units that systemd has loaded since they were read. */
   #loaded = new Set<string>();
-  #look: NodeJS.Timeout | undefined;
+  #loadedTimer: NodeJS.Timeout | undefined;
 
   constructor(manager: ManagerClient) {
     super(manager);
@@ -120,14 +125,14 @@ export class UnitWatch extends Watch<UnitState> {
       for (const [{ readAt = 0 }, { id }] of this.#knownAt(path)) {
         this.#loaded.add(id);
         if (performance.now() - readAt >= ownLoads) queueMicrotask(() => this.#readLoaded());
-        else this.#look ??= setTimeout(() => this.#readLoaded(), ownLoadsDelay);
+        else this.#loadedTimer ??= setTimeout(() => this.#readLoaded(), ownLoadsDelay);
       }
     });
   }
 
   override close(): void {
     super.close();
-    clearTimeout(this.#look);
+    clearTimeout(this.#loadedTimer);
   }
 
   protected begin(watched: WatchedUnit): void {
@@ -137,7 +142,10 @@ export class UnitWatch extends Watch<UnitState> {
     setImmediate(() => this.read(this.#fresh.splice(0).filter(fresh => this.all.get(fresh.name) === fresh)));
   }
 
-  /** Its rules stay: what they still bring is dropped, and most units are watched to the end of the connection. */
+  /**
+   * The unit's match rules stay, and their signals are dropped. Most units are watched until the connection ends
+   * anyway.
+   */
   protected end(watched: WatchedUnit): void {
     const { path = '' } = watched;
     this.#byPath.get(path)?.delete(watched);
@@ -148,6 +156,7 @@ export class UnitWatch extends Watch<UnitState> {
     for (const watched of units) if (!isUnitName(watched.name)) this.settle(watched, impossibleUnit(watched.name));
     const possible = units.filter(({ name }) => isUnitName(name));
     if (possible.length === 0) return;
+
     const names = possible.map(({ name }) => name);
     this.manager.batch(() => {
       this.#listen();
@@ -179,17 +188,21 @@ export class UnitWatch extends Watch<UnitState> {
       else aliases.push(watched);
       if (path !== watched.path) this.#place(watched, path);
     }
-    // Nothing was listening to their real units yet.
+    // muster reads the aliases again, because no rule covered their real units yet.
     this.read(aliases);
   }
 
-  /** By patterns, which loads nothing: by name, a unit that does not exist would be new again with each reading. */
+  /**
+   * Reads the newly loaded units by patterns, which loads nothing. By name, a unit that does not exist would be new
+   * again with each reading.
+   */
   #readLoaded(): void {
-    clearTimeout(this.#look);
-    this.#look = undefined;
+    clearTimeout(this.#loadedTimer);
+    this.#loadedTimer = undefined;
     const loaded = this.#loaded;
     if (loaded.size === 0) return;
     this.#loaded = new Set();
+
     // A name is its own pattern, because systemd takes a backslash literally (FNM_NOESCAPE).
     const patterns = loaded.size > maxPatterns ? [] : [...loaded];
     this.manager.send(toManager('ListUnitsByPatterns', 'asas', [], patterns), end => {
@@ -206,7 +219,10 @@ export class UnitWatch extends Watch<UnitState> {
     this.#byPath.set(path, new Set(this.#byPath.get(path)).add(watched));
   }
 
-  /** Signals before the first reading do not matter: the reading will hold their news. */
+  /**
+   * Yields the units at `path` that have been read. Earlier signals do not matter, because the first reading includes
+   * their changes.
+   */
   *#knownAt(path: string): Generator<[WatchedUnit, UnitState]> {
     for (const watched of this.#byPath.get(path) ?? []) if (watched.state) yield [watched, watched.state];
   }

@@ -2,21 +2,21 @@
 import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
 import type { BusCall, CallEnd } from '../../../src/systemd/dbus-connection.ts';
-import { Jobs } from '../../../src/systemd/jobs.ts';
-import type { ManagerClient } from '../../../src/systemd/manager.ts';
+import { Jobs, type JobManager } from '../../../src/systemd/jobs.ts';
+import type { ManagerEvents } from '../../../src/systemd/manager.ts';
 
 const unit = 'store.service';
 const accepted: CallEnd = { kind: 'reply', sender: ':1.0', body: ['/org/freedesktop/systemd1/job/7'] };
 const lost: CallEnd = { kind: 'lost', error: new Error('lost') };
 
-/** `answers`: of systemd to one request after the other. */
+/** Builds jobs on a fake manager. `answers` are systemd's answers to the requests, in order. */
 function createManager(answers: CallEnd[]) {
   const requests: unknown[] = [];
   let properties: Readonly<Record<string, unknown>> = {};
   let meanwhile = (): void => undefined;
-  const manager = {
+  const manager: JobManager = {
     isConnected: true,
-    events: new EventEmitter(),
+    events: new EventEmitter<ManagerEvents>(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
@@ -27,15 +27,16 @@ function createManager(answers: CallEnd[]) {
         settle(answers.shift() ?? lost);
       } else settle({ kind: 'reply', sender: ':1.0', body: [{ value: properties['Job'] }] });
     },
+    ask: () => Promise.reject(new Error('these tests follow no job of others')),
     readUnit: () => Promise.resolve([properties, properties]),
   };
-  const jobs = new Jobs(manager as unknown as ManagerClient);
+  const jobs = new Jobs(manager);
   return {
     events: manager.events,
     requests,
-    /** From now on; what it does not name systemd does not know. */
+    /** Sets the properties that systemd reports from now on. It knows no others. */
     tell: (told: Readonly<Record<string, unknown>>) => (properties = told),
-    /** Between a request and its answer. */
+    /** Sets the work that runs between a request and its answer. */
     meanwhile: (work: () => void) => (meanwhile = work),
     start: async () => {
       const request = await jobs.request('StartUnit', unit);

@@ -2,8 +2,8 @@
 import { EventEmitter } from 'node:events';
 import { expect, test } from 'vitest';
 import type { BusCall, CallEnd } from '../../../src/systemd/dbus-connection.ts';
-import { Jobs } from '../../../src/systemd/jobs.ts';
-import type { ManagerClient } from '../../../src/systemd/manager.ts';
+import { Jobs, type JobManager } from '../../../src/systemd/jobs.ts';
+import type { ManagerEvents } from '../../../src/systemd/manager.ts';
 
 /** One connection at a time. Jobs run until they are ended. */
 function createManager() {
@@ -22,18 +22,19 @@ function createManager() {
       return [];
     },
   };
-  const manager = {
+  const manager: JobManager & { isConnected: boolean } = {
     isConnected: true,
-    events: new EventEmitter(),
+    events: new EventEmitter<ManagerEvents>(),
     batch: <T>(work: () => T) => work(),
     addMatch: () => undefined,
     removeMatch: () => undefined,
     send({ member, body }: BusCall, settle: (end: CallEnd) => void = () => undefined) {
       settle({ kind: 'reply', sender: ':1.0', body: answers[member]?.(String(body[0])) ?? [] });
     },
+    ask: () => Promise.reject(new Error('these tests follow no job of others')),
     readUnit: () => Promise.resolve([{}, {}]),
   };
-  const jobs = new Jobs(manager as unknown as ManagerClient);
+  const jobs = new Jobs(manager);
   return {
     jobs,
     referenced,
