@@ -1,4 +1,4 @@
-/** What starts the cluster at boot, and what could start it past muster. */
+/** Checks which units start the cluster at boot, and which could start it without muster. */
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
 import { bootUnit, gateUnit } from '../boot/units.ts';
 import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units.ts';
@@ -8,7 +8,7 @@ import { startersOf } from '../systemd/systemd.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { collect, waysFrom, type NodeFacts } from './node-facts.ts';
 
-/** Targets of systemd itself (systemd.special(7)). They want a unit because it is enabled. */
+/** These are systemd's own targets (systemd.special(7)). They want a unit because it is enabled. */
 const reachedAtBoot =
   /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|network|network-online|remote-fs|local-fs|boot-complete)\.target$/;
 const notReachedAtBoot = /^(rescue|emergency|initrd|system-update|runlevel\d)\.target$/;
@@ -17,7 +17,7 @@ const partOfTheCluster = /^(sbd|sbd_remote|muster)\.service$/;
 
 const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
 
-/** Reports what starts the cluster without muster, and whether anything starts it. */
+/** Reports the units that start the cluster without muster, and reports if nothing starts it. */
 export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
   const [own, gate, ways] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), waysToDaemons(node)]);
   const isInstalled = own.unitFileState === 'enabled';
@@ -26,17 +26,18 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
 
   const atBoot = await collect([...ways], async ([unit, way]) => ((await startsAtBoot(unit, node)) ? [way] : []));
   if (atBoot.length === 0) return checkMuster(node);
+
   const daemons = atBoot.filter(way => way.length === 1);
   return collect(daemons.length > 0 ? daemons : atBoot, async (way): Promise<Finding[]> => {
     const started = way.length === 1 ? 'it' : (way[0] ?? '');
     const message = `${await describeWay(way, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
-    // Before `muster install` it is how the node is meant to start.
+    // Before `muster install`, the node is meant to start through these units.
     const severity = isInstalled ? 'error' : 'warning';
     return [{ code: 'autostart', severity, message, remedy: 'to let muster start it in order: muster install' }];
   });
 }
 
-/** By unit, the way from a daemon up to the unit that pulls it in or triggers it. Only loaded units are found. */
+/** Maps each unit that pulls in or triggers a daemon to the chain from that daemon. Finds only loaded units. */
 function waysToDaemons(node: NodeFacts): Promise<Ways> {
   const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
   const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, partOfTheCluster].some(names => names.test(unit));
@@ -63,11 +64,12 @@ async function describeWay(way: readonly string[], node: NodeFacts): Promise<str
   const target = facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(one => reachedAtBoot.test(one));
   const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
   if (way.length === 1) return start;
+
   const through = way.length > 2 ? ` (${way.toReversed().join(' > ')})` : '';
   return `${start}${target ? ', and it' : ' and'} pulls in ${daemon}${through}`;
 }
 
-/** Timer, path and socket units of the boot that do nothing but start a daemon. See `loadEnabled`. */
+/** Returns the timer, path and socket units of the boot that only start a daemon. Call `loadEnabled` first. */
 export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
   const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
   return collect([...new Set(triggers)], async unit => ((await startsAtBoot(unit, node)) ? [unit] : []));
@@ -75,13 +77,14 @@ export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
 
 const whileWaiting = 'starts the cluster even while muster waits or holds this node';
 
-/** muster cannot tell such a start from that of an administrator. */
+/** Reports triggers that start a daemon, because muster cannot distinguish such a start from an administrator's. */
 function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const triggers = [...ways].filter(([unit]) => isTrigger(unit));
   return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
     if (!(await startsAtBoot(unit, node))) return [];
     const message = `${await describeWay(way, node)}, so it ${whileWaiting}`;
     if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+
     const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
     const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${unit}`;
     return [
@@ -97,8 +100,10 @@ async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
     const { restart = 'no' } = (await node.settings(unit)) ?? {};
     return ['', 'no'].includes(restart) || !(await startsAtBoot(unit, node)) ? [] : [unit];
   });
+
   const parked = await waysFrom(clusterDaemons, restarting, node);
   const running = restarting.filter(unit => !parked.has(unit) && !node.services.includes(unit));
+
   return collect(running, async (unit): Promise<Finding[]> => {
     const way = ways.get(unit) ?? [];
     const message = `${await describeWay(way, node)}, so each restart of it (Restart=) ${whileWaiting}`;
@@ -116,6 +121,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
     { code: 'not-at-boot', severity, message, remedy },
   ];
   const isOfEarlierMuster = await isLinkedForEarlierMuster(managerOf(node.config), node);
+
   if (unitFileState !== 'enabled') {
     const state = loadState === 'not-found' ? 'not installed' : 'not enabled';
     const message = `${bootUnit} is ${state}, so nothing starts the cluster at boot`;
@@ -123,6 +129,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
     if (isOfEarlierMuster) return finding('error', `${message}, although its daemons are enabled`, remedy);
     return finding('note', message, remedy);
   }
+
   if (loadState !== 'loaded') {
     const message = `systemd cannot load ${bootUnit} (${loadError || loadState}), so muster does not run at boot`;
     return finding(
@@ -131,10 +138,12 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
       `find and correct the setting, which may be in a drop-in: systemctl cat ${bootUnit}`,
     );
   }
+
   if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
     const message = 'the cluster is disabled on this node, so nothing starts it at boot';
     return finding('note', message, 'to start it at boot: systemctl enable pacemaker corosync');
   }
+
   if (!isOfEarlierMuster) return [];
   const message = 'an earlier muster has set up this node, so nothing starts the cluster if muster cannot run';
   return finding('warning', message, 'to move the node over: muster install');

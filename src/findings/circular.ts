@@ -1,9 +1,10 @@
-/** Things that both the cluster and something before it claim. */
+/** Finds things that only the cluster should start, but that a prerequisite waits for or systemd starts. */
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { fstabPath, readFstab, serversOf } from '../cluster/fstab.ts';
 import { corosync, pacemaker, pcsd } from '../cluster/units.ts';
-import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
+import { behindTheGate } from '../config/behind-the-gate.ts';
+import { prerequisiteUnits } from '../config/prerequisite-units.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Finding } from '../messages/findings.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
@@ -14,9 +15,9 @@ import { collect, factsOfThoseDown, type NodeFacts } from './node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 
-/** Prerequisites that need the running cluster: resources in the CIB on disk, and units that start with its daemons. */
+/** Finds prerequisites that need the running cluster: a resource in the CIB, or a unit that starts with a daemon. */
 export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
-  return (await Promise.all([startedTogether(node), checkResourceCircles(node)])).flat();
+  return (await Promise.all([checkStartedWithDaemons(node), checkResourceCircles(node)])).flat();
 }
 
 export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> {
@@ -24,19 +25,23 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
   const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
   const provided = clusterProvides(cib, drbd);
   const behind = behindTheGate(node.config);
+
   const circlesIn = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
     if (spec.kind === 'not') return [];
     const parts = partsOf(spec);
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
     if (parts.length > 0) return collect(parts, part => circlesIn(name, part, needsEach));
+
     if (await waitsForLaterPcsd(spec, node)) {
       const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
       return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
     }
+
     // Only the cluster on this node provides a thing here. Another node may already provide an address to connect to.
     const here = provided.find(one => isProvidedHere(spec, one));
     const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
     if (!by || (here && (await systemdStarts(spec, node)))) return [];
+
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here
       ? `${describeSpec(spec)}, which only ${provides}. ${neverMet}`
@@ -44,18 +49,19 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
     const advice = `or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`;
     return circle(name, needed && here !== undefined, what, advice);
   };
+
   const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
   return collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required));
 }
 
-/** `needed`: the thing is required and has no alternative. */
+/** Builds the finding for a circular wait. `needed` is true if the thing is required and has no alternative. */
 function circle(name: string, needed: boolean, what: string, advice: string): Finding[] {
   const message = `prerequisite ${name} waits for ${what}`;
   const remedy = `remove ${name} from the file, ${advice}`;
   return [{ code: 'circular', prerequisite: name, severity: needed ? 'error' : 'warning', message, remedy }];
 }
 
-/** The resource whose address the prerequisite connects to, also behind a host name or the source of a mount. */
+/** Finds the resource whose address the prerequisite connects to, even through a host name or the source of a mount. */
 async function providerOfServer(
   spec: ConditionSpec,
   provided: readonly Provided[],
@@ -70,6 +76,7 @@ async function hostsOf(spec: ConditionSpec, { files }: NodeFacts): Promise<strin
   const { kind, settings } = spec;
   if (kind === 'ping') return [settings.ping];
   if (kind !== 'mount' && kind !== 'unit') return [serverOf(spec)?.host].filter(host => host !== undefined);
+
   const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
   if (!unit?.endsWith('.mount')) return [];
   const lines = readFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
@@ -97,7 +104,7 @@ function serverOf({ kind, settings }: ConditionSpec): { readonly host: string; r
   return url ? { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port) } : undefined;
 }
 
-/** The main setting of a kind. Empty if it is not text. */
+/** Returns the setting that has the name of its kind, or an empty string if that setting is not text. */
 function mainSetting({ kind, settings }: ConditionSpec): string {
   const value: unknown = Object.entries(settings).find(([key]) => key === kind)?.[1];
   return typeof value === 'string' ? value : '';
@@ -105,6 +112,7 @@ function mainSetting({ kind, settings }: ConditionSpec): string {
 
 async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<boolean> {
   if (!node.services.includes(pcsd) || !(await isOwnPcsd(spec, node))) return false;
+
   // pcsd and pcsd-ruby pull each other in, which starts neither at boot.
   const helper = 'pcsd-ruby.service';
   const starters = startersOf(await node.unit(pcsd));
@@ -115,26 +123,31 @@ async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<
 /** Recognises a wait for the socket or port of this node's pcsd. A wait for its unit is a `deadlock`. */
 async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
   if (spec.kind === 'unix') return /^(\/var)?\/run\/pcsd\.socket$/.test(spec.settings.unix);
+
   const server = serverOf(spec);
   if (!server) return false;
   const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
   if (server.port !== Number(values.get('PCSD_PORT') ?? 2224)) return false;
+
   const hostname = (await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '';
-  const { names = [], addresses = [] } = nodeNamed(hostname, clusterNodes((await readCorosyncConf(files)) ?? '')) ?? {};
-  return ['localhost', '127.0.0.1', '::1', hostname, ...names, ...addresses].includes(server.host);
+  const own = nodeNamed(hostname, clusterNodes((await readCorosyncConf(files)) ?? ''));
+  const inConf = own ? [...own.names, ...own.addresses] : [];
+  return ['localhost', '127.0.0.1', '::1', hostname, ...inConf].includes(server.host);
 }
 
-/** Units such as sbd, which start only together with a daemon that muster starts. */
-async function startedTogether(node: NodeFacts): Promise<Finding[]> {
+/** Finds prerequisites that wait for a unit, such as sbd, that starts only together with a daemon of the cluster. */
+async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
   const daemons = [...node.services, corosync, pacemaker];
   const behind = behindTheGate(node.config);
   const prerequisites = prerequisiteUnits(node.config);
   if (prerequisites.length === 0) return [];
+
   const names = prerequisites.map(({ unit }) => unit);
   const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
   // There may be many prerequisites that are up, so only those that a daemon pulls in are checked further.
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
+
   return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative }) => {
     if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
     const starters = [...new Set(startersOf(await node.unit(unit)))];
@@ -145,7 +158,7 @@ async function startedTogether(node: NodeFacts): Promise<Finding[]> {
   });
 }
 
-/** Units that are resources of the cluster, and that systemd starts at boot as well. */
+/** Finds units that are resources of the cluster, and that systemd starts at boot as well. */
 export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
   return collect(clusterProvides(await readCib(node.files)), async ({ by, units: [unit = ''] }) => {
     if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];

@@ -1,4 +1,4 @@
-/** What only the cluster provides. A prerequisite must not wait for it. */
+/** Lists the paths, addresses, links and units that resources provide. A prerequisite must not wait for them. */
 import type { Cib, Resource } from '../cluster/cib.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
@@ -6,15 +6,15 @@ import { completeUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export interface Provided {
   readonly by: Resource;
-  /** These paths and everything under them. An expression stands for paths that cannot be listed. */
+  /** The resource provides these paths and everything under them. A pattern stands for paths that cannot be listed. */
   readonly paths: readonly (string | RegExp)[];
   readonly addresses: readonly string[];
   readonly links: readonly string[];
-  /** At most one. */
+  /** The unit that the resource starts, if any. The list has at most one entry. */
   readonly units: readonly string[];
 }
 
-/** `drbd`: DRBD's configuration files, which say which resource owns a device. */
+/** Lists what each resource provides. `drbd` holds DRBD's configuration files, which say who owns a device. */
 export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = []): Provided[] {
   return (cib?.resources ?? []).map(by => {
     const type = by.agent.split(':').at(-1) ?? '';
@@ -79,14 +79,14 @@ function volumePaths(group: string, volume: string): Provided['paths'] {
 
 /** If the configuration does not name the devices of a resource, it may own any DRBD device. */
 function drbdPaths(resource: string, texts: readonly string[]): Provided['paths'] {
-  // `device /dev/drbd0;`, `device minor 0;`, `device drbd_r0 minor 0;`
+  // The configuration writes `device /dev/drbd0;`, `device minor 0;` or `device drbd_r0 minor 0;`.
   const devices = [...drbdSection(texts, 'resource', resource).matchAll(/\bdevice\s+([^;{}]+);/g)]
     .flatMap(([, words = '']) => [/^"?(?:\/dev\/)?drbd(\w*)/.exec(words)?.[1], /\bminor\s+(\d+)/.exec(words)?.[1]])
     .flatMap(suffix => (suffix === undefined ? [] : `/dev/drbd${suffix}`));
   return [`/dev/drbd/by-res/${resource}`, ...(devices.length > 0 ? devices : [/^\/dev\/drbd\w+$/])];
 }
 
-/** The parameter of each agent that holds an address of this node, or one that leads to it. */
+/** The parameter in which each agent keeps the address that it gives to this node, or routes to it. */
 const addressParameters: Readonly<Record<string, string>> = {
   IPaddr: 'ip',
   IPaddr2: 'ip',
@@ -117,7 +117,7 @@ function unitsOf({ agent }: Resource): string[] {
   return (kind === 'systemd' || kind === 'service') && name.length > 0 ? [completeUnitName(name.join(':'))] : [];
 }
 
-/** True if `path` is one of them or under one. */
+/** True if the resource provides `path` or a folder above it. */
 export function isBelow(path: string, { paths }: Provided): boolean {
   const isIn = (folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
   return paths.some(each => (typeof each === 'string' ? isIn(each) : each.test(path)));
@@ -129,22 +129,23 @@ export async function drbdFiles(files: Pick<Ports['files'], 'list'>): Promise<st
   return ((await files.list(drbdFolder)) ?? []).flatMap(name => (name.endsWith('.res') ? `${drbdFolder}/${name}` : []));
 }
 
-/** Empty if the files cannot be read. */
+/** Returns the texts of DRBD's resource files, or an empty list if they cannot be read. */
 export async function readDrbd(files: Ports['files']): Promise<readonly string[]> {
   const paths = await drbdFiles(files).catch(() => []);
   return Promise.all(paths.map(async path => (await files.read(path)) ?? '')).catch(() => []);
 }
 
-/** The settings of a resource, or those of one host in it. Empty if there are none. */
+/** Returns the DRBD settings of a resource or of one host, or an empty string if there are none. */
 export function drbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
   return texts.map(text => sectionOf(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
 }
 
-/** The text in the braces after `head`, including nested braces. Empty if there is none. */
+/** Returns the text in the braces after `head`, including nested braces, or an empty string if `head` is missing. */
 function sectionOf(text: string, head: string): string {
   const plain = text.replaceAll(/#.*$/gm, '');
   const begin = new RegExp(`\\b${head}\\s*\\{`).exec(plain);
   if (!begin) return '';
+
   const from = begin.index + begin[0].length;
   let depth = 1;
   for (let at = from; at < plain.length; at += 1) {

@@ -1,15 +1,10 @@
-/** Waits in the wrong place, and time limits that do not fit. */
+/** Finds waits that are in the wrong place, and time limits that do not fit each other. */
 import { generatedDropIn } from '../boot/units.ts';
 import { loginUnits } from '../cluster/iscsi.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import {
-  behindTheGate,
-  planRun,
-  prerequisiteUnits,
-  servicesBehindTheCluster,
-  waitsInFront,
-  type UnitTimeouts,
-} from '../config/plan.ts';
+import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
+import { planRun, waitsInFront, type UnitTimeouts } from '../config/plan.ts';
+import { prerequisiteUnits } from '../config/prerequisite-units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, mostNamed, shortList } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
@@ -20,7 +15,8 @@ import { collect, type NodeFacts } from './node-facts.ts';
 export async function checkGap(node: NodeFacts): Promise<Finding[]> {
   const [from, to] = [node.services.indexOf(corosync), node.services.indexOf(pacemaker)];
   if (from < 0 || to < 0) return [];
-  // A sleep has a finding of its own.
+
+  // `checkSleeps` reports the sleeps, so this check leaves them out.
   const programs = ((await node.settings(pacemaker))?.mustSucceed ?? []).filter(argv => !isSleep(argv));
   // The arguments are left out, because they may hold a password.
   const found = programs.map(([program = '']): Finding => {
@@ -29,6 +25,7 @@ export async function checkGap(node: NodeFacts): Promise<Finding[]> {
       'replace the line with a `command` prerequisite, or write `ExecStartPre=-` if it may fail; to find the line: systemctl cat pacemaker.service';
     return { code: 'gap', severity: 'warning', message, remedy };
   });
+
   const between = node.services.slice(from + 1, to).filter(unit => unit !== 'corosync-qdevice.service');
   if (between.length === 0) return found;
   const message = `muster starts ${shortList(between)} between corosync and pacemaker. Until pacemaker runs, this node votes but cannot manage resources, and may be fenced`;
@@ -36,11 +33,12 @@ export async function checkGap(node: NodeFacts): Promise<Finding[]> {
   return [{ code: 'gap', severity: 'warning', message, remedy }, ...found];
 }
 
-/** Sleeps that an administrator added because a daemon started too early. A prerequisite replaces them. */
+/** Finds sleeps that an administrator added because a daemon started too early. A prerequisite replaces them. */
 export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
   return collect(node.services, async unit => {
     const sleeps = ((await node.settings(unit))?.execStartPre ?? []).filter(isSleep);
     if (sleeps.length === 0) return [];
+
     const dropInPaths = (await node.unit(unit)).dropInPaths.filter(
       path => path !== generatedDropIn(unit) && !path.endsWith('/50-muster.conf'),
     );
@@ -52,7 +50,10 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
   });
 }
 
-/** Guides for clouds have a sleep, because a fenced virtual machine may be back before its fencing is confirmed. */
+/**
+ * Advises what to use instead of a sleep. Cloud guides add one, because a fenced virtual machine may be back before its
+ * fencing is confirmed.
+ */
 function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts): string {
   const prerequisite = 'add a prerequisite for what it waited for';
   if (![corosync, pacemaker].includes(unit) || config.rejoin.pause > 0) return `${prerequisite}, if there is none`;
@@ -63,7 +64,7 @@ function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts
 
 export function isSleep([program = '', ...words]: readonly string[]): boolean {
   if (/(^|\/)sleep$/.test(program)) return true;
-  // sh -c 'sleep 10', also with something before or after it
+  // A shell may run the sleep, alone or among other commands, as in `sh -c 'sleep 10'`.
   return /(^|\/)(ba|da|k|z)?sh$/.test(program) && words.some(word => /(^|[\s;&|(])(\/\S*\/)?sleep\s+\d/.test(word));
 }
 
@@ -74,12 +75,14 @@ export function checkRequires({ config, services }: NodeFacts): Finding[] {
   return config.services.flatMap((service, place): Finding[] => {
     const { unit, requires } = service;
     if (requires.length === 0 || place <= services.indexOf(corosync)) return [];
+
     const names = shortList(requires);
     if (!behind.includes(service)) {
       const message = `${unit} requires ${names}, but muster does not wait between corosync and pacemaker, because this node could be fenced there. It waits for ${names} before corosync`;
       const remedy = `move ${names} to requires: of corosync, or remove it there. muster waits before corosync for every prerequisite that no service requires`;
       return services.includes(corosync) ? [{ code: 'requires', severity: 'warning', message, remedy }] : [];
     }
+
     const rest = shortList(services.slice(place + 1));
     const late = shortList(requires.filter(name => notAtTheGate.has(name)));
     const message = `${unit} requires ${names}, so it waits while the cluster is already up${rest && `, and ${rest} after it`}${late && `. corosync does not wait for ${late}`}`;
@@ -101,9 +104,10 @@ export function checkOptional({ config }: NodeFacts): Finding[] {
   return [{ code: 'no-timeout', severity: 'note', message, remedy: `give ${each} a limit, for example timeout: 1min` }];
 }
 
-/** Whether systemd could kill muster while it still waits, or a starting daemon before its `startTimeout`. */
+/** Checks whether systemd could kill muster while it still waits, or a starting daemon before its `startTimeout`. */
 export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
   const own = await ownTimeout(node);
+
   const ofDaemons: Finding[] = await collect(node.config.services, async ({ unit, startTimeout }) => {
     if (startTimeout === undefined) return [];
     const service = await node.settings(unit);
@@ -121,6 +125,7 @@ async function ownTimeout(node: NodeFacts): Promise<Finding[]> {
   const { loadState } = await node.unit('muster.service');
   const service = loadState === 'loaded' ? await node.settings('muster.service') : undefined;
   if (!service) return [];
+
   const plan = planRun(node.config, await unitTimeouts(node));
   // muster asks for more time through a child process, so systemd must accept messages from all processes of the unit.
   if (service.notifyAccess === 'all' || service.timeoutStartMs >= plan.longest.total) return [];
@@ -134,8 +139,8 @@ function inMinutes(duration: Milliseconds): string {
 }
 
 /**
- * The start and stop limits of the services, and the start limit of an sbd that starts with them. The engine has its
- * own limit for units without one.
+ * Reads the start and stop limits of the services, and the start limit of an sbd that starts with them. The engine has
+ * its own limit for units without one.
  */
 export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
   const { services } = node;
@@ -149,7 +154,7 @@ export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
   return { start, stop: await limits(services, 'timeoutStopMs') };
 }
 
-/** The `muster init` of version 0.2.0 wrote such an entry. */
+/** Finds prerequisites that wait for the iSCSI login unit. The `muster init` of version 0.2.0 wrote such entries. */
 export function checkIscsiLogin({ config }: NodeFacts): Finding[] {
   const logins = prerequisiteUnits(config).filter(
     ({ unit, state }) => loginUnits.includes(unit) && state !== 'inactive',

@@ -1,4 +1,4 @@
-/** Problems of this node and its file that can be found before the next boot. */
+/** Runs the checks that find problems of this node and its prerequisites file before the next boot. */
 import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { askMsgwait } from '../cluster/sbd.ts';
@@ -10,21 +10,28 @@ import { checkAutostart } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
+import { checkFencing, checkSbd, checkSbdQuorum } from './fencing.ts';
+import { checkGuard, checkGuardWatches } from './guard.ts';
 import { checkGuesses } from './guesses.ts';
-import { checkComments, checkPrograms, checkSavedText, checkStars, checkVersions } from './programs.ts';
 import { checkMisplacedFiles } from './misplaced-files.ts';
+import { checkComments, checkSavedText, checkStars } from './misread-text.ts';
 import { collect, look, type FindingCheck, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
+import { checkPeers } from './peers.ts';
+import { checkPrograms, checkVersions } from './programs.ts';
 import { checkResourcesMayStart } from './resources.ts';
 import { fullDisk } from './space.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './stop-order.ts';
 import * as units from './units.ts';
 
-/** `corosync -t` names a syntax error. Findings from the rest of such a file would send an administrator to the good ones. */
+/**
+ * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
+ * settings that are correct.
+ */
 function ifConfParses(check: FindingCheck): FindingCheck {
   return async node => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node) : []);
 }
 
-/** Each check with its subject, for the message `not checked: SUBJECT`. */
+/** This table pairs each check with its subject, for the message `not checked: SUBJECT`. */
 const checks: readonly (readonly [FindingCheck, string])[] = [
   [units.checkKernelCommandLine, 'the kernel command line'],
   [units.checkUnits, 'whether all units exist'],
@@ -39,17 +46,17 @@ const checks: readonly (readonly [FindingCheck, string])[] = [
   [checkRequires, 'requires: of services'],
   [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
   [checkTimeouts, 'the time limit of muster.service'],
-  [ifConfParses(cluster.checkFencing), 'whether peers may fence this node at boot'],
+  [ifConfParses(checkFencing), 'whether peers may fence this node at boot'],
   [ifConfParses(cluster.checkQuorumProvider), 'the quorum provider'],
   [ifConfParses(cluster.checkRingLoopback), 'the ring address'],
   [ifConfParses(cluster.checkRequireQuorum), 'requireQuorum:'],
   [ifConfParses(cluster.checkQuorumDevice), 'the quorum device'],
   [checkIscsiLogin, 'the iSCSI login'],
-  [ifConfParses(cluster.checkSbdQuorum), 'whether sbd trusts the quorum device'],
+  [ifConfParses(checkSbdQuorum), 'whether sbd trusts the quorum device'],
   [checkComments, 'comments of the prerequisites file'],
   [checkMisplacedFiles, 'files that muster does not read'],
   [checkSavedText, 'how the files of other programs were saved'],
-  [cluster.checkGuard, 'the rejoin guard'],
+  [checkGuard, 'the rejoin guard'],
   [checkSleeps, 'sleeps before the daemons'],
 ];
 
@@ -59,12 +66,18 @@ const sbdDelay = 'the delay of sbd';
 
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
-/** The worst first. A check that fails is a finding too. Takes a few round trips to systemd, however long the file. */
+/**
+ * Returns the findings, the worst first. A check that throws becomes a finding too. The checks take a few round trips
+ * to systemd, however long the file is.
+ */
 export function findings(node: NodeFacts): Promise<Finding[]> {
-  return run([...checks, [cluster.checkSbd, sbdDelay], [checkStars('warning'), 'patterns']], node);
+  return run([...checks, [checkSbd, sbdDelay], [checkStars('warning'), 'patterns']], node);
 }
 
-/** Also runs programs and asks the peers. A boot must not wait for that, because a peer that is down costs seconds. */
+/**
+ * Works like `findings`, but also runs programs and asks the peers. A boot must not wait for that, because a peer that
+ * is down costs seconds.
+ */
 export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
@@ -73,17 +86,19 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
     [checkStopOrder, 'the stop order'],
     [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
-    [() => cluster.checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
-    // A run has these as obstacles.
+    [() => checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
+    // A run reports the next findings as obstacles.
     [checkResourcesMayStart, 'whether resources may start'],
-    [cluster.checkGuardWatches, 'whether the rejoin guard runs'],
+    [checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
-    [ifConfParses(() => cluster.checkPeers(node, commands, signal)), 'whether the peers have the same corosync.conf'],
+    [ifConfParses(() => checkPeers(node, commands, signal)), 'whether the peers have the same corosync.conf'],
   ];
   return run([...checks, ...byHand], node);
 }
 
-/** Only findings that explain why one of these prerequisites cannot be met at boot, or why some are missing. */
+/**
+ * Returns only the findings that explain why the named prerequisites cannot be met at boot, or why some are missing.
+ */
 export async function prerequisiteFindings(
   config: Config,
   names: readonly string[],
@@ -108,6 +123,7 @@ async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
       return [];
     }
   });
+
   const unchecked = wanted.map(([, subject]) => subject).filter(subject => reasons.has(subject));
   for (const [reason, subjects] of Map.groupBy(unchecked, subject => reasons.get(subject) ?? '')) {
     const message = `not checked: ${subjects.join(', ')} (${reason})`;
@@ -115,10 +131,14 @@ async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
     const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
     found.push({ code: 'not-visible', severity: 'note', message, remedy });
   }
+
   return worstFirst(found);
 }
 
-/** Adds the reasons why the next boot would not start. A check that has found the same has its own, often worse, severity. */
+/**
+ * Adds the reasons why the next boot would not start. If a check has found the same code, its finding stays, because
+ * its severity is often worse.
+ */
 export function withReasons(found: readonly Finding[], reasons: readonly Finding[]): Finding[] {
   return worstFirst([...found, ...reasons.filter(({ code }) => !found.some(one => one.code === code))]);
 }

@@ -1,24 +1,32 @@
-/** Entries that the `muster init` of 0.1.0 or 0.2.0 wrote, and that can do harm which nobody has asked for. */
+/** Finds entries that the `muster init` of 0.1.0 or 0.2.0 guessed, and that can keep a node down or get it fenced. */
 import { decodeText, largestFile } from '../config/source-text.ts';
 import { joinNames, mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import { collect, type NodeFacts } from './node-facts.ts';
 
-/** The first lines of such a file, which may be wrapped anywhere. */
+/** Matches the opening comment of a file from an earlier `muster init`. That comment may be wrapped anywhere. */
 const earlierHead = /^# What .+ needs before its cluster (?:.|\n# )*?muster(?:\s|# )+init`/m;
-/** It wrote each entry on one line, under a comment that ends with a colon. */
+/** An earlier `muster init` wrote each entry on one line, under a comment that ends with a colon. */
 const entry = /((?:^ {2}#.*\n)+?)(?<=:\n) {2}"?([\w.-]+)"?: (\{.*\})$/gm;
-/** A node works without these, and its peers do not wait a minute for it. */
+/** A node works without the prerequisites of these names, and its peers do not wait a minute for it. */
 const spare = /^(ring\d+|qdevice-host|clock|time-daemon|(fence|link|replication)-.+|sbd-disk-\d+)$/;
 
 export async function checkGuesses({ config, saved }: NodeFacts): Promise<Finding[]> {
   return collect(config.sources, async file => {
     const text = ((await saved.read(file, 2 * largestFile, decodeText)) ?? '').replaceAll('\r\n', '\n');
     if (!earlierHead.test(text.slice(0, 1000))) return [];
+
     const known = new Set(config.prerequisites.map(({ name }) => name));
-    const entries = [...text.matchAll(entry)].map(([, why = '', name = '', fields = '']) => ({ why, name, fields }));
+    const entries = [...text.matchAll(entry)].map(([, comment = '', name = '', fields = '']) => ({
+      comment,
+      name,
+      fields,
+    }));
     const own = entries.filter(({ name }) => known.has(name));
-    const required = own.filter(({ why, fields }) => !/\brequired:/.test(fields) && !why.includes('SBD_DEVICE'));
+
+    const required = own.filter(
+      ({ comment, fields }) => !/\brequired:/.test(fields) && !comment.includes('SBD_DEVICE'),
+    );
     const patient = own.filter(
       ({ name, fields }) => spare.test(name) && fields.includes('timeout: 1min, required: false'),
     );

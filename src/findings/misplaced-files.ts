@@ -1,4 +1,4 @@
-/** Files in /etc/muster that somebody has probably written for muster, but that it does not read. */
+/** Finds files in /etc/muster that somebody has probably written for muster, but that muster does not read. */
 import { dirname } from 'node:path';
 import { defaultFile, dropInFolder, isDropIn } from '../config/load-config.ts';
 import { printable } from '../lib/terminal-text.ts';
@@ -8,7 +8,7 @@ import type { Files } from '../ports.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import type { NodeFacts } from './node-facts.ts';
 
-/** Editors, package managers and people who switch a file off leave these. */
+/** Matches the files that editors and package managers leave behind, and those that somebody has switched off. */
 const leftover =
   /^[.#]|~$|^readme|\.(bak|old|orig|save|swp|tmp|off|disabled|example|sample|md|txt|rpm\w+|(dpkg|ucf)-\w+)$|\.ya?ml[._-]/i;
 const likeTheFile = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
@@ -16,7 +16,7 @@ const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
 
 interface Misplaced {
   readonly path: string;
-  /** As a drop-in, it replaces no other file. */
+  /** The path to which the file should move. It is that of a drop-in, so that the move replaces no other file. */
   readonly shouldBe: string;
 }
 

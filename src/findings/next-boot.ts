@@ -2,8 +2,8 @@
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { bootUnit } from '../boot/units.ts';
 import { behindTheCluster, lastOfTheCluster } from '../cluster/units.ts';
+import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../config/config.ts';
-import { behindTheGate } from '../config/plan.ts';
 import { guardUnit, type RejoinGuard } from '../engine/guard.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -25,22 +25,22 @@ export interface NextBootQuestion {
   readonly config: Config;
   readonly ports: Ports;
   readonly signal: AbortSignal;
-  /** Also runs each `command:` and `corosync -t`, and waits longer for an answer. */
+  /** True if the forecast also runs each `command:` and `corosync -t`, and waits longer for an answer. */
   readonly isThorough: boolean;
-  /** The rejoin guard as the next boot would ask it. */
+  /** The rejoin guard, set up to answer as it would at the next boot. */
   readonly guard: RejoinGuard;
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-/** For one prerequisite. A server that is gone takes five seconds to show that. */
+/** Returns the time limit for one prerequisite. A connection to a server that is gone takes five seconds to fail. */
 function patienceOf({ isThorough }: Pick<NextBootQuestion, 'isThorough'>): Milliseconds {
   return isThorough ? 30_000 : 7000;
 }
 
-/** For everything else, such as a disk that hangs. */
+/** The forecast gets this much more time for everything but the prerequisites, because a disk may hang. */
 const forTheRest: Milliseconds = 3000;
 
-/** Rejects only on abort. What cannot be read counts as unknown. */
+/** Forecasts the next boot. Facts that cannot be read count as unknown, so it rejects only on abort. */
 export async function forecastNextBoot(question: NextBootQuestion): Promise<NextBoot> {
   using asking = scope(question.signal);
   try {
@@ -70,7 +70,7 @@ async function forecast(question: NextBootQuestion): Promise<NextBoot> {
   const nodeFor = runningNodeFor({ ...question, isClusterUp, unit: facts.unit });
   const [starter, obstacles, outlooks] = await Promise.all([
     whoStarts(last, facts, nodeFor()),
-    whyStaysDown(question, nodeFor()),
+    reasonsToStayDown(question, nodeFor()),
     prerequisiteOutlooks(facts, nodeFor),
   ]);
 
@@ -87,7 +87,8 @@ async function forecast(question: NextBootQuestion): Promise<NextBoot> {
       reasons: [starter.finding, ...reasons],
       unknown,
     };
-  // Without muster, no prerequisite counts. But corosync still needs what muster's own one tests.
+
+  // Without muster, no prerequisite counts. But corosync still needs what the implicit prerequisite checks.
   const lacksOwn = losses.some(({ prerequisite }) =>
     config.prerequisites.some(one => one.implicit && one.name === prerequisite),
   );
@@ -95,10 +96,12 @@ async function forecast(question: NextBootQuestion): Promise<NextBoot> {
     return { outcome: 'stays-down', summary: 'this node would stay down', reasons, unknown };
   if (starter.is === 'systemd')
     return { outcome: 'starts', summary: 'systemd starts the cluster without muster', reasons, unknown };
+
   if (losses.length > 0) {
     const summary = `this node would wait for ${namesOf(losses.map(({ prerequisite = '' }) => prerequisite))}`;
     return { outcome: 'waits', summary, reasons, unknown };
   }
+
   if (doubts.length === 0) return { outcome: 'starts', summary: 'this node starts', reasons, unknown };
   const condition = `${namesOf(doubts.map(({ name }) => name))} ${doubts.length === 1 ? 'is' : 'are'} met`;
   return {
@@ -135,17 +138,19 @@ async function whoStarts(last: string, facts: NodeFacts, node: RunningNode): Pro
   return nobody(`neither ${bootUnit} nor ${last} is enabled`, 'muster install');
 }
 
-/** A service that systemd would refuse, a boot that would not get that far, and a hold. */
-async function whyStaysDown({ config, guard }: NextBootQuestion, node: RunningNode): Promise<Finding[]> {
+/**
+ * Finds what would keep the node down: a service that systemd would refuse, a boot that would stop early, or a hold.
+ */
+async function reasonsToStayDown({ config, guard }: NextBootQuestion, node: RunningNode): Promise<Finding[]> {
   const later = behindTheCluster(config.services);
   const needed = config.services.filter(service => service.required && !later.includes(service));
   const unusable = needed.map(async ({ unit }) => whyUnusable(await node.unit(unit), node));
-  const outlooks = await Promise.all([...unusable, whyEmergency(node), whyHeld(guard, node)]);
+  const outlooks = await Promise.all([...unusable, whyEmergency(node), holdOf(guard, node)]);
   const losses = outlooks.filter(outlook => outlook?.is === 'lost');
   return losses.map(({ code, reason, remedy }) => ({ code, severity: 'warning', message: reason, remedy }));
 }
 
-async function whyHeld(guard: RejoinGuard, node: RunningNode): Promise<Lost | undefined> {
+async function holdOf(guard: RejoinGuard, node: RunningNode): Promise<Lost | undefined> {
   const { held, trouble } = await guard.look();
   // A guard that watches the running cluster records its orderly stop, unless it cannot use its folder.
   if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return undefined;
@@ -161,7 +166,7 @@ interface Named {
 async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite) => RunningNode): Promise<Named[]> {
   const behind = behindTheGate(facts.config);
   const required = facts.config.prerequisites.filter(one => one.required && !behind.has(one.name));
-  // Reading the CIB costs most, and muster's own prerequisite does not need it.
+  // Reading the CIB is the slowest step, and the implicit prerequisite does not need it.
   const circles = required.every(({ implicit }) => implicit) ? Promise.resolve([]) : findCircles(facts);
   circles.catch(() => undefined);
 
@@ -170,7 +175,7 @@ async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite
       ? undefined
       : (await circles).find(one => one.prerequisite === prerequisite.name);
     if (circle === undefined) return outlookOf(prerequisite, node);
-    // The kind would advise to provide at boot what belongs to the cluster.
+    // The advice of the kind would be wrong here, because it would provide at boot what belongs to the cluster.
     const reason = circle.message.replace(`prerequisite ${prerequisite.name} `, 'it ');
     return circle.severity === 'error' ? lost(circle.code, reason, circle.remedy) : notKnown(reason);
   }
@@ -187,7 +192,7 @@ async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite
   );
 }
 
-/** The worst first. */
+/** Finds the prerequisites that wait for muster or for the cluster, and puts the errors first. */
 async function findCircles(facts: NodeFacts): Promise<Finding[]> {
   const found = (await Promise.all([checkDeadlock(facts), checkResourceCircles(facts)])).flat();
   return [...found.filter(({ severity }) => severity === 'error'), ...found];

@@ -1,4 +1,4 @@
-/** What the checks can read of a node, and the order of its units. */
+/** Gives the checks cached access to the facts of a node, and follows the order of its units. */
 import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
 import { knownAddresses, resolvedAddresses } from '../cluster/host-names.ts';
 import type { Config } from '../config/config.ts';
@@ -8,24 +8,26 @@ import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { ServiceSettings, Systemd, UnitFacts, UnitState } from '../systemd/systemd.ts';
 
-/** What the checks can read. systemd is asked for each fact once, however many checks need it. */
+/** The facts that the checks can read. muster asks systemd for each fact once, however many checks need it. */
 export interface NodeFacts {
   readonly config: Config;
   /** The units of `services:`, in the order of their start. */
   readonly services: readonly string[];
-  /** Files as their authors meant them, even if their own program misreads them. */
+  /** Reads files as their authors meant them, even if their own program misreads them. */
   readonly files: Ports['files'];
-  /** Files as they were saved. */
+  /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
   quorum(): Promise<QuorumOptions>;
-  /** By /etc/hosts, and by the name server if the look may wait for that. Empty if the name is unknown. */
+  /**
+   * Resolves a name by /etc/hosts, and by the name server if `look` got a `network`. An unknown name has no addresses.
+   */
   addressesOf(host: string): Promise<readonly string[]>;
   readonly unit: (unit: string) => Promise<UnitFacts>;
-  /** Undefined for units that are not services. */
+  /** Returns the settings of a service, or undefined for a unit of another type. */
   settings(unit: string): Promise<ServiceSettings | undefined>;
-  /** The units that a unit is ordered after or before. A walk through many units needs only this. */
+  /** Returns the units that a unit is ordered after or before. A walk through many units needs nothing else. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
-  /** The states of many units in one round trip. */
+  /** Returns the states of many units in one round trip. */
   states(units: readonly string[]): Promise<ReadonlyMap<string, UnitState>>;
 }
 
@@ -33,15 +35,15 @@ export type NodeFactsPorts = Pick<Ports, 'files'> & {
   readonly systemd: Pick<Systemd, 'unit' | 'settings' | 'order' | 'list'>;
 };
 
-/** One check. It may throw if it cannot read something; the caller reports that. */
+/** A check returns its findings. It may throw if it cannot read something, and the caller reports that. */
 export type FindingCheck = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
 
 interface LookOptions {
-  /** After it, no new question is asked, and a running check ends with the reason of the signal. */
+  /** Once this signal aborts, muster sends no new request, and a running check ends with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** For names that /etc/hosts lacks. A run has no time for a name server. */
+  /** The resolver for names that /etc/hosts lacks. A run omits it, because it has no time for a name server. */
   readonly network?: Pick<Ports['network'], 'resolve'>;
-  /** Facts that were read before, by unit. */
+  /** The facts that the caller has already read, by unit. */
   readonly known?: ReadonlyMap<string, UnitFacts> | undefined;
 }
 
@@ -55,6 +57,7 @@ export function look(
   const orders = new Map<string, Promise<readonly string[]>>();
   const lists = new Map<string, Promise<readonly UnitState[]>>();
   const texts = new Map<string, Promise<string | undefined>>();
+
   const once = <Answer>(asked: Map<string, Promise<Answer>>, key: string, ask: () => Promise<Answer>) => {
     signal?.throwIfAborted();
     const answer = asked.get(key) ?? ask();
@@ -62,6 +65,7 @@ export function look(
     return answer;
   };
   const read = async (path: string, limit?: number) => asMeant(path, await files.read(path, limit));
+
   return {
     config,
     services: config.services.map(({ unit }) => unit),
@@ -87,7 +91,7 @@ export function look(
   };
 }
 
-/** `flatMap` for an asynchronous function. All items are asked at once. */
+/** Works like `flatMap` for an asynchronous function, which it calls for all items in parallel. */
 export async function collect<Item, Found = Finding>(
   items: readonly Item[],
   ask: (item: Item) => Promise<readonly Found[]>,
@@ -96,8 +100,8 @@ export async function collect<Item, Found = Finding>(
 }
 
 /**
- * All facts about the `units` that are not up. A unit that is up is loaded, and its neighbours know its order. So one
- * call is enough for all of those: 1,000 prerequisites cost the checks 30 calls instead of 2,029.
+ * Reads all facts about those `units` that are not up. A unit that is up is loaded, and its neighbours know its order.
+ * So one call covers all units that are up, and 1,000 prerequisites cost 30 calls instead of 2,029.
  */
 export async function factsOfThoseDown(units: readonly string[], node: NodeFacts): Promise<Map<string, UnitFacts>> {
   const states = await node.states(units);
@@ -118,14 +122,16 @@ export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>):
 /** Every unit is ordered against these targets, which says nothing about starting. */
 const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|soft-reboot)\.target$/;
 
-/** Those of the `units` that systemd starts only after one of `firsts`, each with the shortest way from there. */
+/** Returns those `units` that systemd starts only after one of `firsts`, each with the shortest chain from there. */
 export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
   const found: Ways = new Map();
   if (units.length === 0) return found;
+
   // Before= leads to few units. After= of an ordinary unit leads to nearly all of the boot.
   const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
   const orders = await Promise.all(firsts.map(first => walk([first], level => Promise.all(level.map(next)))));
   const down = await factsOfThoseDown(units, node);
+
   for (const unit of units) {
     for (const order of orders) {
       // systemd forgets a unit that nothing pulls in, and then only the After= of that unit shows the order.
@@ -138,9 +144,9 @@ export async function waysFrom(firsts: readonly string[], units: readonly string
 }
 
 /**
- * The `units` that systemd stops only after `unit`, because `unit` is ordered after them, directly or through targets.
- * Targets that nothing pulls in are left out, because a unit that is down has no part in the stop order. What `unit`
- * pulls in counts even if systemd has not loaded `unit` yet.
+ * Returns the `units` that systemd stops only after `unit`, because `unit` is ordered after them, directly or through
+ * targets. Targets that nothing pulls in are left out, because a unit that is down has no part in the stop order. The
+ * units that `unit` pulls in count even if systemd has not loaded `unit` yet.
  */
 export async function stopsAfter(
   unit: string,
@@ -150,6 +156,7 @@ export async function stopsAfter(
   const { wants, requires } = await node.unit(unit);
   const pulledIn = new Set([...wants, ...requires]);
   const passed = new Set<string>();
+
   const next = async (level: readonly string[]) => {
     const targets = await node.states(level.filter(name => name.endsWith('.target')));
     const isUsed = async (name: string) => {
@@ -165,6 +172,7 @@ export async function stopsAfter(
     return Promise.all(beyond);
   };
   const ways = await walk([unit], next, found => units.every(name => found.has(name)));
+
   // systemd forgets a unit that nothing pulls in, and then only the Before= of that unit shows the order.
   const others = units.filter(name => !ways.has(name));
   const down = await factsOfThoseDown(others, node);

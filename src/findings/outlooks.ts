@@ -1,6 +1,9 @@
-/** The outlook of each prerequisite for the next boot: the answer of its kind, corrected by what is there now. */
+/**
+ * Predicts whether each prerequisite will be met at the next boot. Its kind answers first, and its current state
+ * corrects that answer.
+ */
 import type { Config, Prerequisite } from '../config/config.ts';
-import { prerequisiteUnits } from '../config/plan.ts';
+import { prerequisiteUnits } from '../config/prerequisite-units.ts';
 import type { PartSpec } from '../kinds/condition.ts';
 import { conditionOf, describeSpec, kindOf, leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -11,14 +14,14 @@ import type { Report } from '../report/report.ts';
 
 export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough' | 'isClusterUp' | 'unit'> {
   readonly config: Config;
-  /** The last run of muster.service that is kept. */
+  /** Reads the last stored report of muster.service. */
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-/** After a longer wait, somebody may have helped by hand. */
+/** If the last boot waited longer than this, somebody may have helped it by hand. */
 const unattended: Milliseconds = 120_000;
 
-/** Returns the node as each prerequisite sees it. They share all questions. */
+/** Returns a function that gives each prerequisite its view of the node. All views share one cache of answers. */
 export function runningNodeFor({ config, lastBootRun, ...situation }: Situation): (of?: Prerequisite) => RunningNode {
   const answers = new Map<string, Promise<unknown>>();
   function once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer> {
@@ -33,6 +36,7 @@ export function runningNodeFor({ config, lastBootRun, ...situation }: Situation)
     const run = await once('last boot', lastBootRun);
     const text = of && describeSpec(of.spec);
     const then = run?.prerequisites.find(one => one.text === text);
+
     if (run === undefined || then === undefined) return 'never';
     if (then.state !== 'met') return 'missed';
     if (run.attempt !== null || then.waitedMs > unattended) return 'late';
@@ -50,6 +54,7 @@ export function runningNodeFor({ config, lastBootRun, ...situation }: Situation)
       leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
     ),
   };
+
   return of => ({
     ...shared,
     name: of?.name ?? '',
@@ -70,7 +75,7 @@ export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNo
 
     const { status, reason, hint } = await conditionOf(own, polling, node.ports).look(node.signal);
     if (status === 'met') return outlook;
-    // Without a running cluster, it may just be late. An image is built without its storage.
+    // If the cluster does not run, the prerequisite may just be late. An image is also built without its storage.
     if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
     const remedy = orRemove(hint ?? `repair that, and check it: muster check ${node.name}`, node);
     return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
@@ -78,7 +83,7 @@ export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNo
 
   const outlook = await ofPart(spec);
   const fared = outlook.is === 'returns' ? await node.lastBoot([]) : undefined;
-  // What a boot should provide may fail at each boot, until somebody helps.
+  // A prerequisite that should return by itself may still fail at each boot, until somebody helps.
   if (fared === 'late') return notKnown('the last boot waited for minutes, so somebody may have helped it');
   return fared === 'missed' ? notKnown('the last boot did not get it') : outlook;
 }

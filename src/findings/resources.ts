@@ -1,4 +1,4 @@
-/** Settings of the cluster with which no resource would start after the next boot. */
+/** Finds settings of the cluster with which no resource would start after the next boot. */
 import { lacksFenceDevice, pacemakerFlag, readCib } from '../cluster/cib.ts';
 import { addFenceDevice, allowAllResources } from '../cluster/remedies.ts';
 import { pacemaker } from '../cluster/units.ts';

@@ -6,7 +6,7 @@ import { shellQuote } from '../systemd/unit-name.ts';
 /** A full file system often keeps a few blocks. */
 const least = 256 * 1024;
 
-/** Undefined if that is unknown. */
+/** True if the file system of `path` lacks space or inodes. Returns undefined if that cannot be read. */
 export async function isFull(path: string, files: Pick<Files, 'space'>): Promise<boolean | undefined> {
   const space = await files.space(path).catch(() => undefined);
   return space && (space.free < least || !space.hasInodes);
@@ -20,12 +20,12 @@ const cibLoss = 'pacemaker cannot save changes of the configuration, and this no
 const ringLoss = 'corosync may exit when a node joins or leaves, because it cannot save its ring ID';
 const folders = [
   { unit: pacemaker, folder: '/var/lib/pacemaker', loss: cibLoss, then: `; ${saveCib}` },
-  // The folder of the CIB may be a file system of its own, but only root can look at it.
+  // The folder of the CIB may be a file system of its own, but only root can check it.
   { unit: pacemaker, folder: '/var/lib/pacemaker/cib', loss: cibLoss, then: `; ${saveCib}` },
   { unit: corosync, folder: '/var/lib/corosync', loss: ringLoss, then: '' },
 ];
 
-/** Only the first one, because all are usually on one file system. */
+/** Reports the first folder of the daemons that is full. One is enough, because they usually share a file system. */
 export async function fullDisk(units: readonly string[], files: Pick<Files, 'space'>): Promise<Obstacle[]> {
   for (const { unit, folder, loss, then } of folders) {
     if (!units.includes(unit) || (await isFull(folder, files)) !== true) continue;

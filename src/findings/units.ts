@@ -1,8 +1,9 @@
-/** The units that the file names: whether they can start, and whether they would wait for muster. */
+/** Checks whether the units in the prerequisites file can start, and whether they would wait for muster. */
 import { bootUnit } from '../boot/units.ts';
 import { readCib } from '../cluster/cib.ts';
 import { clusterDaemons } from '../cluster/units.ts';
-import { behindTheGate, prerequisiteUnits } from '../config/plan.ts';
+import { behindTheGate } from '../config/behind-the-gate.ts';
+import { prerequisiteUnits } from '../config/prerequisite-units.ts';
 import { walk } from '../lib/graph.ts';
 import type { Finding } from '../messages/findings.ts';
 import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
@@ -11,22 +12,25 @@ import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../systemd/
 import { clusterProvides } from './cluster-provides.ts';
 import { collect, factsOfThoseDown, waysFrom, type NodeFacts } from './node-facts.ts';
 
-/** Services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
+/** Finds services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
 export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
   const behind = behindTheGate(node.config);
   const prerequisites = prerequisiteUnits(node.config);
   const names = prerequisites.map(({ unit }) => unit);
   const [services, down] = await Promise.all([checkServiceUnits(node), factsOfThoseDown(names, node)]);
   const later = down.size > 0 ? await startedLater(node) : [];
+
   const found = prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative, ...wanted }) => {
     const facts = down.get(unit);
     // A unit that must not run may be masked or missing.
     if (facts === undefined || wanted.state === 'inactive') return [];
+
     const role = `${alternative ? 'an alternative of ' : ''}the prerequisite ${name}`;
     const needed = required && !alternative;
     const load = notLoaded(facts, role, needed);
     // A mount needs no unit file. systemd creates the unit when something is mounted.
     if (wanted.kind === 'mount') return facts.loadState === 'not-found' ? [] : load;
+
     // The cluster starts its resources, and may start a unit that only services after pacemaker require.
     const isStarted = wanted.started || behind.has(name) || later.includes(unit);
     return load.length > 0 || isStarted ? load : nothingStarts(facts, role, needed);
@@ -34,7 +38,9 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
   return [...services, ...found];
 }
 
-/** A wait for one of these is `circular`. That check also reports a CIB that cannot be read. */
+/**
+ * Returns the units that are resources of the cluster. `checkCircular` reports a wait for one, and an unreadable CIB.
+ */
 export async function startedLater({ files }: NodeFacts): Promise<string[]> {
   return clusterProvides(await readCib(files).catch(() => undefined)).flatMap(({ units }) => units);
 }
@@ -44,17 +50,20 @@ export function checkServiceUnits(node: NodeFacts): Promise<Finding[]> {
 }
 
 export function notLoaded(facts: UnitFacts, role: string, needed: boolean): Finding[] {
-  const why = whyNotLoaded(facts.name, facts);
+  const failure = whyNotLoaded(facts.name, facts);
+  if (!failure) return [];
+
   const severity = needed ? 'error' : 'warning';
-  return why ? [{ code: why.code, severity, message: `${facts.name}, ${role}, ${why.fact}`, remedy: why.remedy }] : [];
+  return [{ code: failure.code, severity, message: `${facts.name}, ${role}, ${failure.fact}`, remedy: failure.remedy }];
 }
 
-/** D-Bus or udev may still start a static unit, so this is at most a warning. */
+/** Reports a unit that nothing starts. D-Bus or udev may still start a static unit, so this is at most a warning. */
 function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding[] {
   const { name, activeState, job, unitFileState } = facts;
   // Devices and scopes appear without a starter.
   const comesByItself = /\.(device|scope|swap|slice)$/.test(name);
   if (startersOf(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
+
   const message = `${name}, ${role}, is not running, and no other unit starts it, so it may be missing at boot`;
   const byMuster = 'let muster start it: add `start: true` to its prerequisite';
   // A unit without an [Install] section cannot be enabled.
@@ -64,46 +73,64 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
 }
 
 /**
- * Prerequisites that wait for a service of muster, or for a unit that systemd starts only after muster. A unit that is
- * only ordered after a service is fine, because muster parks the job of that service.
+ * Finds prerequisites that wait for a service of muster, or for a unit that systemd starts only after muster. A unit
+ * that is only ordered after a service is fine, because muster parks the job of that service.
  */
 export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
   if (prerequisites.length === 0) return [];
+
   const behind = behindTheGate(node.config);
   const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);
   const [ways, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
+
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
-    // The run continues without it, through an alternative or after its timeout.
+    // The run continues without an optional prerequisite after its timeout, and without one that has an alternative.
     const severity = alternative || !required ? 'warning' : 'error';
+    const found = (deadlock: Deadlock): Finding[] => [{ code: 'deadlock', prerequisite: name, ...deadlock, severity }];
+
     // A prerequisite of later services may start with the services before them.
     const [first = ''] = behind.get(name) ?? services;
     if (services.slice(0, services.indexOf(first)).includes(unit)) return [];
-    if (services.includes(unit)) {
-      const after = behind.has(name) ? `${first}, and ${first} requires ${name}` : 'all prerequisites';
-      const needsItself = behind.has(name) && first === unit;
-      const why = needsItself ? `and ${unit} requires ${name}` : `which muster starts only after ${after}`;
-      const message = `prerequisite ${name} waits for ${unit}, ${why}`;
-      const remedy = `remove ${name} from the prerequisites, or ${unit} from the services`;
-      return [{ code: 'deadlock', prerequisite: name, message, remedy, severity }];
-    }
+    if (services.includes(unit)) return found(waitsForService(name, unit, behind.has(name) ? first : undefined));
+
     const daemon = behind.has(name) ? undefined : needing.get(unit);
-    if (daemon !== undefined) {
-      const message = `prerequisite ${name} waits for ${unit}, which starts only after ${daemon} and cannot run without it`;
-      const remedy = `remove ${name} from the prerequisites, or name it in requires: of a service after ${daemon}`;
-      return [{ code: 'deadlock', prerequisite: name, message, remedy, severity }];
-    }
+    if (daemon !== undefined) return found(waitsForDaemon(name, unit, daemon));
+
     const way = unit === bootUnit ? [bootUnit, unit] : ways.get(unit);
-    if (!way) return [];
-    const through = way.length > 2 ? ` (through ${way.slice(1, -1).join(', ')})` : '';
-    const message = `prerequisite ${name} waits for ${unit}, which systemd starts at boot only after ${way[0] ?? ''}${through}. muster and ${unit} would wait for each other`;
-    const remedy = `${removeOrder(way)}; or remove ${name} from the prerequisites`;
-    return [{ code: 'deadlock', prerequisite: name, message, remedy, severity }];
+    return way ? found(waitsForMuster(name, unit, way)) : [];
   });
 }
 
-/** For each of the `units`, the daemon that it requires and is ordered after, directly or through other units. */
+type Deadlock = Pick<Finding, 'message' | 'remedy'>;
+
+/** `requiredBy` is the first service that requires the prerequisite, or undefined if all services wait for it. */
+function waitsForService(name: string, unit: string, requiredBy: string | undefined): Deadlock {
+  const after = requiredBy === undefined ? 'all prerequisites' : `${requiredBy}, and ${requiredBy} requires ${name}`;
+  const reason = requiredBy === unit ? `and ${unit} requires ${name}` : `which muster starts only after ${after}`;
+  return {
+    message: `prerequisite ${name} waits for ${unit}, ${reason}`,
+    remedy: `remove ${name} from the prerequisites, or ${unit} from the services`,
+  };
+}
+
+function waitsForDaemon(name: string, unit: string, daemon: string): Deadlock {
+  return {
+    message: `prerequisite ${name} waits for ${unit}, which starts only after ${daemon} and cannot run without it`,
+    remedy: `remove ${name} from the prerequisites, or name it in requires: of a service after ${daemon}`,
+  };
+}
+
+function waitsForMuster(name: string, unit: string, way: readonly string[]): Deadlock {
+  const through = way.length > 2 ? ` (through ${way.slice(1, -1).join(', ')})` : '';
+  return {
+    message: `prerequisite ${name} waits for ${unit}, which systemd starts at boot only after ${way[0] ?? ''}${through}. muster and ${unit} would wait for each other`,
+    remedy: `${removeOrder(way)}; or remove ${name} from the prerequisites`,
+  };
+}
+
+/** Maps each of the `units` to the daemon that it requires and is ordered after, directly or through other units. */
 async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   if (units.length === 0) return found;
@@ -113,6 +140,7 @@ async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): P
   };
   const daemons = node.services.filter(unit => clusterDaemons.includes(unit));
   const ways = await walk(daemons, level => Promise.all(level.map(needing)));
+
   const down = await factsOfThoseDown(units, node);
   for (const unit of units) {
     // systemd forgets a unit that nothing pulls in, and then only that unit shows what it needs.
@@ -149,11 +177,11 @@ export function checkConflicts(node: NodeFacts): Promise<Finding[]> {
   );
 }
 
-/** `nocluster` on the kernel command line: a boot in which this node is not to join. */
+/** Reports `nocluster` on the kernel command line, which keeps this node out of the cluster for this boot. */
 export function checkKernelCommandLine(node: NodeFacts): Promise<Finding[]> {
   return collect(node.services, async unit => {
     const condition = await unmetKernelCondition(await node.unit(unit), node.files);
-    const why = condition && whyKeptByKernel(condition);
-    return why ? [{ code: 'nocluster', severity: 'error', message: `${unit} ${why.fact}`, remedy: why.remedy }] : [];
+    const hold = condition && whyKeptByKernel(condition);
+    return hold ? [{ code: 'nocluster', severity: 'error', message: `${unit} ${hold.fact}`, remedy: hold.remedy }] : [];
   });
 }

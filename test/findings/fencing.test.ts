@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkSbdQuorum } from '../../src/findings/cluster.ts';
+import { checkSbdQuorum } from '../../src/findings/fencing.ts';
 import { look } from '../../src/findings/node-facts.ts';
 import { cib } from './support/cib.ts';
 import { fakeSystemd } from './support/fake-systemd.ts';
