@@ -1,4 +1,7 @@
-/** Why a node is alone by mistake although no peer is to blame: its file, its quorum device, or a cluster that gave it up. */
+/**
+ * Explains why a node is alone although no peer is at fault. The reason is its corosync.conf, its quorum device, or a
+ * cluster that gave it up.
+ */
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
 import type { CrmView } from '../cluster/crm-mon.ts';
 import { readLog } from '../cluster/logs.ts';
@@ -8,12 +11,16 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { isLoopback } from '../lib/ip-address.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { deviceConnection, type QuorumAfter } from '../services/corosync.ts';
+import { deviceConnection } from '../services/qdevice.ts';
+import type { QuorumAfter } from '../services/quorum-after.ts';
 import { isRemoteConnected } from '../services/pacemaker-remote.ts';
 
 const timeout: Milliseconds = 3000;
 
-/** A cluster of one node may use 127.0.0.1 on purpose. Then it has a name of its own, and has never known another node. */
+/**
+ * Reports a node that is alone on a loopback address by mistake. A deliberate cluster of one node has a name of its
+ * own, and has never known another node.
+ */
 export async function onSampleFile(
   { address }: QuorumAfter,
   view: CrmView | undefined,
@@ -35,7 +42,10 @@ export async function onSampleFile(
   return { code: 'ring-loopback', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
-/** corosync-qdevice logs one of these each time that a connection breaks, often without the reason. For a server that is off, it logs others. */
+/**
+ * corosync-qdevice logs one of these each time that a connection breaks, often without the reason. It logs other lines
+ * for a server that is off.
+ */
 const hangsUp = /Disconnecting from server|certificate verification failure/;
 
 export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
@@ -44,6 +54,7 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
     ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }),
     readLog(ports, { unit: qdevice, id: '' }, signal, { timeout, lines: 2 }),
   ]);
+
   const connection = deviceConnection(answer);
   if (!connection || connection.state.startsWith('Connected')) return undefined;
   // One such line may come from a restart of the server.

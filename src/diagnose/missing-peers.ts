@@ -1,4 +1,4 @@
-/** Why other nodes are missing from the membership, if the cluster cannot do its work without them. */
+/** Explains why other nodes are missing from the membership, if the cluster cannot do its work without them. */
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
 import type { CrmView } from '../cluster/crm-mon.ts';
 import { corosync } from '../cluster/units.ts';
@@ -8,7 +8,8 @@ import { isLoopback } from '../lib/ip-address.ts';
 import { count, joinNames } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { quorumAfterLeaving, quorumLook, waitsForAll, type QuorumAfter } from '../services/corosync.ts';
+import { quorumLook, waitsForAll } from '../services/corosync.ts';
+import { quorumAfterLeaving, type QuorumAfter } from '../services/quorum-after.ts';
 import { isRingPortClosed } from '../services/peer-corosync.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { diagnose } from './diagnosis.ts';
@@ -17,36 +18,41 @@ import { droppedByDevice, onSampleFile } from './lone-node.ts';
 interface Peer {
   readonly name: string;
   readonly addresses: readonly string[];
-  /** Its host answers on the network. */
+  /** True if the peer's host answers on the network. */
   readonly answers: boolean;
-  /** Its host says that nothing listens on the ports of corosync. */
+  /** True if the peer's host reports that nothing listens on the ports of corosync. */
   readonly isPortClosed: boolean;
-  /** Silence is no proof, because a firewall or a cut cable looks the same. */
+  /**
+   * True if fencing has switched the peer off. Silence is no proof, because a firewall or a cut cable looks the same.
+   */
   readonly isProvenOff: boolean;
 }
 
 interface Scene {
   readonly votes: QuorumAfter;
-  /** corosync waits until it has seen all nodes once. */
+  /** True if corosync waits until it has seen all nodes once. */
   readonly waits: boolean;
   readonly view: CrmView | undefined;
   readonly peers: readonly Peer[];
   readonly conf: string;
 }
 
-/** Somebody may have switched a node on again that was fenced earlier. */
+/** A fencing proves only for this long that a node is off, because somebody may switch it on again. */
 const proofLasts: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const removeNode = 'pcs cluster node remove NODE --skip-offline --force';
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
 interface Views {
-  /** What pacemaker has just said, if it was asked. */
+  /** The latest answer of pacemaker, if the caller has asked it. */
   readonly view: CrmView | undefined;
   readonly askView: () => Promise<CrmView | undefined>;
 }
 
-/** A healthy cluster costs one question to corosync, because crm_mon takes ten times as long. */
+/**
+ * Finds the obstacles that missing peers cause. In a healthy cluster it asks only corosync, because crm_mon takes ten
+ * times as long.
+ */
 export async function missingPeers(
   { view: last, askView }: Views,
   ports: Ports,
@@ -54,18 +60,21 @@ export async function missingPeers(
 ): Promise<Obstacle[]> {
   const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
   const isCalm = last?.dc !== undefined && last.toBeFenced.length === 0;
+
   for (let search = 1; ; search++) {
     const votes = await askVotes();
     if (!votes) return [];
+
     const isComplete = votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes;
-    const view = isCalm && isComplete ? last : await askView();
-    const ofNode = await (isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal)).catch(
-      () => undefined,
-    );
-    const ofPeers = isCalm && isComplete ? undefined : await searchPeers({ votes, view }, ports, signal);
+    const isHealthy = isCalm && isComplete;
+    const view = isHealthy ? last : await askView();
+    const nodeCheck = isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal);
+    const ofNode = await nodeCheck.catch(() => undefined);
+    const ofPeers = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
     const found = [ofNode, ofPeers].filter(one => one !== undefined);
-    // The search takes seconds, in which a node that boots at the same time often joins. It is then repeated once.
+    // The search takes seconds, in which a node that boots at the same time often joins. muster then searches once
+    // more.
     if (!ofPeers || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
   }
 }
@@ -86,7 +95,9 @@ async function searchPeers(
   return obstacle && withCause(obstacle, ports, signal);
 }
 
-/** With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced. */
+/**
+ * With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced.
+ */
 async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, signal: AbortSignal): Promise<boolean> {
   const { votes, view } = scene;
   if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
@@ -95,7 +106,10 @@ async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, si
   return !/\.members\.\d+\.status \(str\) = left/.test(stdout);
 }
 
-/** Others cut a node off from its storage or network, or count on it to reset itself. It may still run afterwards. */
+/**
+ * True if all fence devices cut the power. Other devices cut a node off from its storage or network, or count on it to
+ * reset itself. Such a node may still run afterwards.
+ */
 function cutsPower(view: CrmView | undefined): boolean {
   const devices = view?.resources.filter(({ agent }) => agent.startsWith('stonith:')) ?? [];
   const others = /scsi|mpath|nvme|watchdog|kdump|brocade|ifmib|cisco_mds|sanbox|vpc_net|dummy|null/;
@@ -106,17 +120,20 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   const members = [votes.own, ...votes.staying].map(String);
   const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
   const listed = clusterNodes(conf);
+
   // corosync 2 needs neither a nodelist nor IDs in it, and pacemaker may not know a node that it has never seen.
   const hasIds = listed.length > 0 && listed.every(({ id }) => id !== undefined);
   const named = (name: string) =>
     listed.find(({ names }) => names.includes(name)) ?? { name, names: [], addresses: [name] };
   const nodes = hasIds ? listed : known.map(({ id, name }) => ({ ...named(name), id }));
   const missing = nodes.filter(({ id = '' }) => !members.includes(id));
+
   const now = ports.clock.wallTime().getTime();
   const asked = missing.map(async node => {
     const own = known.find(({ id }) => id === node.id);
     const { name } = own ?? node;
     const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
+
     const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
     const isOff = last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
     const isPortClosed = answers && (await isRingPortClosed(node, conf, ports, signal));
@@ -125,7 +142,7 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   return Promise.all(asked);
 }
 
-/** For a rehearsal: this node is one of two, and the other one is no member. */
+/** Builds the obstacle for a rehearsal, in which this node is one of two and the other one is not a member. */
 export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
@@ -136,19 +153,25 @@ export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boole
 
 function membershipObstacle(scene: Scene): Obstacle | undefined {
   const { votes, waits, view, conf } = scene;
-  const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
   const found = onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : withoutEnoughVotes(scene));
   if (found === undefined) return undefined;
+
+  const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
   const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
   const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
+  const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
+  const message = `${found.message}. ${describeHarm(scene, blocks)}`;
+  return { ...found, severity: 'warning', effect, blocks, remedy, message };
+}
+
+function describeHarm({ votes, waits }: Scene, blocks: boolean): string {
+  if (votes.isQuorateNow)
+    return 'If the cluster runs there too, both sides may run the same resources or fence each other';
+
   const lacking = waits
     ? 'This node has no quorum until it has seen all nodes once (wait_for_all)'
     : `This node has no quorum (${votes.totalVotes} of the ${votes.quorum} votes needed)`;
-  const harm = votes.isQuorateNow
-    ? 'If the cluster runs there too, both sides may run the same resources or fence each other'
-    : `${lacking}${blocks ? ', so it starts no resources' : ''}`;
-  const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
-  return { ...found, severity: 'warning', effect, blocks, remedy, message: `${found.message}. ${harm}` };
+  return blocks ? `${lacking}, so it starts no resources` : lacking;
 }
 
 type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
@@ -176,9 +199,11 @@ function tooManyExpected({ votes, conf }: Scene): Found | undefined {
 }
 
 function onLoopback({ votes, peers }: Scene): Found | undefined {
-  const nodes = [{ name: 'this node', addresses: [votes.address] }, ...peers];
-  const { name, addresses: [address = ''] = [] } = nodes.find(({ addresses }) => isLoopback(addresses[0] ?? '')) ?? {};
-  if (name === undefined) return undefined;
+  const rings = peers.map(({ name, addresses }) => ({ name, address: addresses[0] ?? '' }));
+  const node = [{ name: 'this node', address: votes.address }, ...rings].find(({ address }) => isLoopback(address));
+  if (!node) return undefined;
+
+  const { name, address } = node;
   const message = `the ring address of ${name} is ${address} here, so the nodes cannot reach each other`;
   const remedy = `remove the name of ${name} from the line of ${address} in /etc/hosts, and give it its ring address there or in corosync.conf; then: ${restart}`;
   return { code: 'ring-loopback', effect: `the ring uses ${address}`, message, remedy };
@@ -187,6 +212,7 @@ function onLoopback({ votes, peers }: Scene): Found | undefined {
 function unseen({ peers, conf }: Scene): Found | undefined {
   const alive = peers.filter(({ answers }) => answers);
   if (alive.length === 0) return undefined;
+
   const names = namesOf(alive);
   const ports = portsOf(conf);
   const message = alive.every(({ isPortClosed }) => isPortClosed)
@@ -217,7 +243,7 @@ function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
   return { code: 'fencing-pending', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
-/** The only place that advises to continue without the other nodes. */
+/** Reports peers that fencing has switched off. No other obstacle advises to continue without the other nodes. */
 function fenced({ votes, waits, peers }: Scene): Found | undefined {
   if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
   const steps = waits ? ['pcs quorum unblock'] : [];
@@ -237,7 +263,7 @@ function silent({ peers, view, conf }: Scene): Found {
   return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 
-/** These look like a firewall, but corosync's log or the interfaces show them. */
+/** These causes look like a firewall, but corosync's log or the interfaces show the real fault. */
 const exactCauses = [
   'peers-have-another-key',
   'ring-mtu',
@@ -252,6 +278,7 @@ async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal):
   const { diagnosis, repair } = await diagnose(ports, { ...question, reasonCode: 'not-quorate' }, signal);
   const { cause } = diagnosis;
   if (!cause || !repair || !exactCauses.includes(cause.code)) return obstacle;
+
   const message = `${cause.message}; ${obstacle.message}`;
   if (repair.rerun === 'none') return { ...obstacle, message, remedy: repair.remedy };
   return { ...obstacle, message, remedy: `${repair.remedy}; then: ${restart}` };

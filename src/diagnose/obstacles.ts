@@ -1,4 +1,4 @@
-/** What keeps a cluster from doing its work although all daemons of this node run. */
+/** Finds what keeps a cluster from doing its work although all daemons of this node run. */
 import { cibPath } from '../cluster/cib.ts';
 import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
 import type { Running } from '../cluster/evidence.ts';
@@ -15,7 +15,7 @@ import { stoppedResources } from './resources/stopped-resources.ts';
 
 const timeout: Milliseconds = 2000;
 
-/** Bounded in time, and never rejects: what cannot be checked is left out. */
+/** Finds the obstacles within a bounded time. It never rejects, but leaves out what it cannot check. */
 export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
   const { units } = running;
   const ofDisk = async () => {
@@ -23,22 +23,23 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
     if (!units.includes(pacemaker)) return full;
     return full.length > 0 ? full : [await unsavedCib(ports, signal)];
   };
-  const looks = await Promise.all([
+
+  const results = await Promise.all([
     units.includes(corosync) ? ofCluster(running, ports, signal) : undefined,
     units.includes(pacemakerRemote) ? unconnectedRemote(ports).catch(() => undefined) : undefined,
     within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => undefined),
   ]);
 
-  const found = looks.flat().filter(one => one !== undefined && one !== timedOut);
+  const found = results.flat().filter(one => one !== undefined && one !== timedOut);
   return Promise.all(found.map(one => withOwnTool(one, ports)));
 }
 
-/** Without quorum or during a fencing, stopped resources are only the effect. */
+/** Checks the peers before the resources. Without quorum or during a fencing, stopped resources are only the effect. */
 async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
   let { view } = running;
   const askView = async (): Promise<CrmView | undefined> => {
-    const told = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
-    view = told && 'reason' in told ? undefined : told;
+    const answer = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
+    view = answer && 'reason' in answer ? undefined : answer;
     return view;
   };
 
@@ -56,14 +57,19 @@ async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstac
   };
 }
 
-/** Both signs are needed: the log line stays after a repair, and `cibadmin --bump` raises the epoch without a write. */
+/**
+ * Reports a CIB that pacemaker no longer saves. That needs both the log line and an older epoch on disk. The line stays
+ * after a repair, and `cibadmin --bump` raises the epoch without a write.
+ */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
   const log = await ask('journalctl', '-b', '-t', 'pacemaker-based', '-p', 'err', '--output=cat', '--lines=1000');
   if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
+
   const epochOf = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
   const live = epochOf(await ask('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
   if (epochOf(await files.read(cibPath, 4096)) >= live) return undefined;
+
   const effect = 'changes of the configuration are not saved';
   const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;
   const remedy = `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`;

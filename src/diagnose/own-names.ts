@@ -8,7 +8,7 @@ import type { Ports } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 
-/** Each pattern matches a word in capitals within its command. The function gives the words for it. */
+/** Each pattern matches a placeholder in capitals within its command. Its function returns the replacement. */
 const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string[]>])[] = [
   [/(?<=\bsbd )-d DEVICE/g, sbdDisks],
   [/(?<=\bping (?:-M do -s \d+ )?)ADDRESS/g, peerAddress],
@@ -16,7 +16,7 @@ const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string
   [/(?<=\bnc -vz )HOST 5403/g, quorumServer],
 ];
 
-/** Never rejects. A word in capitals stays if muster cannot find out what it stands for. */
+/** Fills in the placeholders of a remedy, and never rejects. A placeholder stays if muster cannot find its value. */
 export async function withOwnNames(remedy: string, ports: Ports): Promise<string> {
   let text = remedy;
   for (const [placeholder, ask] of placeholders) {

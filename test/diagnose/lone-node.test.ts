@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
 import { droppedByDevice, onSampleFile } from '../../src/diagnose/lone-node.ts';
-import type { QuorumAfter } from '../../src/services/corosync.ts';
+import type { QuorumAfter } from '../../src/services/quorum-after.ts';
 import { createWorld, type World } from '../engine/support/world.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { viewOf } from './resources/support/cluster.ts';

@@ -1,6 +1,6 @@
 /** Evidence of causes that a container cannot have: watchdogs, kernel modules, the OOM killer, fencing hardware. */
 import type { Case, OutputEvidence, UnitEvidence } from '../../src/cluster/evidence.ts';
-import { digest } from '../../src/diagnose/diagnosis.ts';
+import { digest } from '../../src/diagnose/collect.ts';
 
 export function unit(name: string, changed: Partial<UnitEvidence> = {}): UnitEvidence {
   return {

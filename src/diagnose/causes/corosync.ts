@@ -1,4 +1,4 @@
-/** Why corosync does not start, does not answer, or does not find its peers. */
+/** These causes explain why corosync does not start, does not answer, or does not find its peers. */
 import type { Evidence } from '../../cluster/evidence.ts';
 import {
   addQuorumProvider,
@@ -198,7 +198,7 @@ export const corosyncCauses = causes(noStart, {
   },
 });
 
-// Why this node and its peers do not form one cluster.
+// The remaining causes explain why this node and its peers do not form one cluster.
 
 const notTogether = anyOf(endsWithoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
 
@@ -208,13 +208,13 @@ const starved = when(
   logged(corosync, /main process was not scheduled .* for [\d.]+ ms/),
 );
 
-// The colon after `nodeid` is there since corosync 3.1.1.
+// corosync-cfgtool prints the colon after `nodeid` since corosync 3.1.1.
 const peerConnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+connected/);
 const peerDisconnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+disconnected/);
 /** With the transports of corosync 2, corosync-cfgtool lists no peers. Only the membership shows that none is there. */
 const alone = anyOf(peerDisconnected, unless(peerConnected, printed('corosync-quorumtool', /^Nodes:\s+1$/)));
 
-/** corosync 2 says the same of the empty datagram with which a peer's muster asks whether it runs. */
+/** corosync 2 also logs `invalid digest` for the empty datagram with which a peer's muster asks whether it runs. */
 const badDigest = unless(logged(corosync, /message is too short/), logged(corosync, /invalid digest/));
 
 export const keyCauses = causes(ofCluster, {
@@ -234,7 +234,7 @@ export const keyCauses = causes(ofCluster, {
   },
 });
 
-/** Looked for only if the run ends for lack of quorum, because a single node works without it. */
+/** Most of these causes match only if the run ends for lack of quorum, because a single node works without quorum. */
 export const quorumCauses = causes(ofCluster, {
   'ring-address-lost': {
     message: 'this node has lost its ring address {address}',
@@ -289,6 +289,7 @@ function lostAddress(evidence: Evidence): ReturnType<Find> {
   const links = outputOf(evidence, 'corosync-cfgtool')?.lines ?? [];
   // Since 3.1.1 the tool names the transport, and with udp and udpu it shows the address of a peer.
   if (links.some(line => /^Local node ID \d+, transport (?!knet\b)/.test(line))) return undefined;
+
   // corosync 2 calls the ring address `id`.
   const address = links.map(line => /^\s*(?:addr|id)\s*=\s*(\S+)/.exec(line)?.[1]).find(Boolean);
   const { lines = [], cut = 0 } = outputOf(evidence, 'ip') ?? {};

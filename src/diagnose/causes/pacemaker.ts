@@ -1,4 +1,4 @@
-/** Why pacemaker or pacemaker_remote does not start, does not stay, or does not join. */
+/** These causes explain why pacemaker or pacemaker_remote does not start, exits again, or does not join. */
 import { addListenAddress, fixErrorIn, resumeOrFindLoad } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote as remote } from '../../cluster/units.ts';
 import {
@@ -21,7 +21,10 @@ const notOnline = { ...ofCluster, effect: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
 /** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
-/** A misnamed pacemaker must not ask for its shutdown. The peers would keep that request, and obey it after the next start. */
+/**
+ * A misnamed pacemaker must not ask for its shutdown. The peers would keep that request, and obey it after the next
+ * start.
+ */
 const freezePacemaker = 'systemctl kill -s STOP pacemaker';
 const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`;
 /** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
@@ -34,7 +37,7 @@ function exited(unit: string, status: number, note = ''): Find {
   return culpritIs(each => each.unit === unit && each.exitStatus === status && `exited with status ${status}${note}`);
 }
 
-/** Problems with pacemaker's installation and files. */
+/** These causes lie in pacemaker's installation and files. */
 export const pacemakerFileCauses = causes(notOnline, {
   'hacluster-missing': {
     message: 'the user hacluster does not exist',
@@ -70,7 +73,7 @@ export const pacemakerFileCauses = causes(notOnline, {
   },
 });
 
-/** Problems of a pacemaker that was started. */
+/** These causes appear after pacemaker has started. */
 export const pacemakerCauses = causes(notOnline, {
   fenced: {
     message: 'pacemaker was told that its node had been fenced',
@@ -187,7 +190,7 @@ export const pacemakerCauses = causes(notOnline, {
   },
 });
 
-// Why pacemaker_remote does not start, or why the cluster cannot connect to it.
+// The remaining causes explain why pacemaker_remote does not start, or why the cluster cannot connect to it.
 
 const remoteIsDown = 'pacemaker_remote shuts down for good, so the cluster cannot run resources on this node';
 const staysDown = { ...ofCluster, effect: remoteIsDown, rerun: 'up' } as const;

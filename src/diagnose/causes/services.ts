@@ -1,4 +1,4 @@
-/** Why the other services fail, and failures that any service can have. */
+/** These causes explain why sbd, corosync-qdevice, dlm and pcsd fail, and how any other service can fail. */
 import { addListenAddress, addQuorumDevice, fixErrorIn, renewQuorumDevice } from '../../cluster/remedies.ts';
 import { foundFencingMessage } from '../../cluster/sbd.ts';
 import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
@@ -23,7 +23,7 @@ import {
 const needsSbd = 'pacemaker does not start without sbd, because the watchdog must be able to reset this node';
 const withoutSbd = { ...ofCluster, effect: needsSbd };
 
-/** Failures of sbd, corosync-qdevice and dlm, which pacemaker may need. */
+/** These causes explain failures of sbd, corosync-qdevice and dlm, which pacemaker may need. */
 export const companionCauses = causes(withoutSbd, {
   'sbd-watchdog': {
     message: 'sbd cannot open its watchdog',
@@ -166,7 +166,7 @@ const notUp = {
   rerun: 'up',
 } as const;
 
-/** The kernel's names for the processes of a unit, where they differ from its own. At most 15 characters. */
+/** The kernel's names for the processes of a unit, if they differ from the unit's. They have at most 15 characters. */
 const processNames: Readonly<Record<string, string>> = {
   'pacemaker.service': '(?:pacemakerd|pacemaker-\\w+)',
   'pacemaker_remote.service': 'pacemaker-remot',
@@ -192,7 +192,7 @@ function isDownFor(code: DownCode): Find {
   });
 }
 
-/** The entry for a cause that systemd itself names. src/systemd/failures.ts words it. */
+/** Builds the entry for a cause that systemd itself reports. Its texts come from src/systemd/failures.ts. */
 function ofSystemd(code: DownCode, own?: Partial<Cause>): Record<string, Pick<Cause, 'message' | 'remedy' | 'find'>> {
   return {
     [code]: { message: `{unit} ${downs[code].fact}`, remedy: downs[code].remedy, find: isDownFor(code), ...own },

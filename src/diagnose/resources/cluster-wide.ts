@@ -1,4 +1,4 @@
-/** The settings that keep every resource of a cluster from starting. */
+/** Finds the settings that keep every resource of a cluster from starting. */
 import { lacksFenceDevice } from '../../cluster/cib.ts';
 import type { CrmNode } from '../../cluster/crm-mon.ts';
 import { addFenceDevice, allowAllResources } from '../../cluster/remedies.ts';
@@ -33,7 +33,10 @@ export function clusterWideReason(scene: Scene): Reason | undefined {
   return { code: 'all-nodes-standby', message, command, remedy: `end the standby: ${command}`, proof: 'always' };
 }
 
-/** By an administrator. Pacemaker also reports a joining node as standby, and one with a failure under `on-fail=standby`. */
+/**
+ * True if an administrator has put the node in standby. Pacemaker also reports a joining node as standby, and one with
+ * a failure under `on-fail=standby`.
+ */
 export function isInStandby({ standby, pending, standby_onfail }: CrmNode): boolean {
   return standby && !pending && !standby_onfail;
 }

@@ -1,4 +1,4 @@
-/** Why Pacemaker does not place a resource on one node. */
+/** Explains why Pacemaker does not place a resource on one node. */
 import { pacemakerFlag } from '../../cluster/cib.ts';
 import { anyResource, roleOf, type Location, type ResourceRole } from '../../cluster/constraints.ts';
 import type { CrmNode, Failure } from '../../cluster/crm-mon.ts';
@@ -9,14 +9,17 @@ import { factsOf, primariesOf, type Scene } from './scene.ts';
 
 export type Exclusion = { readonly node: string } & (
   | { readonly by: 'failure'; readonly failure: Failure }
-  /** `move`: what `pcs resource ban` or `move` has left. `plan`: a rule on the time of day or on the site. */
+  /** `move` is a constraint that `pcs resource ban` or `move` has left. `plan` is a rule on the time or the site. */
   | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
-  /** A colocation ties it to a resource on another node, or keeps it from one on this node. */
+  /** A colocation ties the resource to a partner on another node, or keeps it from a rival on this node. */
   | { readonly by: 'partner' | 'rival'; readonly other: string }
   | { readonly by: 'opt-in' | 'standby' | 'maintenance' | 'offline' | 'health' | 'unfencing' }
 );
 
-/** What is lasting comes first, because a node that the configuration forbids would not help after any repair. */
+/**
+ * Returns why the resource cannot run on this host. Lasting reasons come first, because no repair helps on a node that
+ * the configuration forbids.
+ */
 export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene): Exclusion | undefined {
   const node = host.name;
   const bans = bansOn(node, resource, scene);
@@ -24,7 +27,7 @@ export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene
   if (lasting) return lasting;
   if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
 
-  // One failed start or probe is enough for a ban. After other failures, Pacemaker usually tries again on the same node.
+  // One failed start or probe is enough for a ban. After other failures, Pacemaker usually retries on that node.
   const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
   const failure = failures.find(({ action }) => action === 'start' || action === 'probe' || host.standby_onfail);
   if (failure) return { node, by: 'failure', failure };
@@ -66,7 +69,7 @@ function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): bool
 function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
   const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
-    // What runs in a bundle has the bundle's own node, so its role cannot be matched with a host.
+    // A resource in a bundle runs on the bundle's own node, so its role cannot be matched with a host.
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
   };
 

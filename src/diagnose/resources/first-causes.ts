@@ -1,4 +1,4 @@
-/** Traces the resources that run nowhere back to those that the others wait for. Pure. */
+/** Traces the resources that run nowhere back to those that the others wait for. It does no I/O. */
 import type { CrmNode } from '../../cluster/crm-mon.ts';
 import { clusterWideReason, isInStandby } from './cluster-wide.ts';
 import { exclusionOf, type Exclusion } from './exclusions.ts';
@@ -8,9 +8,9 @@ import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scen
 
 export interface FirstCause {
   readonly reason: Reason;
-  /** The ids of the resources that it stops. */
+  /** The ids of the resources that this reason stops. */
   readonly resources: readonly string[];
-  /** How many more wait for those. */
+  /** The number of other resources that wait for the stopped ones. */
   readonly followers: number;
   readonly isClusterWide: boolean;
 }
@@ -37,7 +37,8 @@ export function firstCauses(scene: Scene): FirstCause[] {
     if (reason !== onPurpose) found.push({ id: resource.id, reason, followers });
   };
   for (const [resource, reason] of reasons) blame(resource, reason);
-  // What is left waits in a circle, as with an order in one direction and a colocation in the other.
+
+  // The remaining resources wait in a circle, as with an order in one direction and a colocation in the other.
   for (const resource of open) {
     const reason = reasonOf(resource, scene);
     if (reason) blame(resource, reason);
@@ -56,7 +57,7 @@ export function firstCauses(scene: Scene): FirstCause[] {
 
 type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
 
-/** The function takes resources out of `open`, with all that wait for them, and returns how many that were. */
+/** Returns a function that removes resources from `open`, with all that wait for them, and counts the removed ones. */
 function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));
   const followersOf = Map.groupBy(pairs, ({ primary }) => primary);
@@ -85,7 +86,10 @@ function connectionsFor(resource: WholeResource, scene: Scene): string[] {
   return allowed.every(isAway) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
 }
 
-/** It is disabled, this site lacks its ticket, or it follows a promotion that is switched off in one of these ways. */
+/**
+ * True if the resource is disabled, or this site lacks its ticket. Also true if it follows a promotion that is switched
+ * off in such a way.
+ */
 function isMeantToStop(resource: WholeResource, scene: Scene): boolean {
   const { cib } = scene;
   const missingTickets = (one: WholeResource) =>

@@ -1,4 +1,4 @@
-/** Why one resource runs nowhere, although all that it depends on runs. */
+/** Explains why one resource runs nowhere, although everything that it depends on runs. */
 import { pacemakerFlag } from '../../cluster/cib.ts';
 import type { Failure } from '../../cluster/crm-mon.ts';
 import { redactFileText } from '../../lib/redact.ts';
@@ -8,7 +8,7 @@ import { exclusionOf, type Exclusion } from './exclusions.ts';
 import { hasPromoted, type WholeResource } from './resource-list.ts';
 import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
 
-/** Undefined if muster sees none. */
+/** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
 export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
   const failures = factsOf(resource, scene.failures);
   const isStuck = resource.instances.some(({ failed, blocked, managed }) => failed && (blocked || !managed));
@@ -21,15 +21,13 @@ export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof
   const everywhere = exclusions.every(one => one !== undefined) ? withoutNode(resource, exclusions) : undefined;
   if (everywhere === onPurpose) return onPurpose;
 
+  const hold = unmanaged(resource, scene) ?? locked(resource, scene);
+  if (hold) return hold;
+  if (everywhere) return everywhere;
+
   // An error in the parameters or `on-fail=stop` ends a resource on all nodes after one failure.
-  const afterFailure = failures.length > 0 ? failed(resource, failures, 'idle') : undefined;
-  return (
-    unmanaged(resource, scene) ??
-    locked(resource, scene) ??
-    everywhere ??
-    afterFailure ??
-    withoutCapacity(resource, scene)
-  );
+  if (failures.length > 0) return failed(resource, failures, 'idle');
+  return withoutCapacity(resource, scene);
 }
 
 const scores = 'crm_simulate --live-check --show-scores';
@@ -55,7 +53,7 @@ function nodesOf(places: readonly { readonly node: string }[]): string {
   return joinNames([...new Set(places.map(({ node }) => node))], mostNamed);
 }
 
-// Failures.
+// The next functions explain a resource that has failed.
 
 const longestWords = 160;
 
@@ -77,8 +75,8 @@ function cleanupOf({ id, isFenceDevice }: WholeResource): string {
 }
 
 function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
-  const look = `journalctl -b -u pacemaker | grep -F ${shellQuote(resource.id)}`;
-  const words = `see the details on ${failures[0]?.node ?? ''}: ${look}; fix that error; then`;
+  const search = `journalctl -b -u pacemaker | grep -F ${shellQuote(resource.id)}`;
+  const words = `see the details on ${failures[0]?.node ?? ''}: ${search}; fix that error; then`;
   return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
 }
 
@@ -91,7 +89,7 @@ function blocked(resource: WholeResource, failures: readonly Failure[], scene: S
   return { ...reason, message: `${reason.message}; pacemaker has blocked it, and does not recover it` };
 }
 
-// What an administrator has switched off for a while.
+// The next functions explain a resource that an administrator has switched off for a while.
 
 function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
   const left = (message: string, command: string) =>
@@ -124,7 +122,7 @@ function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
   return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
 }
 
-// Promotion and capacity.
+// The next functions explain a resource that lacks a promotion or capacity.
 
 function notPromoted(primary: WholeResource, scene: Scene): Reason {
   const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
@@ -143,9 +141,9 @@ function withoutCapacity({ id, names }: WholeResource, { cib }: Scene): Reason |
   return reasonWith('resource-no-node', message, [words, 'crm_simulate --live-check --show-utilization'], 'idle');
 }
 
-// Every node is excluded.
+// The rest of this file explains a resource that every node excludes.
 
-/** What is easiest to repair, and least likely to be meant, comes first. */
+/** The exclusion that is easiest to repair, and least likely to be intended, comes first. */
 const ranking: readonly Exclusion['by'][] = [
   ...(['failure', 'move', 'rule', 'unfencing', 'health', 'maintenance', 'standby', 'plan'] as const),
   ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),
@@ -154,6 +152,7 @@ const ranking: readonly Exclusion['by'][] = [
 function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
   const [first] = exclusions.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
   if (!first) return undefined;
+
   const alike = exclusions.filter(({ by }) => by === first.by);
   const nodes = nodesOf(alike);
   const others = alike.length < exclusions.length ? '; no other node may run it' : '';

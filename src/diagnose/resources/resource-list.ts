@@ -1,14 +1,19 @@
-/** The resources of crm_mon as an administrator counts them: a clone or a bundle is one, however many instances it has. */
+/**
+ * Groups the resources of crm_mon as an administrator counts them. A clone or a bundle is one resource, however many
+ * instances it has.
+ */
 import { roleOf } from '../../cluster/constraints.ts';
 import { withoutNumber, type ClusterResource, type CrmView } from '../../cluster/crm-mon.ts';
 
 export interface WholeResource {
-  /** Of the primitive, or of the bundle. */
+  /** The id of the primitive, or of the bundle. */
   readonly id: string;
-  /** All ids by which a constraint or a failure may mean it: its own, and those of its groups, clones and parts. */
+  /**
+   * All ids by which a constraint or failure may name the resource: its own, and those of its groups, clones and parts.
+   */
   readonly names: readonly string[];
   readonly instances: readonly ClusterResource[];
-  /** No instance works, starts or stops. */
+  /** True if no instance is running, starting or stopping. */
   readonly runsNowhere: boolean;
   readonly isDisabled: boolean;
   readonly isFenceDevice: boolean;
@@ -19,6 +24,7 @@ export function wholeResources({ resources }: CrmView): WholeResource[] {
   const byId = Map.groupBy(configured, ({ id, partOf, replica }) =>
     withoutNumber(replica === undefined ? id : (partOf[0] ?? id)),
   );
+
   return Array.from(byId, ([id, instances]) => ({
     id,
     names: [...new Set([id, ...instances.flatMap(each => [each.id, ...each.partOf].map(withoutNumber))])].filter(isId),
@@ -53,8 +59,8 @@ export function hasPromoted({ instances }: WholeResource): boolean {
 }
 
 /**
- * Those that should run and run nowhere, as far as crm_mon shows it. A fence device counts only if it has failed, because
- * it is usually banned from the node that it fences, and still works while it is stopped.
+ * Returns the resources that should run and run nowhere, as far as crm_mon shows. A fence device counts only if it has
+ * failed. It is usually banned from the node that it fences, and still works while it is stopped.
  */
 export function stoppedOf(resources: readonly WholeResource[], { failures }: CrmView): WholeResource[] {
   const failed = new Set(failures.map(({ resource }) => resource));

@@ -1,4 +1,4 @@
-/** What is known of a cluster in which some resource runs nowhere, and the form of a reason for that. */
+/** Holds the facts about a cluster in which some resource runs nowhere, and defines the form of a reason. */
 import type { Dependency } from '../../cluster/constraints.ts';
 import type { CrmNode, CrmView, Failure } from '../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../cluster/live-cib.ts';
@@ -13,9 +13,9 @@ export interface Scene {
   readonly byName: ReadonlyMap<string, readonly WholeResource[]>;
   /** The nodes that may run resources. The node of a bundle runs only what is in that bundle. */
   readonly hosts: readonly CrmNode[];
-  /** By resource. */
+  /** The failed operations, by the id of their resource. */
   readonly failures: ReadonlyMap<string, readonly Failure[]>;
-  /** By resource. */
+  /** The bans, by the id of their resource. */
   readonly bans: ReadonlyMap<string, CrmView['bans']>;
 }
 
@@ -23,6 +23,7 @@ export function sceneOf(view: CrmView, cib: LiveCib, resources: readonly WholeRe
   const entries = resources.flatMap(resource => resource.names.map(name => ({ name, resource })));
   const groups = Map.groupBy(entries, ({ name }) => name);
   const ofBundles = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
+
   return {
     view,
     cib,
@@ -34,12 +35,12 @@ export function sceneOf(view: CrmView, cib: LiveCib, resources: readonly WholeRe
   };
 }
 
-/** What a table holds for a resource, or for what it is part of. */
+/** Returns the entries of a table for a resource, and for the groups, clones and bundles that contain it. */
 export function factsOf<Fact>({ names }: WholeResource, table: ReadonlyMap<string, readonly Fact[]>): Fact[] {
   return names.flatMap(name => table.get(name) ?? []);
 }
 
-/** Each resource that this one cannot run without. */
+/** Returns each resource that the given one cannot run without, together with that dependency. */
 export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (readonly [WholeResource, Dependency])[] {
   const all = factsOf(resource, cib.dependencies).flatMap(need =>
     (byName.get(need.on) ?? []).map(one => [one, need] as const),
@@ -48,17 +49,18 @@ export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (r
 }
 
 /**
- * When a reason may be told. `always`: it is a fact. `idle`: only once the DC has nothing left to do. `settled`: also not
- * soon after the start of a clone, because clones set the attributes and the scores that rules and promotions go by.
+ * Says when muster may report a reason. `always` marks a plain fact, and `idle` needs a DC that has nothing left to do.
+ * `settled` also needs some time after the start of a clone, because clones set the attributes and scores for rules and
+ * promotions.
  */
 export type Proof = 'always' | 'idle' | 'settled';
 
 export interface Reason {
   readonly code: FindingCode;
   readonly message: string;
-  /** The one command that repairs it, or else shows more. */
+  /** The one command that repairs the problem, or else shows more about it. */
   readonly command: string;
-  /** All steps, with that command. */
+  /** All steps of the repair, including `command`. */
   readonly remedy: string;
   readonly proof: Proof;
 }

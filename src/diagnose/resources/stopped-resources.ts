@@ -1,4 +1,4 @@
-/** The obstacles for resources that should run and run nowhere. While all run, it asks the cluster nothing. */
+/** Finds the obstacles for resources that should run and run nowhere. If all run, it asks the cluster nothing. */
 import { askCrmMon, type CrmView } from '../../cluster/crm-mon.ts';
 import { askLiveCib, isDcIdle, type LiveCib } from '../../cluster/live-cib.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -12,7 +12,7 @@ import { sceneOf, type Proof, type Scene } from './scene.ts';
 /** Agents set their attributes and promotion scores within a few monitors after their start. */
 const settlesWithin: Milliseconds = 60_000;
 
-/** Rejects only on abort. */
+/** Returns one obstacle for each first cause of the stopped resources. It rejects only on abort. */
 export async function stoppedResources(
   view: CrmView,
   ports: Pick<Ports, 'commands' | 'clock'>,
@@ -26,7 +26,7 @@ export async function stoppedResources(
   const now = ports.clock.wallTime().getTime();
   if (obstaclesOf(view, cib, { isIdle, now }).length === 0) return [];
 
-  // The DC may be idle because it has just started the resource. So only what is stopped before and after counts.
+  // The DC may be idle because it has just started the resource. So a resource must be stopped in both readings.
   const again = await askCrmMon(ports, signal, 4000);
   if ('reason' in again) return [];
   return obstaclesOf(again, cib, { isIdle: isIdle && stoppedIds(again) === stopped, now });
@@ -39,7 +39,7 @@ function stoppedIds(view: CrmView): string {
 
 interface Moment {
   readonly isIdle: boolean;
-  /** On the wall clock. */
+  /** The current time on the wall clock. */
   readonly now: Milliseconds;
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { collectEvidence, digest, toolLimit } from '../../../src/diagnose/diagnosis.ts';
-import type { CommandResult, Ports } from '../../../src/ports.ts';
-import { createVirtualHost } from '../../harnesses/simulation/host.ts';
-import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
+import { collectEvidence, digest, toolLimit } from '../../src/diagnose/collect.ts';
+import type { CommandResult, Ports } from '../../src/ports.ts';
+import { createVirtualHost } from '../harnesses/simulation/host.ts';
+import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
 
 const services = ['corosync.service', 'pacemaker.service'];
 const question = { reason: 'why', culprit: 'corosync.service', services, since: new Date(0) };
@@ -93,7 +93,8 @@ describe('a look at the node', () => {
   });
 
   it('does not wait for a systemd that does not answer', async () => {
-    const silent = { details: () => new Promise(() => undefined) } as unknown as Ports['systemd'];
+    const systemd = createVirtualSystemd(createVirtualHost().clock);
+    const silent: Ports['systemd'] = { ...systemd, details: () => new Promise(() => undefined) };
     const { clock, look } = node(() => ({}), { systemd: silent });
     const { units } = await look();
     expect(units.map(({ unit, loadState }) => `${unit} ${loadState}`)).toEqual(services.map(unit => `${unit} unknown`));
