@@ -1,14 +1,14 @@
-/** The XML of a CIB as a tree of elements. */
+/** Parses the XML of a CIB into a tree of elements. */
 import { XMLParser } from 'fast-xml-parser';
 
 export interface Element {
   readonly name: string;
   readonly children: readonly Element[];
-  /** Empty if the attribute is missing. */
+  /** Returns the value of an attribute, or an empty string if it is missing. */
   get(attribute: string): string;
 }
 
-/** All elements in the order of the text. Undefined if it holds no CIB. */
+/** Returns all elements in the order of the text, or undefined if the text holds no CIB. */
 export function cibElements(text: string): Element[] | undefined {
   const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
   const document = elementsOf(parser.parse(text));
@@ -39,7 +39,7 @@ export function pairs(sets: readonly Element[]): Map<string, string> {
 
 export const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
 
-/** The properties of the cluster. */
+/** Returns the properties of the cluster. */
 export function optionsOf(all: readonly Element[]): Map<string, string> {
   return pairs(named(all, 'cluster_property_set').toSorted(byWeight));
 }

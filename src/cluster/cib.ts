@@ -1,4 +1,4 @@
-/** The resources and options of the cluster, from the CIB on this node's disk. */
+/** Reads the resources and options of the cluster from the CIB on this node's disk. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 import {
@@ -15,19 +15,19 @@ export const cibPath = '/var/lib/pacemaker/cib/cib.xml';
 
 export interface Resource {
   readonly id: string;
-  /** `ocf:heartbeat:IPaddr2`, `systemd:nginx`. */
+  /** The full name of the agent, such as `ocf:heartbeat:IPaddr2` or `systemd:nginx`. */
   readonly agent: string;
   readonly parameters: ReadonlyMap<string, string>;
-  /** It may run on several nodes at once. */
+  /** True if the resource may run on several nodes at once. */
   readonly isCloned: boolean;
-  /** Somebody has stopped it on purpose: itself, its group or its clone, or a resource before it in its group. */
+  /** True if somebody has disabled the resource, its group, its clone, or a resource before it in its group. */
   readonly isDisabled: boolean;
 }
 
 export interface Cib {
   readonly options: ReadonlyMap<string, string>;
   readonly resources: readonly Resource[];
-  /** For each resource, those that start directly after it, by a group or an order constraint. */
+  /** Maps each resource to those that start directly after it, because of a group or an order constraint. */
   readonly startsBefore: ReadonlyMap<string, readonly string[]>;
   /** The names of the members that the cluster has seen, without remote nodes. */
   readonly nodes: readonly string[];
@@ -35,19 +35,24 @@ export interface Cib {
 
 const largest = 64 * 1024 * 1024;
 
-/** Undefined if this node has no CIB yet. Throws if it is not XML or cannot be read, which needs root or hacluster. */
+/**
+ * Returns the CIB, or undefined if this node has none yet. Throws if the file is not XML or cannot be read, which needs
+ * root or hacluster.
+ */
 export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefined> {
   const text = await files.read(cibPath, largest);
   if (text === undefined) return undefined;
   if (text.length >= largest) throw new Error(`${cibPath} is larger than 64 MiB`);
   const all = cibElements(text);
   if (all === undefined) throw new Error(`${cibPath} holds no CIB`);
+
   const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
   const inClones = named(all, 'clone', 'master', 'bundle').flatMap(elementsWithin);
   const cloned = new Set(inClones.map(each => each.get('id')));
   const isOffByDefault = isStopped(named(all, 'rsc_defaults')[0]) ?? false;
   const tops = named(all, 'resources').flatMap(({ children }) => children);
   const disabled = new Set(tops.flatMap(top => disabledIn(top, isOffByDefault)));
+
   const primitives = named(all, 'primitive').map(own => {
     // A template provides the settings that a resource leaves out.
     const template = templates.get(own.get('template')) ?? own;
@@ -62,6 +67,7 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
       isDisabled: disabled.has(own.get('id')),
     };
   });
+
   return {
     options: optionsOf(all),
     resources: [...primitives, ...named(all, 'bundle').flatMap(containersOf)],
@@ -77,16 +83,17 @@ function containersOf(bundle: Element): Resource[] {
   return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true, isDisabled }));
 }
 
-/** Undefined if it has no `target-role` of its own. */
+/** True if the element's `target-role` is `Stopped`. Returns undefined if it sets no `target-role` itself. */
 function isStopped(element: Element | undefined): boolean | undefined {
   const role = pairs(named(element?.children ?? [], 'meta_attributes')).get('target-role');
   return role ? role.toLowerCase() === 'stopped' : undefined;
 }
 
-/** The ids of the disabled primitives in a resource. `isInherited`: what it is part of is disabled. */
+/** Returns the ids of the disabled primitives in a resource. `isInherited` is true if its parent is disabled. */
 function disabledIn(resource: Element, isInherited: boolean): string[] {
   const isOff = isStopped(resource) ?? isInherited;
   if (resource.name === 'primitive') return isOff ? [resource.get('id')] : [];
+
   const members = named(resource.children, ...resourceElements);
   const first = members.findIndex(member => disabledIn(member, isOff).length > 0);
   if (first < 0) return [];
@@ -124,7 +131,7 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
   return order;
 }
 
-/** Pacemaker looks only at the first letters: `2minutes` is right. */
+/** Pacemaker reads only the first letters of a unit, so `2minutes` is valid. */
 const units: readonly (readonly [RegExp, Milliseconds])[] = [
   [/^(?:s|$)/i, 1000],
   [/^ms/i, 1],
@@ -134,7 +141,10 @@ const units: readonly (readonly [RegExp, Milliseconds])[] = [
 ];
 const iso8601 = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/;
 
-/** A duration as Pacemaker reads it: a whole number, of seconds if it has no unit, or ISO 8601 without months. Undefined for other text. */
+/**
+ * Parses a duration as Pacemaker does: a whole number, of seconds if it has no unit, or ISO 8601 without months.
+ * Returns undefined for other text.
+ */
 export function pacemakerTime(text: string): Milliseconds | undefined {
   const parts = iso8601.exec(text);
   if (parts) {
@@ -146,23 +156,26 @@ export function pacemakerTime(text: string): Milliseconds | undefined {
   return number === undefined || length === undefined ? undefined : Number(number) * length;
 }
 
-/** A boolean as Pacemaker reads it. Undefined for other text. */
+/** Parses a boolean as Pacemaker does. Returns undefined for other text. */
 export function pacemakerFlag(text: string): boolean | undefined {
   if (/^(true|on|yes|y|1)$/i.test(text)) return true;
   return /^(false|off|no|n|0)$/i.test(text) ? false : undefined;
 }
 
-/** After this time, quorate nodes fence every node that they have not seen. */
+/** Returns `dc-deadtime`. After this time, quorate nodes fence every node that they have not seen. */
 export function deadTimeOf(cib: Cib | undefined): Milliseconds {
   return pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 20_000;
 }
 
-/** The second name is that of Pacemaker 3.0.2. */
+/** True unless fencing is switched off. Pacemaker 3.0.2 calls the option `fencing-enabled`. */
 export function isFencingOn({ options }: Pick<Cib, 'options'>): boolean {
   return ['stonith-enabled', 'fencing-enabled'].every(name => pacemakerFlag(options.get(name) ?? '') !== false);
 }
 
-/** Pacemaker starts no resource then. sbd counts as a device, and sets `have-watchdog`. */
+/**
+ * True if fencing is on without a device, so that Pacemaker starts no resource. sbd counts as a device, and sets
+ * `have-watchdog`.
+ */
 export function lacksFenceDevice({ options }: Pick<Cib, 'options'>, resources: readonly { agent: string }[]): boolean {
   if (!isFencingOn({ options }) || pacemakerFlag(options.get('have-watchdog') ?? '') === true) return false;
   return !resources.some(({ agent }) => agent.startsWith('stonith:'));

@@ -1,4 +1,6 @@
-/** What the constraints and groups of a CIB demand before a resource may run. Each fact is kept by the id that they name. */
+/**
+ * Reads what the constraints and groups of a CIB demand before a resource may run. Each map is keyed by resource id.
+ */
 import { pacemakerFlag } from './cib.ts';
 import { infinity, named, pairs, resourceElements, scoreOf, elementsWithin, type Element } from './cib-elements.ts';
 
@@ -11,10 +13,10 @@ export interface Dependency {
 
 export interface Location {
   readonly id: string;
-  /** Empty if a rule chooses the nodes. */
+  /** The node that the constraint names, or an empty string if a rule chooses the nodes. */
   readonly node: string;
   readonly score: number;
-  /** The node attributes that its rules test. */
+  /** The node attributes that the rules of the constraint test. */
   readonly attributes: readonly string[];
   readonly hasDates: boolean;
   /** crm_mon may name a ban by the id of its rule. */
@@ -28,7 +30,7 @@ export interface TicketNeed {
 
 export interface Constraints {
   readonly dependencies: ReadonlyMap<string, readonly Dependency[]>;
-  /** The resources that it must not share a node with. */
+  /** Maps each resource to those that it must not share a node with. */
   readonly rivals: ReadonlyMap<string, readonly string[]>;
   /** A constraint with `rsc-pattern` is under {@link anyResource}. */
   readonly locations: ReadonlyMap<string, readonly Location[]>;
@@ -45,7 +47,7 @@ export function roleOf(word: string): ResourceRole {
   return /^(unpromoted|slave)$/i.test(word) ? 'unpromoted' : 'any';
 }
 
-/** Resources that a constraint names together, and the role or action that it is about. */
+/** One side of a constraint: the resources that it names together, and their role or action. */
 interface Side {
   readonly ids: readonly string[];
   readonly role: ResourceRole;
@@ -62,7 +64,7 @@ export function constraintsOf(all: readonly Element[]): Constraints {
   };
   const demands = (each: readonly Pair[], needsSameNode: boolean) =>
     each.flatMap(([dependent, primary]) => {
-      // Such a constraint keeps a resource from its promotion, but not from its start.
+      // A constraint on the promoted role keeps a resource from its promotion, but not from its start.
       if (dependent.role === 'promoted') return [];
       const needs = primary.ids.flatMap(membersOf).map(on => ({ on, role: primary.role, needsSameNode }));
       return dependent.ids.flatMap(id => needs.map(need => [id, need] as const));
@@ -96,7 +98,7 @@ function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly str
 
 const side = (id: string, role: ResourceRole = 'any'): Side => ({ ids: [id], role });
 
-/** Each with the one before it. */
+/** Pairs each side with the one before it. */
 function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[] {
   return sides.flatMap((earlier, place) => {
     const later = sides[place + 1];

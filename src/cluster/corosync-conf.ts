@@ -1,4 +1,4 @@
-/** corosync.conf: where it is, its sections, its nodes and its quorum options. */
+/** Finds corosync.conf, and reads its sections, its nodes and its quorum options. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Files } from '../ports.ts';
@@ -12,24 +12,27 @@ export async function corosyncConfPath(files: Pick<Files, 'read'>): Promise<stri
   return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
 }
 
-/** Undefined if there is none. Throws if it cannot be read. */
+/** Returns the text of corosync.conf, or undefined if there is none. Throws if the file cannot be read. */
 export async function readCorosyncConf(files: Pick<Files, 'read'>, limit?: number): Promise<string | undefined> {
   return files.read(await corosyncConfPath(files), limit);
 }
 
 interface ConfSection {
-  /** With the sections around it: `nodelist.node`. */
+  /** The name of the section, after those of the sections around it, such as `nodelist.node`. */
   readonly path: string;
   readonly values: ReadonlyMap<string, string>;
 }
 
-/** corosync refuses longer ones. A file of nothing but opened sections would fill the memory. */
+/**
+ * corosync refuses a longer section path. Without this limit, a file that only opens sections would fill the memory.
+ */
 const longestPath = 255;
 
-/** In the order of the file. Comments are left out, and so are lines of another form, which `corosync -t` checks. */
+/** Returns the sections in the order of the file. Skips comments and malformed lines, which `corosync -t` checks. */
 export function confSections(conf: string): readonly ConfSection[] {
   const all: { readonly path: string; readonly values: Map<string, string> }[] = [];
   const open: typeof all = [];
+
   for (const line of conf.split('\n').map(text => text.trim())) {
     const opened = /^([\w.-]+)[\s:]*\{/.exec(line)?.[1];
     const [, key, value = ''] = /^([\w.-]+)\s*:\s*(.*)$/.exec(line) ?? [];
@@ -44,7 +47,10 @@ export function confSections(conf: string): readonly ConfSection[] {
   return all;
 }
 
-/** False if a brace is missing or a line has no known form. `confSections` then puts settings into the wrong sections. */
+/**
+ * True unless a brace is missing or a line has no known form. In such a file, `confSections` puts settings into the
+ * wrong sections.
+ */
 export function isWellFormed(conf: string): boolean {
   let depth = 0;
   for (const line of conf.split('\n').map(text => text.trim())) {
@@ -57,7 +63,7 @@ export function isWellFormed(conf: string): boolean {
   return depth === 0;
 }
 
-/** The networks of the rings of corosync 2, one for each: an address in it, or its own. Names are left out. */
+/** Returns the `bindnetaddr` of each ring of corosync 2: a network's address, or an address in it. Skips names. */
 export function bindNetworks(conf: string): readonly string[] {
   const rings = confSections(conf).filter(({ path }) => path === 'totem.interface');
   return rings.flatMap(({ values }) => canonicalAddress(values.get('bindnetaddr') ?? '') ?? []);
@@ -67,8 +73,8 @@ export function bindNetworks(conf: string): readonly string[] {
 const ownKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
 
 /**
- * The settings in which two files differ, sorted: `quorum.two_node`. Values are left out, because one may be a key.
- * `logging` concerns no other node.
+ * Returns the sorted names of the settings in which two files differ, such as `quorum.two_node`. It omits the values,
+ * because one may be a key. It ignores `logging`, which concerns no other node.
  */
 export function differingKeys(one: string, other: string): readonly string[] {
   const [here, there] = [lines(one), lines(other)];
@@ -76,39 +82,45 @@ export function differingKeys(one: string, other: string): readonly string[] {
   return [...new Set(differing.map(([, name]) => name))].sort();
 }
 
-/** Keyed by the whole line and its section. The keys of a section say which of several sections with the same name it is. */
+/**
+ * Maps each line, with its section, to the name of its setting. A key such as `nodeid` distinguishes sections of the
+ * same name.
+ */
 function lines(conf: string): ReadonlyMap<string, string> {
   const sections = confSections(conf).filter(({ path }) => !path.startsWith('logging'));
   return new Map(
     sections.flatMap(({ path, values }) => {
       const which = ['nodeid', 'linknumber', 'ringnumber', 'name'].map(key => values.get(key)).find(Boolean) ?? '';
-      const telling = [...values].filter(([key]) => !ownKeys.includes(`${path}.${key}`));
-      return telling.map(([key, value]) => [[path, which, key, value].join('\0'), `${path}.${key}`] as const);
+      const shared = [...values].filter(([key]) => !ownKeys.includes(`${path}.${key}`));
+      return shared.map(([key, value]) => [[path, which, key, value].join('\0'), `${path}.${key}`] as const);
     }),
   );
 }
 
 export interface ClusterNode {
-  /** Its `name`, else its first address. */
+  /** The node's `name`, or else its first address. */
   readonly name: string;
-  /** Its `nodeid`, which corosync 2 does not need. */
+  /** The node's `nodeid`, which corosync 2 does not need. */
   readonly id?: string | undefined;
-  /** The names by which corosync may know it, including its `ring0_addr`. */
+  /** The names by which corosync may know the node, including its `ring0_addr`. */
   readonly names: readonly string[];
-  /** One for each ring, as in the file: an address or a name. */
+  /** The address or host name of the node on each ring, as the file writes it. */
   readonly addresses: readonly string[];
 }
 
-/** Where the corosync of a node listens on one ring. */
+/** The host and port on which the corosync of a node listens on one ring. */
 export interface RingEnd {
-  /** An address or a name, as in the file. */
+  /** An address or a host name, as the file writes it. */
   readonly host: string;
   readonly port: number;
 }
 
 const usualPort = 5405;
 
-/** Without `mcastport`, corosync 3 adds the number of the link to 5405. The rings of corosync 2 (`rrp_mode`) share it. */
+/**
+ * Without `mcastport`, corosync 3 adds the number of the link to 5405. The rings of corosync 2 (`rrp_mode`) share one
+ * port.
+ */
 export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
   const sections = confSections(conf);
   const at = (wanted: string) => sections.filter(({ path }) => path === wanted).map(({ values }) => values);
@@ -129,6 +141,7 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
   const sections = confSections(conf);
   const nodes = sections.filter(({ path }) => path === 'nodelist.node');
   if (nodes.length === 0) return members(sections);
+
   return nodes.map(({ values }) => {
     const rings = [...values.keys()].filter(key => /^ring\d+_addr$/.test(key));
     const inOrder = rings.toSorted((one, other) => Number(/\d+/.exec(one)) - Number(/\d+/.exec(other)));
@@ -138,7 +151,9 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
   });
 }
 
-/** Without a nodelist, each ring of corosync 2 may list the addresses of all nodes. Those of the first ring are enough. */
+/**
+ * Without a nodelist, each ring of corosync 2 may list the addresses of all nodes. Those of the first ring are enough.
+ */
 function members(sections: readonly ConfSection[]): readonly ClusterNode[] {
   const listed = sections.slice(sections.findIndex(({ path }) => path === 'totem.interface') + 1);
   const end = listed.findIndex(({ path }) => path !== 'totem.interface.member');
@@ -162,17 +177,20 @@ export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): Clus
   return nodes.find(({ names }) => names.some(name => name.split('.')[0] === parts[0]));
 }
 
-/** What corosync.conf says of quorum, as far as it matters for what is started and who may start without whom. */
+/** The quorum settings of corosync.conf that decide which services start, and whether a node may start alone. */
 export interface QuorumOptions {
   readonly nodes: number;
-  /** What counts votes; undefined: nothing does. */
+  /** The service that counts the votes, or undefined if the file names none. */
   readonly provider: string | undefined;
-  /** No quorum after a start before all nodes have been seen once; `two_node` brings it along. */
+  /** True if a node has no quorum after its start until it has seen all nodes once. `two_node` implies this. */
   readonly waitForAll: boolean;
   readonly hasTwoNode: boolean;
-  /** There is a quorum device: corosync-qdevice has a vote to cast. */
+  /** True if there is a quorum device, whose vote corosync-qdevice casts. */
   readonly hasDevice: boolean;
-  /** How long it may delay the quorum after a change of the membership. Undefined without a device. */
+  /**
+   * The longest time by which the quorum device may delay the quorum after a membership change. It is undefined without
+   * a device.
+   */
   readonly deviceTimeout: Milliseconds | undefined;
 }
 
@@ -183,6 +201,7 @@ export function quorumOptions(conf: string): QuorumOptions {
   // With multicast, the file of corosync 2 only says how many votes there are.
   const votes = Number(quorum.get('expected_votes') ?? 0) - Number(device?.get('votes') ?? 0);
   const hasDevice = (device?.get('model') ?? '') !== '';
+
   return {
     nodes: clusterNodes(conf).length || votes,
     provider: quorum.get('provider'),

@@ -1,4 +1,4 @@
-/** What pacemaker says of the whole cluster: crm_mon's XML, asked for and read. */
+/** Runs crm_mon, and reads the state of the whole cluster from its XML. */
 import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
 import { millisecondsOf } from '../lib/iso-time.ts';
@@ -11,7 +11,10 @@ const optional = z.optional(z.string());
 const text = z._default(z.string(), '');
 const flag = mapped(optional, value => value === 'true');
 const list = <Item extends z.ZodMiniType>(item: Item) => z._default(z.array(item), []);
-/** May be missing or empty, which the parser gives as empty text. A new CIB has `<nodes/>` for some seconds. */
+/**
+ * Accepts an element that is missing or empty, which the parser returns as empty text. A new CIB has `<nodes/>` for
+ * some seconds.
+ */
 const element = <Shape extends z.core.$ZodShape>(shape: Shape) => z.pipe(emptyAsObject, z.object(shape));
 const emptyAsObject = mapped(z._default(z.unknown(), ''), (value): unknown => (value === '' ? {} : value));
 
@@ -36,40 +39,46 @@ const primitive = mapped(
   }),
   each => ({
     id: each.id,
-    /** `Started`, `Stopped`, `Promoted`, `Unpromoted`, `Starting`, … */
+    /** The current role, such as `Started`, `Stopped`, `Promoted`, `Unpromoted` or `Starting`. */
     role: each.role,
     failed: each.failed,
-    /** Pacemaker will do nothing more about it by itself. */
+    /** True if Pacemaker will do nothing more about the resource by itself. */
     blocked: each.blocked,
-    /** `ocf:pacemaker:controld`. Before 2.1, and on RHEL 8 always, crm_mon writes `ocf::pacemaker:controld`. */
+    /**
+     * The agent, such as `ocf:pacemaker:controld`. Before 2.1, and on RHEL 8 always, crm_mon writes
+     * `ocf::pacemaker:controld`.
+     */
     agent: each.resource_agent.replace('::', ':'),
-    /** It is to be stopped: `target-role: Stopped` of it or of what it is part of. */
+    /** True if the resource, or its group, clone or bundle, has `target-role: Stopped`. */
     disabled: each.target_role.toLowerCase() === 'stopped',
-    /** It is to run, but not to be promoted. Pacemaker said `Slave` before 2.1. */
+    /** True if the resource should run, but not be promoted. Pacemaker said `Slave` before 2.1. */
     demoted: /^(unpromoted|slave)$/i.test(each.target_role),
-    /** It is no longer in the configuration. */
+    /** True if the resource is no longer in the configuration. */
     removed: each.orphaned || each.removed,
     managed: each.managed !== 'false',
-    /** The only node that it may run on, until that one is back from its shutdown (shutdown-lock). */
+    /** The only node on which the resource may run, until that node is back from its shutdown (shutdown-lock). */
     lockedTo: each.locked_to,
-    /** The nodes where it is active. One that is `Starting` counts as active too. */
+    /** The nodes on which the resource is active. A resource that is `Starting` counts as active too. */
     nodes: each.active ? each.node.map(({ name }) => name) : [],
-    /** It is being stopped. crm_mon does not say where. */
+    /** True if the resource is being stopped. crm_mon does not say on which node. */
     stopping: each.role === 'Stopping',
   }),
 );
 
 /** A primitive resource, or one instance of it. */
 export interface ClusterResource extends Readonly<z.infer<typeof primitive>> {
-  /** The ids of what it is part of, the outermost first. */
+  /** The ids of the groups, clones and bundles that contain the resource, the outermost first. */
   readonly partOf: readonly string[];
-  /** Identifies its replica of a bundle, which runs on one node as a whole. Undefined outside of bundles. */
+  /**
+   * Identifies the resource's replica of a bundle, which runs on one node as a whole. It is undefined outside of
+   * bundles.
+   */
   readonly replica: string | undefined;
-  /** It is part of a clone or a bundle. */
+  /** True if the resource is part of a clone or a bundle. */
   readonly isCloned: boolean;
 }
 
-/** A group, clone, bundle or replica, or the list of all: nested as deep as pacemaker allows. */
+/** A group, clone, bundle or replica, or the list of all resources. Containers nest as deep as pacemaker allows. */
 interface Container extends Record<'group' | 'clone' | 'bundle' | 'replica', readonly Container[]> {
   readonly id?: string | undefined;
   readonly resource: readonly z.infer<typeof primitive>[];
@@ -80,7 +89,7 @@ const container = element({ id: optional, resource: list(primitive), ...nested }
 
 type Place = Pick<ClusterResource, 'partOf' | 'replica' | 'isCloned'>;
 
-/** All resources in it, in its order. */
+/** Lists all resources in a container, including those of the containers in it. */
 function instancesOf(whole: Container, place: Place): ClusterResource[] {
   const within = ({ id }: Container) => ({ ...place, partOf: id === undefined ? place.partOf : [...place.partOf, id] });
   const cloned = (part: Container) => ({ ...within(part), isCloned: true });
@@ -96,33 +105,33 @@ function instancesOf(whole: Container, place: Place): ClusterResource[] {
 const crmNode = z.object({
   name: z.string(),
   id: optional,
-  /** `member`, or `remote`, which a guest node and a bundle's container are as well. */
+  /** The type is `member` or `remote`. Guest nodes and the containers of bundles are `remote` too. */
   type: optional,
   online: flag,
   pending: flag,
   unclean: flag,
-  /** `true` for a node that has not left in order and was not fenced. */
+  /** The value is `true` for a node that has not left in order and was not fenced. */
   expected_up: optional,
   standby: flag,
-  /** A resource with `on-fail=standby` has failed there. */
+  /** True if a resource with `on-fail=standby` has failed on the node. */
   standby_onfail: flag,
   maintenance: flag,
   /** The resource that runs a guest node. */
   id_as_resource: optional,
-  /** `red` and `yellow` only where node-health-strategy goes by it; since pacemaker 2.1.3. */
+  /** The node's health, since pacemaker 2.1.3. It is `red` or `yellow` only if node-health-strategy uses it. */
   health: optional,
 });
 export type CrmNode = z.infer<typeof crmNode>;
 
 /** An operation of a resource that has failed. */
 export interface Failure {
-  /** `vip_start_0`. An operation of an old CIB has only an id. */
+  /** The key of the operation, such as `vip_start_0`. An operation of an old CIB has only an id. */
   readonly operation: string;
   readonly resource: string;
-  /** `start`, `stop`, `monitor`, `probe`, … */
+  /** The action that failed, such as `start`, `stop`, `monitor` or `probe`. */
   readonly action: string;
   readonly node: string;
-  /** In the words of the agent, else of pacemaker. */
+  /** The reason that the agent gave, or else the one that pacemaker gave. */
   readonly reason: string;
 }
 
@@ -173,6 +182,7 @@ const crmMon = mapped(document, whole => {
   const { summary, nodes, resources, node_attributes, failures, bans, fence_history, status } = whole;
   const [error] = status.errors.error;
   if (nodes.node.length === 0 && error !== undefined) return withoutCluster(error);
+
   const { current_dc, cluster_options: options } = summary;
   const dc = current_dc?.present ? current_dc.name : undefined;
   const fences = options['stonith-enabled'] !== 'false' && options['fencing-enabled'] !== 'false';
@@ -180,20 +190,21 @@ const crmMon = mapped(document, whole => {
   const wanted = dc === undefined || !fences ? [] : nodes.node.filter(({ unclean }) => unclean).map(({ name }) => name);
   const fencing = (status: string) => fence_history.fence_event.filter(event => event.status === status);
   const pending = fencing('pending').flatMap(({ target }) => target ?? []);
+
   return {
     dc,
-    /** Of the whole cluster; a node can be in maintenance by itself, too. */
+    /** True if the whole cluster is in maintenance. A single node can be in maintenance too. */
     maintenanceMode: options['maintenance-mode'],
-    /** No node runs any resource. */
+    /** True if `stop-all-resources` is set, so that no node runs any resource. */
     stopsAll: options['stop-all-resources'],
     nodes: nodes.node,
     /** One entry for each instance of a primitive, including those in groups, clones and bundles. */
     resources: instancesOf(resources, { partOf: [], replica: undefined, isCloned: false }),
-    /** Transient and permanent attributes by node, as `crm_mon -A` shows them: only of nodes that are online. */
+    /** The transient and permanent attributes of each node that is online, as `crm_mon -A` shows them. */
     attributes: new Map(node_attributes.node.map(({ name, attribute }) => [name, new Map(attribute)])),
-    /** Operations of resources that failed, until they are cleaned up. */
+    /** The failed operations of resources that nobody has cleaned up yet. */
     failures: failures.failure,
-    /** Without those that only forbid a promotion. */
+    /** The bans of resources from nodes, except those that only forbid a promotion. */
     bans: bans.ban.filter(one => !one.master_only && !one['promoted-only']),
     /** Nodes that wait for an unfencing that has failed. crm_mon leaves out a failure that a success has followed. */
     notUnfenced: fencing('failed').flatMap(({ target = [], action }) => (action === 'on' ? target : [])),
@@ -205,21 +216,27 @@ const crmMon = mapped(document, whole => {
     fenced: fencing('success').map(({ target: node = '', action, completed, delegate }) => {
       return { node, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' };
     }),
-    /** `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
+    /** The cluster's `no-quorum-policy`: `stop`, `freeze`, `suicide`, `demote` or `ignore`. */
     noQuorumPolicy: options['no-quorum-policy'],
   };
 });
 export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, string>>;
 
-/** This happens in the first moment after the start, and for good if corosync has died under pacemaker. */
+/**
+ * Explains an answer without nodes. crm_mon gives one just after the start, and for good if corosync has died under
+ * pacemaker.
+ */
 function withoutCluster(error: string): string {
-  // Pacemaker 2.0 tells nothing until its fencer is up.
+  // Pacemaker 2.0 reports nothing until its fencer is up.
   if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
   if (/schema|valid/i.test(error)) return `pacemaker is running, but crm_mon cannot read its configuration: ${error}`;
   return `pacemaker is running, but has no connection to the cluster: ${error}`;
 }
 
-/** Why there is no view. `unmet`: pacemaker does not answer (yet); `unknown`: it could not be asked. */
+/**
+ * The reason why crm_mon gave no view. The status is `unmet` if pacemaker does not answer, and `unknown` if muster
+ * could not ask it.
+ */
 interface CrmProblem {
   readonly status: 'unmet' | 'unknown';
   readonly reason: string;
@@ -235,13 +252,16 @@ export async function askCrmMon(ports: Tools, signal: AbortSignal, timeout = 10_
   return readCrmMon(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
 }
 
-/** The name of this node in the cluster, which may not be the host name. Undefined while the controller is silent. */
+/**
+ * Returns the name of this node in the cluster, which may not be the host name. Returns undefined while the controller
+ * does not answer.
+ */
 export async function askNodeName(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<string | undefined> {
   const { exitCode, stdout } = await ports.commands.run(['crm_node', '--name'], { timeout, signal });
   return exitCode === 0 ? stdout.trim() : undefined;
 }
 
-/** Exit statuses of crm_mon that no waiting changes. */
+/** Waiting does not help after these exit statuses of crm_mon. */
 const refusals: Readonly<Partial<Record<number, { readonly reason: string; readonly hint: string }>>> = {
   4: { reason: 'crm_mon is not allowed to ask pacemaker', hint: 'run muster as root' },
   64: { reason: 'crm_mon does not know --output-as=xml', hint: 'muster needs pacemaker 2.0.3 or newer' },
@@ -252,15 +272,17 @@ export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandRe
   if (spawnError !== undefined)
     return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: installHints.crmTools };
   if (timedOut) return { status: 'unmet', reason: 'crm_mon did not answer within 10s, so pacemaker hangs' };
+
   const refusal = refusals[exitCode ?? 0];
   if (refusal !== undefined) return { status: 'unknown', ...refusal };
   if (exitCode !== 0) return { status: 'unmet', reason: 'pacemaker does not answer yet' };
+
   const { data } = crmMon.safeParse(parseXml(stdout));
   if (typeof data === 'string') return { status: 'unmet', reason: data };
   return data ?? { status: 'unknown', reason: 'crm_mon printed something other than its XML' };
 }
 
-/** Elements that may stand once or several times, whatever they are in. */
+/** These elements may occur once or several times in any parent, so the parser must always return them as lists. */
 const lists = new Set([
   'node',
   'resource',
@@ -272,7 +294,7 @@ const lists = new Set([
   'error',
 ]);
 
-/** Undefined if it is not XML. dbus-next brings this parser along anyway. */
+/** Returns the root element, or undefined if the text is not XML. dbus-next brings this parser along anyway. */
 function parseXml(xml: string): unknown {
   const isArray = (name: string, _path: unknown, _leaf: boolean, isAttribute: boolean) =>
     !isAttribute && lists.has(name);

@@ -1,4 +1,4 @@
-/** The lockspaces of dlm on this node, and who uses them. */
+/** Finds the lockspaces of dlm on this node, and their users. */
 import { shortList } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
@@ -7,13 +7,15 @@ import type { Resource } from './cib.ts';
 const lockspaceFolder = '/sys/kernel/dlm';
 
 /**
- * The kernel keeps a lockspace when dlm_controld ends, as it does with corosync. Only a reboot removes it, and the agent
- * of dlm resets a node on which it finds one. Undefined if there is none, or nobody can tell.
+ * Reports lockspaces that dlm_controld has left behind. The kernel keeps a lockspace when dlm_controld ends, as it does
+ * with corosync. Only a reboot removes it, and the agent of dlm resets a node on which it finds one. Returns undefined
+ * if there is none, or if muster cannot check.
  */
 export async function abandonedLockspace(files: Files): Promise<Obstacle | undefined> {
   try {
     const lockspaces = (await files.list(lockspaceFolder)) ?? [];
     if (lockspaces.length === 0 || (await mayControldRun(files))) return undefined;
+
     return {
       code: 'lockspace-abandoned',
       severity: 'error',
@@ -40,12 +42,13 @@ async function mayControldRun(files: Files): Promise<boolean> {
 }
 
 /**
- * What holds cluster locks here that pacemaker would not release when it stops `resources`, the active ones. Throws if
- * the node cannot be read.
+ * Lists the users of cluster locks on this node that would remain after pacemaker has stopped the active `resources`.
+ * Throws if the node cannot be read.
  */
 export async function lockUsersBeside(resources: readonly Resource[], files: Files): Promise<string[]> {
   const lockspaces = (await files.list(lockspaceFolder)) ?? [];
   if (lockspaces.length === 0) return [];
+
   const ofAgent = (type: string) => resources.filter(({ agent }) => agent.endsWith(`:${type}`));
   const mounts = await clusterMounts(files);
   const directories = await Promise.all(
@@ -57,6 +60,7 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   const ofMounts = await lockspacesOf(mounts, files);
   const hasOcfs2 = mounts.some(({ type }) => type === 'ocfs2');
   const hasArray = [...ofAgent('Raid1'), ...ofAgent('mdraid')].length > 0;
+
   for (const name of lockspaces.toSorted()) {
     // OCFS2 and clustered MD name their lockspace after a UUID, each in its own form.
     const isKnown =
@@ -73,11 +77,11 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
 interface ClusterMount {
   readonly path: string;
   readonly type: string;
-  /** `MAJOR:MINOR`. */
+  /** The number of the device, as `MAJOR:MINOR`. */
   readonly device: string;
 }
 
-/** proc_pid_mountinfo(5). */
+/** Reads the GFS2 and OCFS2 mounts from the table that proc_pid_mountinfo(5) describes. */
 async function clusterMounts(files: Files): Promise<ClusterMount[]> {
   const table = (await files.read('/proc/self/mountinfo', 16 * 1024 * 1024)) ?? '';
   const lines = table.matchAll(/^\d+ \d+ (\S+) \S+ (\S+) .* - (gfs2|ocfs2) /gm);
@@ -88,7 +92,10 @@ async function clusterMounts(files: Files): Promise<ClusterMount[]> {
   }));
 }
 
-/** A GFS2 keeps its lockspace after `umount --lazy`, and while a container still has it. No visible mount stands for that one. */
+/**
+ * Returns the lockspaces of the visible GFS2 mounts. A GFS2 also keeps its lockspace after `umount --lazy`, and while a
+ * container still has it.
+ */
 async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
   const names: string[] = [];
   for (const table of (await files.list('/sys/fs/gfs2')) ?? []) {

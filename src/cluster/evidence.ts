@@ -1,10 +1,10 @@
-/** The evidence about a node whose cluster did not come up. Plain data, as in the report. */
+/** Defines the evidence about a node whose cluster did not come up. It is plain data, as in the report. */
 import type { ReasonCode } from '../lib/reason-code.ts';
 import type { FailedCommand } from '../systemd/systemd.ts';
 import type { CrmView } from './crm-mon.ts';
 
 export interface Evidence {
-  /** Why the run ends, and the unit or prerequisite that decided this. Empty if none did. */
+  /** The reason why the run ends, and the unit or prerequisite at fault. `culprit` is empty if none is at fault. */
   readonly reason: string;
   readonly culprit: string;
   /** The services of the run, and sbd, qdevice and dlm if the node has them. */
@@ -12,9 +12,11 @@ export interface Evidence {
   readonly outputs: readonly OutputEvidence[];
 }
 
-/** What causes are matched against. Reasons of muster itself are matched by their code, so that their words can change. */
+/**
+ * The evidence that causes are matched against. muster's own reasons match by their code, so their words can change.
+ */
 export interface Case extends Evidence {
-  /** Why the run ends. */
+  /** The code of the reason why the run ends. */
   readonly reasonCode?: ReasonCode | undefined;
   /** The commands that did not answer in time. */
   readonly silent?: readonly string[];
@@ -26,13 +28,16 @@ export interface UnitEvidence {
   readonly loadState: string;
   readonly activeState: string;
   readonly subState: string;
-  /** systemd's Result: `success`, `exit-code`, `signal`, `oom-kill` and so on. Empty for a unit that is not a service. */
+  /**
+   * systemd's Result, such as `success`, `exit-code`, `signal` or `oom-kill`. It is empty for a unit that is not a
+   * service.
+   */
   readonly result: string;
-  /** Exit status of its last main process. Null if it runs, never ran or was killed. */
+  /** The exit status of the unit's last main process, or null if that still runs, never ran or was killed. */
   readonly exitStatus: number | null;
-  /** The number of the signal that killed its last main process. */
+  /** The number of the signal that killed the unit's last main process. */
   readonly signal: number | null;
-  /** Only if an ExecStartPre= or ExecStartPost= line exited with an error. */
+  /** The ExecStartPre= or ExecStartPost= line that exited with an error, if any. */
   readonly failedCommand?: FailedCommand | undefined;
   readonly log: readonly string[];
 }
@@ -40,34 +45,34 @@ export interface UnitEvidence {
 /** The output of a tool, both streams, without secrets. */
 export interface OutputEvidence {
   readonly command: string;
-  /** Null if it did not exit by itself. */
+  /** The exit status of the tool, or null if it did not exit by itself. */
   readonly exitCode: number | null;
-  /** Why there is no exit status: it hung or is not installed. Otherwise empty. */
+  /** The reason why the tool has no exit status, such as a hang or a missing program. It is empty otherwise. */
   readonly problem: string;
   readonly lines: readonly string[];
-  /** How many lines were left out. */
+  /** The number of lines that were left out. */
   readonly cut: number;
 }
 
 export interface Question extends Pick<Case, 'reason' | 'reasonCode' | 'culprit'> {
   readonly services: readonly string[];
-  /** Earlier lines in log files and in the kernel log belong to another run. */
+  /** The time at which the run began. Earlier lines in log files and in the kernel log belong to another run. */
   readonly since: Date;
 }
 
-/** What muster found when the stack did not come up. The remedy is not here but in the `advice` of the run. */
+/** The evidence and the cause of a failed start. The remedy is in the `advice` of the run. */
 export interface Diagnosis extends Evidence {
-  /** Null if no cause of the catalogue fits. */
+  /** The first cause of the catalogue that fits, or null if none does. */
   readonly cause: FoundCause | null;
 }
 
 export interface FoundCause {
-  /** Stable, kebab-case. */
+  /** The stable code of the cause, in kebab-case. */
   readonly code: string;
   readonly message: string;
-  /** The effect. The name is a key of the JSON report. */
+  /** The effect of the cause. The field is called `why` because that is its key in the JSON report. */
   readonly why: string;
-  /** The log line, command output or unit state that proves it. */
+  /** The log line, command output or unit state that proves the cause. */
   readonly seen: string;
 }
 
@@ -79,14 +84,14 @@ export interface Repair {
 }
 
 /**
- * What to do after the remedy. `up`: run muster again. `restart`: the same, but first stop a running pacemaker, because muster
- * does not restart it. `none`: the node recovers by itself, if its services run.
+ * The step after the remedy. With `up`, the administrator runs muster again. With `restart`, a running pacemaker must
+ * be stopped first, because muster does not restart it. With `none`, the node recovers by itself if its services run.
  */
 export type Rerun = 'up' | 'restart' | 'none';
 
-/** What is known of a node whose services run. */
+/** The known facts about a node whose services run. */
 export interface Running {
   readonly units: readonly string[];
-  /** What pacemaker said when it was checked last. */
+  /** The answer of pacemaker at the last check. */
   readonly view: CrmView | undefined;
 }

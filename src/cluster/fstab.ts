@@ -1,4 +1,4 @@
-/** The lines of /etc/fstab, and what the source of a mount says about its device or its servers. */
+/** Parses /etc/fstab, and finds the device or the servers in the source of a mount. */
 import { mountUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export const fstabPath = '/etc/fstab';
@@ -25,17 +25,19 @@ export function unescapeOctal(word: string): string {
   return word.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
-/** systemd reads the older word as well. */
+/**
+ * True if systemd mounts the file system on first access. systemd also accepts the older `comment=systemd.automount`.
+ */
 export function isAutomount({ options }: Mount): boolean {
   return options.some(option => /^(x-|comment=)systemd\.automount$/.test(option));
 }
 
-/** The last of the two words counts. */
+/** True if the boot skips the mount. If the options have both `auto` and `noauto`, the last one counts. */
 export function isNoauto({ options }: Mount): boolean {
   return options.findLast(option => option === 'auto' || option === 'noauto') === 'noauto';
 }
 
-/** The block device of a source as `mount` takes it. Undefined for any other source. */
+/** Returns the block device that the source of a mount names, or undefined for any other source. */
 export function deviceOf(source: string): string | undefined {
   const [, tag, flag, label] = /^(?:((?:PART)?(?:UUID|LABEL))=|-([UL]) ?)"?(.+?)"?$/.exec(source) ?? [];
   if (label === undefined) return source.startsWith('/dev/') && source !== '/dev/null' ? source : undefined;
@@ -52,11 +54,11 @@ export function nameByUdev(label: string): string {
 export interface Server {
   /** A name or an address, without brackets. */
   readonly host: string;
-  /** Undefined if no single TCP port shows that the server works. */
+  /** The TCP port that shows that the server works, or undefined if no single port does. */
   readonly port: string | undefined;
 }
 
-/** The servers of a network file system. Empty for one on a disk. */
+/** Returns the servers of a network file system. A file system on a disk has none. */
 export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Server[] {
   const share = /^\/\/([\w.-]+)\//.exec(source)?.[1];
   if (/^(cifs|smb3)$/.test(type)) return share === undefined ? [] : [{ host: share, port: '445' }];
@@ -68,6 +70,7 @@ export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Ser
     ([, six, name]) => six ?? name ?? '',
   );
   const hosts = words.filter(word => !/^\d+$/.test(word));
+
   // NFS 3 asks the portmapper for its ports, but the server listens on this one as well.
   const isNfs = /^nfs4?$/.test(type) || (type === '' && !before.includes('@'));
   return hosts.map(host => ({ host, port: isNfs ? '2049' : undefined }));

@@ -1,4 +1,4 @@
-/** The addresses behind a host name. */
+/** Resolves a host name to its addresses. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Network } from '../ports.ts';
@@ -15,7 +15,7 @@ export function addressesInHosts(name: string, hosts: string): string[] {
   return rows.flatMap(([address = '', ...names]) => (names.includes(wanted) ? address : []));
 }
 
-/** The address itself, or those of a name in /etc/hosts, in their canonical form. */
+/** Returns `host` itself if it is an address, or else its addresses in /etc/hosts, in canonical form. */
 export function knownAddresses(host: string, hosts: string): string[] {
   // The number of an interface may change with the next boot, so an address is taken without its `%…`.
   const literal = canonicalAddress(host.replace(/%.*/, ''));
@@ -25,7 +25,9 @@ export function knownAddresses(host: string, hosts: string): string[] {
 
 const resolveTimeout: Milliseconds = 5000;
 
-/** The same, but asks the name server for any other name. Empty if it does not resolve. */
+/**
+ * Works like `knownAddresses`, but asks the name server for other names. A name that does not resolve has no addresses.
+ */
 export async function resolvedAddresses(
   host: string,
   hosts: string,

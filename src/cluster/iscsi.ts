@@ -1,23 +1,23 @@
-/** What the kernel and the records of open-iscsi say about the targets of this node. */
+/** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
 import type { Files } from '../ports.ts';
 
-/** The first is that of Debian and Ubuntu, and the second that of all others. */
+/** Debian and Ubuntu log in with open-iscsi.service, and all other distributions with iscsi.service. */
 export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
 /** RHEL enables iscsi-starter.service, which starts the login unit. */
 export const loginStarters = [...loginUnits, 'iscsi-starter.service'];
 
 export interface IscsiSession {
-  /** As `iscsiadm --sid` takes it. */
+  /** The id of the session, as `iscsiadm --sid` takes it. */
   readonly id: string;
   readonly target: string;
-  /** False while the first login is on its way, and after the path has died. */
+  /** True if the session is logged in. It is false during the first login, and after the path has died. */
   readonly isLoggedIn: boolean;
   readonly hasDisk: boolean;
 }
 
 const sessionFolder = '/sys/class/iscsi_session';
 
-/** Throws if the list cannot be read. */
+/** Lists the iSCSI sessions of the kernel. Throws if the list cannot be read. */
 export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promise<IscsiSession[]> {
   const sessionOf = async (name: string): Promise<IscsiSession> => {
     // A session has no attributes before its login, and may be gone at any moment.
@@ -30,6 +30,7 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
       hasDisk,
     };
   };
+
   return Promise.all(((await files.list(sessionFolder)) ?? []).toSorted().map(sessionOf));
 }
 
@@ -46,18 +47,18 @@ async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<b
 
 export interface IscsiTarget {
   readonly name: string;
-  /** The addresses or host names of the portals that the login unit uses. Empty if all are manual. */
+  /** The addresses or host names of the portals that the login unit uses. It uses none if all are manual. */
   readonly hosts: readonly string[];
 }
 
 export const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
 
-/** The targets that the login unit logs in to. Throws if a folder cannot be read, which needs root. */
+/** Returns the targets that the login unit logs in to. Throws if a folder cannot be read, which needs root. */
 export async function automaticTargets(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
   return (await iscsiRecords(files)).filter(({ hosts }) => hosts.length > 0);
 }
 
-/** All targets that open-iscsi has a record of. */
+/** Returns all targets that open-iscsi has a record of. */
 export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
   const targets: IscsiTarget[] = [];
   for (const folder of recordFolders) {
@@ -68,7 +69,10 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
   return targets;
 }
 
-/** Each portal is named `ADDRESS,PORT,GROUP` and has one record for each interface, or is a record `ADDRESS,PORT` itself. */
+/**
+ * Each portal is named `ADDRESS,PORT,GROUP` and has one record for each interface, or is a record `ADDRESS,PORT`
+ * itself.
+ */
 async function automaticPortals(target: string, files: Pick<Files, 'list' | 'read' | 'type'>): Promise<string[]> {
   const hosts: string[] = [];
   for (const name of (await files.type(target)) === 'directory' ? ((await files.list(target)) ?? []) : []) {

@@ -1,4 +1,4 @@
-/** What the running cluster knows about its resources beyond crm_mon: its whole CIB, and whether its DC is at work. */
+/** Asks the running cluster for what crm_mon does not show: its whole CIB, and whether its DC is busy. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { pacemakerFlag } from './cib.ts';
 import {
@@ -29,13 +29,13 @@ export interface LiveCib extends Constraints {
   readonly failedProbes: readonly Failure[];
   /** The node for which `shutdown-lock` keeps each resource. crm_mon of Pacemaker 2.0 does not say that. */
   readonly lockedTo: ReadonlyMap<string, string>;
-  /** When each resource was started last, on the wall clock. */
+  /** The time on the wall clock at which each resource was last started. */
   readonly startedAt: ReadonlyMap<string, Milliseconds>;
 }
 
 const timeout: Milliseconds = 4000;
 
-/** Undefined without an answer. Rejects only on abort. */
+/** Returns the CIB of the running cluster, or undefined if cibadmin fails. It rejects only on abort. */
 export async function askLiveCib({ commands }: Tools, signal: AbortSignal): Promise<LiveCib | undefined> {
   const options = { timeout, signal, maxOutput: 64 * 1024 * 1024 };
   const { exitCode, stdout } = await commands.run(['cibadmin', '--query'], options);
@@ -51,6 +51,7 @@ export function readLiveCib(text: string): LiveCib | undefined {
   const operations = nodes.flatMap(operationsOn);
   const starts = operations.filter(({ result }) => result.get('operation') === 'start');
   const times = starts.map(({ resource, result }) => [resource, 1000 * Number(result.get('last-rc-change'))] as const);
+
   return {
     ...constraintsOf(all),
     options: optionsOf(all),
@@ -107,7 +108,7 @@ function operationsOn(state: Element): Operation[] {
   );
 }
 
-/** By the exit status of the agent. */
+/** These exit statuses of an agent ban its resource from the node. */
 const hardErrors: Readonly<Partial<Record<string, string>>> = { 2: 'invalid parameter', 5: 'not installed' };
 
 function asFailedProbe({ node, resource, result }: Operation): Failure[] {

@@ -1,4 +1,4 @@
-/** What the daemons have logged, in the journal and in their own files. */
+/** Reads what the daemons have logged, in the journal and in their own files. */
 import { scope, timedOut, within } from '../lib/async.ts';
 import { redactFileText } from '../lib/redact.ts';
 import type { Clock, CommandOptions, Files, Ports } from '../ports.ts';
@@ -8,7 +8,7 @@ import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from './units.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** True if a line of a log file, `Dec 21 09:14:03…`, is not older than `since`. It has local time without a year. */
+/** True if a log line such as `Dec 21 09:14:03…` is not older than `since`. It has local time without a year. */
 export function isSince(line: string, since: Date): boolean {
   const [, month = '', day = '', time = ''] = /^(\w{3}) +(\d+) ([\d:]{8})/.exec(line) ?? [];
   if (!months.includes(month)) return false;
@@ -22,7 +22,10 @@ export interface LogPorts extends Pick<Ports, 'commands'> {
   readonly files: Pick<Files, 'read'>;
 }
 
-/** With `to_syslog: no`, only this file has the reason for an exit. Undefined if corosync logs to the journal. */
+/**
+ * Returns corosync's log file, or undefined if it logs to the journal. With `to_syslog: no`, only that file has the
+ * reason for an exit.
+ */
 async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | undefined> {
   const text = await readCorosyncConf(files).catch(() => undefined);
   const logging = confSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
@@ -37,9 +40,9 @@ interface OwnFile {
   readonly isSince: typeof isSince;
 }
 
-/** Daemons that log the reason for their exit only in a file of their own. */
+/** These daemons log the reason for their exit only in a file of their own. */
 const ownFiles: Readonly<Record<string, OwnFile>> = {
-  // `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`, with parts of a second in corosync 3.
+  // A line reads `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`. corosync 3 adds parts of a second.
   [corosync]: { path: corosyncLogFile, form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/, isSince },
   // Since Pacemaker 2.1.6, this daemon logs nothing to the journal.
   [pacemakerRemote]: {
@@ -50,7 +53,7 @@ const ownFiles: Readonly<Record<string, OwnFile>> = {
   'pcsd.service': {
     path: '/var/log/pcsd/pcsd.log',
     form: /^(\w, \[\S+ #\d+\] +(?:ERROR|FATAL) -- :(?:.*\S)?)/s,
-    // Local time without a zone: `E, [2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
+    // pcsd logs local time without a zone: `E, [2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
     isSince: (line, since) => line.slice('E, ['.length).replace('T', ' ') >= since.toLocaleString('sv-SE'),
   },
 };
@@ -58,24 +61,27 @@ const ownFiles: Readonly<Record<string, OwnFile>> = {
 /** One run of a unit. */
 export interface Invocation {
   readonly unit: string;
-  /** The invocation id of systemd. Empty if unknown. */
+  /** systemd's invocation id, or an empty string if it is unknown. */
   readonly id: string;
-  /** The boot in which it ran, as the kernel writes it. Undefined for the current one. */
+  /** The id of the boot in which the unit ran, as the kernel writes it. Undefined means the current boot. */
   readonly bootId?: string | undefined;
-  /** Its main process, which may have exited. 0 if unknown. */
+  /** The id of the main process, which may have exited, or 0 if it is unknown. */
   readonly pid?: number;
-  /** Earlier lines belong to another run. Needed to read the daemon's file. Limits the journal if `id` is unknown. */
+  /**
+   * The time before which lines belong to another run. Without it, muster does not read the daemon's own file. It also
+   * limits the journal if `id` is unknown.
+   */
   readonly since?: Date;
-  /** systemd logs each failure, so the log is not complete without that line. */
+  /** True if the unit has failed. systemd logs each failure, so the log is not complete without that line. */
   readonly hasFailed?: boolean;
 }
 
-/** The last one of a unit. */
+/** Describes the last invocation of a unit. */
 export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId?: string): Invocation {
   return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0, hasFailed: activeState === 'failed' };
 }
 
-/** On a busy node, the journal can be a second late. */
+/** muster reads a log up to this many times, because the journal of a busy node can be a second late. */
 const mostReadings = 10;
 
 /**
@@ -93,10 +99,12 @@ export async function lastLog(
     const began = ports.clock.now();
     const { lines, isWhole } = await readLog(ports, invocation, signal);
     log = lines;
+
     const isBehind = !log.some(line => systemdEnds.test(line));
     const mayGrow = invocation.unit in known ? mayYetSpeak(invocation.unit, log) : invocation.hasFailed && isBehind;
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayGrow) break;
+
     // The time of a read shows how busy the node is.
     const pause = isBehind ? Math.min(100, 10 * (ports.clock.now() - began)) : 0;
     if (pause > 0) await ports.clock.sleep(pause, signal);
@@ -105,8 +113,9 @@ export async function lastLog(
 }
 
 /**
- * The last log lines of one invocation of a unit, those of systemd about it, and then those in a file of the daemon.
- * Empty if nothing can be read. `isWhole`: the journal could be read, even if it is empty. Bounded in time and size.
+ * Returns the last log lines of one invocation: the unit's own, systemd's about it, and then those in the daemon's
+ * file. There are no lines if nothing can be read. `isWhole` is true if the journal could be read, even if it is empty.
+ * Time and size are bounded.
  */
 export async function readLog(
   ports: LogPorts,
@@ -115,25 +124,28 @@ export async function readLog(
   { timeout, lines } = { timeout: 5000, lines: 10 },
 ): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
   const options = { timeout, signal, maxOutput: 128 * 1024 };
+
   const boot = bootId?.replaceAll('-', '');
   // In a container, if a drop-in gives muster a /proc of its own, journalctl takes another boot for the current one.
   const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
   const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
-  // On a busy node, the journal cannot tell the unit of a process that exits right after its last line.
+  // On a busy node, the journal cannot identify the unit of a process that exits right after its last line.
   const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`];
   const match =
     id === '' ? ['--unit', unit, during] : [`_SYSTEMD_INVOCATION_ID=${id}`, '+', `INVOCATION_ID=${id}`, ...ofProcess];
+
   const [inJournal, inFile] = await Promise.all([
     ports.commands.run(journalctl(lines, ...match), options),
     since ? linesInOwnFile(unit, ports, since, options) : [],
   ]);
+
   const isWhole = inJournal.exitCode === 0;
-  const told = isWhole ? linesOf(inJournal.stdout) : [];
-  const more = inFile.filter(line => !told.some(each => each.trim() === line));
-  return { lines: [...told, ...more], isWhole };
+  const journal = isWhole ? linesOf(inJournal.stdout) : [];
+  const more = inFile.filter(line => !journal.some(each => each.trim() === line));
+  return { lines: [...journal, ...more], isWhole };
 }
 
-/** Of the last 50 lines those that the daemon wrote since then. */
+/** Returns the lines that the daemon has written to its own file after `since`. It reads only the last 50 lines. */
 export async function linesInOwnFile(
   unit: string,
   { commands, files }: LogPorts,
@@ -185,8 +197,8 @@ export function linesOf(text: string): string[] {
 }
 
 /**
- * The reason that a daemon gives for its exit, from its last log lines. Undefined if it gives none. An exit status
- * alone sends an administrator to the journal, and pcsd's reason is not even there.
+ * Returns the reason that a daemon gives for its exit in its last log lines, or undefined if it gives none. An exit
+ * status alone sends an administrator to the journal, and pcsd's reason is not even there.
  */
 export function ownWords(unit: string, log: readonly string[]): string | undefined {
   const ofDaemon = known[unit];
@@ -195,25 +207,29 @@ export function ownWords(unit: string, log: readonly string[]): string | undefin
 
 const longestLine = 160;
 
-/** The last line that the programs of a unit have logged before systemd reported its failure. */
+/** Returns the last line that the programs of a unit logged before systemd reported its failure. */
 function lastOwnLine(log: readonly string[]): string | undefined {
   if (!log.some(line => systemdFails.test(line))) return undefined;
   const line = log.findLast(each => !systemdSays.test(each));
   return line && redactFileText(line.trim()).slice(0, longestLine);
 }
 
-/** The same for a unit that has failed, with its log read first. Waits for the journal only briefly, and never rejects. */
+/**
+ * Reads the log of a failed unit, and returns the reason in it. Waits for the journal only briefly, and never rejects.
+ */
 export async function askLastWords(
   ports: LogPorts & Pick<Ports, 'clock'>,
   unit: UnitDetails,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   using reading = scope(signal);
+
   const read = async () => {
     const bootId = (await ports.files.read('/proc/sys/kernel/random/boot_id'))?.trim();
     const log = await lastLog(ports, { ...invocationOf(unit, bootId), hasFailed: true }, reading.signal);
     return ownWords(unit.id, log) ?? lastOwnLine(log);
   };
+
   const words = await within(read(), 1000, ports.clock, signal).catch(() => undefined);
   return words === timedOut || words === undefined ? undefined : redactFileText(words);
 }
@@ -233,20 +249,20 @@ const systemdSays =
   /^(?:\S+\.(?:service|mount|socket|swap): |St(?:art|opp)(?:ing|ed) |Mounting |Failed to (?:start|mount|listen) )/;
 const systemdEnds = /^\S+\.\w+: (?:Failed with result|Deactivated|Succeeded)/;
 const systemdFails = /^\S+\.\w+: Failed with result/;
-const pcsdSaysWhy = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
+const pcsdError = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
 const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 
 const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
-  // It logs the cause just before the line about its exit. Lines of systemd may be between them.
+  // corosync logs the cause just before the line about its exit. Lines of systemd may be between them.
   [corosync]: log => {
     const own = log.filter(line => !systemdSays.test(line));
     const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));
-    // Without its ring address or port, it ends without that line.
+    // Without its ring address or port, corosync exits without logging that it does.
     const last = own[exits - 1] ?? own.findLast(line => endsAtOnce.test(line)) ?? '';
     const ofService = /^\s*\[SERV *\] Service engine \S+ failed to load for reason '(.*)'/.exec(last)?.[1];
     return ofService ?? /^\s*\[(?:MAIN|TOTEM) *\] (.*)$/.exec(last)?.[1]?.trim();
   },
-  // Its last line after it has exited. On a busy machine, the journal may have it after systemd's lines about the exit.
+  // The reason is the last line of corosync-qdevice. On a busy machine, it may follow systemd's lines about the exit.
   [qdevice]: log => {
     if (!log.some(line => line.startsWith('corosync-qdevice.service: Main process exited'))) return undefined;
     const line = log.findLast(each => !systemdSays.test(each));
@@ -257,5 +273,5 @@ const known: Readonly<Record<string, (log: readonly string[]) => string | undefi
     const last = log.findLast(line => !/^(?:pacemaker\.service: |Stopp(?:ing|ed) )/.test(line));
     return /\b(Shutting down and staying down after fatal error)\s*$/.exec(last ?? '')?.[1];
   },
-  'pcsd.service': log => log.flatMap(line => pcsdSaysWhy.exec(line)?.[1]?.trim() ?? []).at(-1),
+  'pcsd.service': log => log.flatMap(line => pcsdError.exec(line)?.[1]?.trim() ?? []).at(-1),
 };

@@ -1,4 +1,4 @@
-/** What is mounted now, according to the kernel: proc_pid_mountinfo(5). */
+/** Reads the kernel's table of current mounts, which proc_pid_mountinfo(5) describes. */
 import type { Files } from '../ports.ts';
 import { unescapeOctal } from './fstab.ts';
 
@@ -6,18 +6,19 @@ export interface Mounted {
   readonly path: string;
   readonly type: string;
   readonly source: string;
-  /** Those of the mount, and those of the file system under it. */
+  /** The options of the mount, and those of the file system under it. */
   readonly options: readonly string[];
 }
 
 /** Hosts with many containers have thousands of mounts, each about 200 bytes. */
 const mostRead = 16 * 1024 * 1024;
 
-/** Of several mounts at the same place, the last one hides the others. */
+/** Lists the current mounts. If several are at the same place, the last one hides the others. */
 export async function readMountTable(files: Pick<Files, 'read'>): Promise<Mounted[]> {
   // systemd may see other mounts than this process. Its table decides, but only root can read it.
   const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(() => undefined);
   const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
+
   return table.split('\n').flatMap(line => {
     const [mount = '', fileSystem = ''] = line.split(' - ');
     const [, , , , path = '', options = ''] = mount.split(' ');

@@ -1,36 +1,38 @@
-/** All nodes as one of them sees them, with what muster published of each. Pure. */
+/** Summarises all nodes as this one sees them, with the result that muster has published for each. It does no I/O. */
 import { shortList } from '../lib/text.ts';
 import type { CrmNode, CrmView } from './crm-mon.ts';
 
-/** A stable contract with programs that read it: keys may be added, never renamed or removed. */
+/** Programs rely on this format, so keys may be added, but never renamed or removed. */
 export interface ClusterOverview {
   readonly schema: 'muster.cluster/1';
-  /** Null: none has been elected, or it is not known. */
+  /** The name of the DC, or null if none has been elected or it is unknown. */
   readonly dc: string | null;
   readonly nodes: readonly NodeOverview[];
-  /** What cannot be seen and why; empty when all is. */
+  /** One line for each thing that muster cannot see, with the reason. */
   readonly unseen: readonly string[];
 }
 
 export interface NodeOverview {
   readonly node: string;
   readonly state: 'online' | 'standby' | 'maintenance' | 'pending' | 'OFFLINE' | 'UNCLEAN';
-  /** `starting`, or the outcome of the last run; null when nothing is published. */
+  /** The outcome of the last run, `starting` during a run, or null if the node has published nothing. */
   readonly outcome: string | null;
   readonly degraded: boolean | null;
-  /** Prerequisites that are not met. */
+  /** The names of the prerequisites that are not met. */
   readonly unmet: readonly string[];
-  /** ISO 8601. */
+  /** The time at which the node published its result, in ISO 8601. */
   readonly publishedAt: string | null;
 }
 
 export function overviewOf(view: CrmView): ClusterOverview {
   const nodes = view.nodes.map(node => describeNode(node, view));
-  // There is no muster in the container of a bundle, and no publishing from any remote node.
+
+  // Remote nodes publish no result, and the container of a bundle has no muster at all.
   const remote = new Set(view.nodes.filter(({ type }) => type === 'remote').map(({ name }) => name));
   const silent = nodes.filter(({ node, outcome }) => outcome === null && !remote.has(node));
   const away = silent.filter(({ state }) => state === 'OFFLINE' || state === 'UNCLEAN').map(({ node }) => node);
   const mute = silent.filter(({ node }) => !away.includes(node)).map(({ node }) => node);
+
   const unseen = [
     view.dc === undefined && 'no DC has been elected, so the states may still change',
     away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run there: muster status`,
@@ -66,14 +68,19 @@ function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview[
   return node.maintenance || maintenanceMode ? 'maintenance' : 'online';
 }
 
-/** The attributes of a node by which `publish: true` tells the cluster how muster's last run went. Transient: they go when pacemaker does. */
+/**
+ * With `publish: true`, muster reports its last run to the cluster in these node attributes. They are transient, so
+ * they vanish when pacemaker stops.
+ */
 export const attributes = {
-  /** `1`: a prerequisite is not met, or the run ended degraded; else `0`. For location rules. */
+  /**
+   * The value is `1` if a prerequisite is unmet or the run ended degraded, and else `0`. Location rules can test it.
+   */
   degraded: 'muster-degraded',
-  /** The names of prerequisites that are not met, with commas; absent when all are. */
+  /** The names of the unmet prerequisites, separated by commas. The attribute is absent if all are met. */
   unmet: 'muster-unmet',
-  /** `starting`, then how the run ended. */
+  /** The value is `starting` during the run, and then its outcome. */
   outcome: 'muster-outcome',
-  /** ISO 8601, when these were written. */
+  /** The time at which muster wrote these attributes, in ISO 8601. */
   time: 'muster-time',
 } as const;

@@ -1,4 +1,4 @@
-/** Remedies that several messages share, in the commands that this node has. */
+/** Holds the remedies that several messages share, and translates their commands for a node that has only crmsh. */
 import type { Files } from '../ports.ts';
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
@@ -25,7 +25,7 @@ export const correctHosts =
 export const chooseIpVersion =
   'see which ring name has an IPv6 address in /etc/hosts or in DNS: getent ahosts NAME; remove that address, or add `ip_version: ipv4` to the totem section of /etc/corosync/corosync.conf on all nodes';
 
-/** The log of the unit names the error. */
+/** Returns the remedy for a unit whose log names the error. */
 export function fixErrorIn(unit: string): string {
   return `find the error and fix it: journalctl -b -u ${unit} | tail -30`;
 }
@@ -33,7 +33,7 @@ export function fixErrorIn(unit: string): string {
 export const addListenAddress =
   'configure the address or correct the setting; if the address appears late at boot, add an `address` prerequisite for it';
 
-/** For a daemon that runs but does not answer. `ps` shows the state T for a stopped process. */
+/** Returns the remedy for a daemon that runs but does not answer. `ps` shows the state T for a stopped process. */
 export function resumeOrFindLoad(processes: string): string {
   return `check its state: ps -o pid,stat,wchan:20,args ${processes}; if it is stopped (T), resume it: kill -CONT PID; otherwise check load and I/O: uptime; dmesg | tail`;
 }
@@ -52,7 +52,10 @@ export const installHints = {
 
 // muster names commands of pcs. Where only crmsh is installed, as on SLES, it names those of crmsh instead.
 
-/** Tasks for which no program of corosync or pacemaker is as short. Of two that begin alike, the longer is first. */
+/**
+ * Maps commands of pcs to those of crmsh, for tasks that no program of corosync or pacemaker does as briefly. If two
+ * commands begin alike, the longer one must come first.
+ */
 const inCrmsh: Readonly<Record<string, string>> = {
   'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
@@ -75,20 +78,20 @@ const inCrmsh: Readonly<Record<string, string>> = {
 
 const commands = Object.keys(inCrmsh).join('|');
 
-/** The text with the commands that this node has. Never rejects. */
+/** Replaces the commands of pcs in a text if this node has only crmsh. It never rejects. */
 export async function inOwnTool(text: string, files: Pick<Files, 'type'>): Promise<string> {
   const known = new RegExp(commands, 'g');
   if (text.search(known) < 0 || !(await hasOnlyCrmsh(files))) return text;
   return text.replaceAll(known, command => inCrmsh[command] ?? command);
 }
 
-/** False if it cannot be known. */
+/** True if crmsh is installed and pcs is not. Returns false if muster cannot check that. */
 export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean> {
   const [pcs, crm] = await Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).catch(() => []);
   return pcs === undefined && crm !== undefined;
 }
 
-/** An explanation with the commands of both, for readers on any node. */
+/** Adds the command of crmsh to each command of pcs in an explanation, so that it suits any node. */
 export function inBothTools(text: string): string {
   const known = new RegExp(`\`(${commands})([^\`]*)\`|(?:${commands})(?:; (?:${commands}))*`, 'g');
   return text.replaceAll(known, (found, quoted: string | undefined, rest: string) => {

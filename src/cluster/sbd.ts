@@ -1,4 +1,4 @@
-/** The settings of sbd, and what its disks say. */
+/** Reads the settings of sbd, from its file and from its disks. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Commands } from '../ports.ts';
 import { pacemakerFlag, pacemakerTime } from './cib.ts';
@@ -8,13 +8,13 @@ export type SbdSettings = ReadonlyMap<string, string>;
 
 export const defaultWatchdogTimeout: Milliseconds = 5000;
 
-/** Empty if sbd works with a watchdog alone. */
+/** Returns the disks in SBD_DEVICE. There are none if sbd works with a watchdog alone. */
 export function sbdDisksOf(settings: SbdSettings): string[] {
   const paths = (settings.get('SBD_DEVICE') ?? '').split(';').map(path => path.trim());
   return [...new Set(paths.filter(path => path.startsWith('/')))];
 }
 
-/** How long sbd sleeps before it starts. `msgwait` stands for the time of that name on its disk. */
+/** Returns how long sbd sleeps before it starts. `msgwait` stands for the timeout of that name on its disk. */
 export function startDelayOf(settings: SbdSettings): Milliseconds | 'msgwait' {
   const text = settings.get('SBD_DELAY_START') ?? 'no';
   const isWanted = pacemakerFlag(text);
@@ -25,7 +25,7 @@ export function startDelayOf(settings: SbdSettings): Milliseconds | 'msgwait' {
   return 2 * (/^\d+$/.test(watchdog) ? Number(watchdog) * 1000 : defaultWatchdogTimeout);
 }
 
-/** As sbd does, this takes it from the first disk that answers. Undefined if none does, as without root. */
+/** Reads `msgwait` from the first disk that answers, as sbd does. Returns undefined if none does, as without root. */
 export async function askMsgwait(
   settings: SbdSettings,
   commands: Commands,

@@ -1,10 +1,10 @@
-/** Whether the peers fence a node that starts its cluster later than they do, and how much later it may be. */
+/** Works out whether the peers fence a node that starts its cluster later than they do, and how late it may be. */
 import type { Milliseconds } from '../lib/duration.ts';
 import { deadTimeOf, isFencingOn, pacemakerFlag, type Cib } from './cib.ts';
 import type { QuorumOptions } from './corosync-conf.ts';
 
 /**
- * After dc-deadtime, a partition fences every node that it has not seen, if it has quorum or is told to ignore that.
+ * After dc-deadtime, a partition fences every node that it has not seen, if it has quorum or is set to ignore quorum.
  * Without a CIB on this node, the defaults of Pacemaker count.
  */
 export function fencesLateNodes({ nodes, waitForAll }: QuorumOptions, cib: Cib | undefined): boolean {
