@@ -1,4 +1,4 @@
-/** What a step of the installation changes, as a plan before it and as a report after it. */
+/** Describes the change that a step of the installation makes, as a plan before it and as a report after it. */
 import { count, joinNames } from '../lib/text.ts';
 
 const pastTense = {
@@ -15,11 +15,13 @@ const pastTense = {
 
 export interface Change {
   readonly verb: keyof typeof pastTense;
-  /** A path, a unit or some words. */
+  /** The thing that changes: a path, a unit or a short description. */
   readonly object: string;
-  /** The rest of the sentence, with its blank or comma. */
+  /** The rest of the sentence, including its leading space or comma. */
   readonly rest?: string;
-  /** It concerns something of the administrator's, so even a short report has the whole sentence. */
+  /**
+   * True if the change touches something of the administrator's, so that even a short report has the whole sentence.
+   */
   readonly isNotable?: boolean;
 }
 
@@ -31,13 +33,14 @@ export function asDone({ verb, object, rest = '' }: Change): string {
   return `${pastTense[verb]} ${object}${rest}`;
 }
 
-/** One line for each kind of change that lasts, and one for each notable change. */
+/** Returns one line for each kind of lasting change, and one for each notable change. */
 export function summariseChanges(changes: readonly Change[]): string[] {
   const usual = changes.filter(({ isNotable }) => !isNotable);
   const line = (verb: Change['verb'], describe: (objects: string[]) => string): string[] => {
     const objects = usual.filter(change => change.verb === verb).map(({ object }) => object);
     return objects.length === 0 ? [] : [`${pastTense[verb]} ${describe(objects)}`];
   };
+
   return [
     ...line('write', describeFiles),
     ...line('remove', describeFiles),

@@ -1,6 +1,7 @@
 /**
- * The drop-ins that follow from the prerequisites file: what the gate holds back, when the fallback holds the node, and
- * the stop order. `muster install`, `muster plan --fix` and each run write them again, so they are in no record.
+ * Generates the drop-ins that follow from the prerequisites file. They say what the gate holds back, when the fallback
+ * holds the node, and in which order units stop. `muster install`, `muster plan --fix` and each run write them again,
+ * so the install record does not list them.
  */
 import {
   bootUnit,
@@ -47,7 +48,7 @@ export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
   ];
 }
 
-/** Those that need no question to systemd, so that a package can write them in a chroot. */
+/** Returns the drop-ins that need no answer from systemd, so that a package can write them in a chroot. */
 export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, stopLater: readonly string[]): DropIn[] {
   const holds = [
     ...(fallback === 'hold' ? ['always'] : []),
@@ -57,6 +58,7 @@ export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, st
   const holding = holds.length > 0 ? [`"MUSTER_HOLDS=${holds.join(' ')}"`] : [];
   const isCorosyncAlone = lastOfTheCluster(services.map(({ unit }) => unit)) === corosync;
   const cluster = isCorosyncAlone ? [`MUSTER_CLUSTER=${corosync}`] : [];
+
   return [
     {
       unit: fallbackUnit,
@@ -72,7 +74,10 @@ function inSection(section: string, key: string, values: readonly string[]): str
   return values.length > 0 ? [`[${section}]`, ...values.map(value => `${key}=${value}`)] : [];
 }
 
-/** The gate's own unit names the daemons. A gate before a unit of the early boot would be a cycle. */
+/**
+ * Returns the other services that must wait for the gate, whose own unit file names the daemons. It skips units of the
+ * early boot, because a gate before them would be a cycle.
+ */
 async function servicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
     one => !one.evenIfHeld && ![...clusterDaemons, qdevice].includes(one.unit),
@@ -88,10 +93,11 @@ async function servicesToGate(node: NodeFacts): Promise<string[]> {
 async function laterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
   const last = lastOfTheCluster(node.services);
   const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
+
   const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
   const dropIns: DropIn[] = [];
   for (const unit of later) {
-    // The order that a unit has by itself wins, because both would be a cycle.
+    // A unit's own order wins over the order of the file, because both together would be a cycle.
     const behind = await unitsBehind([unit], planned, node);
     const after = [...planned.keys()].filter(other => !behind.includes(other));
     dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: inSection('Unit', 'After', after) });
@@ -100,7 +106,7 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
   return dropIns;
 }
 
-/** `firsts`, and the units of `planned` that come after them by their own order or by their planned `After=`. */
+/** Returns `firsts`, and the units of `planned` that come after them by their own order or their planned `After=`. */
 async function unitsBehind(
   firsts: readonly string[],
   planned: ReadonlyMap<string, readonly string[]>,
@@ -112,7 +118,9 @@ async function unitsBehind(
   return found.length === 0 ? firsts : unitsBehind([...firsts, ...found], planned, node);
 }
 
-/** The steps after which exactly these drop-ins are there. One without lines needs no file. */
+/**
+ * Plans the steps that write these drop-ins and remove all other generated ones. A drop-in without lines gets no file.
+ */
 export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Promise<Step[]> {
   const wanted = dropIns.filter(({ lines }) => lines.length > 0);
   const writing = await collect(wanted, async ({ unit, what, lines }): Promise<Step[]> => {
@@ -137,7 +145,10 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
   return [...removing, ...writing];
 }
 
-/** pacemaker pulls the unit in when it starts. If it runs already, its next stop would have no order. */
+/**
+ * Starts the stop order unit if pacemaker already runs. pacemaker pulls it in only at its start, so its next stop would
+ * have no order.
+ */
 export async function enforceStopOrder(config: Config, { systemd }: InstallContext): Promise<void> {
   const [manager, own] = await systemd.list([managerOf(config), stopOrderUnit]);
   const isMissing = own?.loadState === 'loaded' && own.activeState === 'inactive' && own.job === undefined;

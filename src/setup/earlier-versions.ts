@@ -1,6 +1,6 @@
 /**
- * What earlier versions of muster left on a node. 0.1.0 disabled the daemons. 0.2.0 made `systemctl enable` link them
- * into a target that no boot reaches. Both disabled other units that pull the daemons in.
+ * Finds and undoes what earlier versions of muster left on a node. 0.1.0 disabled the daemons. 0.2.0 made `systemctl
+ * enable` link them into a target that no boot reaches. Both disabled other units that pull the daemons in.
  */
 import { bootLink, earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { bootUnit } from '../boot/units.ts';
@@ -29,7 +29,7 @@ export async function dependsOnPacemaker(files: Files): Promise<boolean> {
   return (await files.read(enabledMark))?.includes(`.wants/${pacemaker}`) === true;
 }
 
-/** True until the node has moved over completely. */
+/** True until the node has been migrated completely from an earlier version. */
 export async function isOfEarlierVersion(record: InstallRecord, files: Files): Promise<boolean> {
   if (!record.complete || (await hasStartsTarget(files))) return true;
   const mark = await files.read(enabledMark);
@@ -45,7 +45,7 @@ export async function keepsEarlierSandbox(record: InstallRecord, writesUnits: bo
   return (await planRemoval(files, known)).kept === true;
 }
 
-/** The units of the earlier stop order. */
+/** Returns the units in the stop order that an earlier version wrote. */
 export async function earlierStopOrder(files: Files): Promise<string[]> {
   return (await files.read(stopOrderPath))?.match(/(?<=^After=)\S+/gm) ?? [];
 }
@@ -60,11 +60,15 @@ export interface Relinking extends Step {
 }
 
 export interface Undoing {
-  /** Removals of the drop-ins, which have to be gone before `relinking`. */
+  /** The removals of the earlier drop-ins, which have to be gone before `relinking`. */
   readonly removals: readonly FileChange[];
-  /** Links each unit that was enabled where its vendor means it. What its administrator has disabled stays disabled. */
+  /**
+   * The steps that link each enabled unit where its vendor intends. A unit that its administrator disabled stays so.
+   */
   readonly relinking: readonly Relinking[];
-  /** Comes last, because these links tell an interrupted run what was enabled. */
+  /**
+   * The steps that remove the earlier links. They come last, because the links show a repeated run what was enabled.
+   */
   readonly unlinking: readonly Step[];
 }
 
@@ -75,7 +79,7 @@ export async function planUndoing(
 ): Promise<Undoing> {
   const { files } = context;
   const hasTarget = await hasStartsTarget(files);
-  // The names count, because systemd follows no link to find the unit.
+  // Only the names of the links count, because systemd follows no link to find the unit.
   const linked = ((await files.list(linkFolder)) ?? []).map(unit => ({ unit, link: `${linkFolder}/${unit}` }));
   if (hasTarget && (await files.list(pacemakerWants))?.includes(qdevice))
     linked.push({ unit: qdevice, link: `${pacemakerWants}/${qdevice}` });
@@ -94,6 +98,7 @@ export async function planUndoing(
     await files.removeFolder(linkFolder);
     await files.remove(targetPath);
   };
+
   const change: Change = { verb: 'remove', object: targetPath, rest: ' and the links into it' };
   return {
     removals: await dropInRemovals(record, files),
@@ -109,7 +114,7 @@ async function copyLink(from: string, to: string, { commands }: OfflineContext):
   if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
 }
 
-/** Also finds the drop-ins on the disk, because the record may have been lost. */
+/** Plans the removal of the earlier drop-ins. It also searches the disk, because the record may have been lost. */
 async function dropInRemovals(record: InstallRecord, files: Files): Promise<FileChange[]> {
   const folders = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const onDisk = folders.map(folder => `${unitFolder}/${folder}/50-muster.conf`);
@@ -119,7 +124,7 @@ async function dropInRemovals(record: InstallRecord, files: Files): Promise<File
   return changes.map(change => withFolder(change, files));
 }
 
-/** The folder goes with its last drop-in. */
+/** Extends the removal of a drop-in, so that its folder is removed too once it is empty. */
 function withFolder(change: FileChange, files: Files): FileChange {
   const { path, step } = change;
   if (!step) return change;
@@ -134,10 +139,12 @@ async function dropInRemoval(path: string, record: InstallRecord, files: Files):
   const text = await files.read(path);
   const known = record.files.find(file => file.path === path);
   if (!known && !isWrittenByMuster(text)) return [];
+
   const planned = known && (await planRemoval(files, known));
   if (planned && !planned.kept) return [planned];
-  // It stays in the record, because only that tells the next run that it was edited.
+  // An edited drop-in stays in the record, because only the record shows the next run that it was edited.
   if (planned && !text?.includes('[Install]')) return [{ ...planned, result: known }];
+
   // With an [Install] section, `systemctl enable` would link the unit into a target that is gone.
   const edited = planned && { rest: ', although it was edited', isNotable: true };
   const change: Change = { verb: 'remove', object: path, ...edited };
@@ -150,6 +157,7 @@ const unitFolders = [unitFolder, '/usr/local/lib/systemd/system', '/usr/lib/syst
 export async function onlyStartsDaemon(unit: string, files: Files): Promise<boolean> {
   const [, name] = /^(.+)\.(?:timer|path|socket)$/.exec(unit) ?? [];
   if (name === undefined) return false;
+
   const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
   const paths = names.flatMap(one => unitFolders.map(folder => `${folder}/${one}`));
   const unitFile = (await Promise.all(paths.map(path => files.read(path)))).find(text => text !== undefined);

@@ -12,7 +12,7 @@ const json = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;
 const inUnits = (names: readonly string[]) => Object.fromEntries(names.map(name => [name, read(`units/${name}`)]));
 const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted();
 
-/** By name. `filled` of layout.ts puts the paths in. */
+/** The unit files, by name. `filled` in layout.ts inserts the paths. */
 export const units: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => name.includes('.')));
 /** The shell scripts that these units run, by name. */
 export const unitScripts: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => !name.includes('.')));

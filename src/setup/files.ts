@@ -31,6 +31,7 @@ export async function programFiles(context: InstallContext): Promise<DesiredFile
     textFile(scriptPath(name), 'a script of the units', text, 0o755),
   );
   // The boot unit comes last, because it may be enabled already, and it needs the others.
+
   const names = [...Object.keys(units).filter(name => name !== bootUnit), bootUnit];
   return [
     ...(await commandFiles(context)),
@@ -56,6 +57,7 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
   };
   if (program.form === 'source') throw new InstallError('not-built');
   if (program.form === 'executable') return [await copyOf(program.executable, byHand.command, 'the program', 0o755)];
+
   const runtime = (await files.realPath(program.runtime)) ?? program.runtime;
   // Use the distribution's Node.js, because it gets security updates. Copy any other, because it may be removed.
   const shared = runtime === (await files.realPath(distributionRuntime));
@@ -67,7 +69,7 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
   ];
 }
 
-// These files belong to the node, even with a package.
+// The remaining files are settings of the node, so `muster install` writes them even with a package.
 
 const installedHead = '# Written by muster install: put lines of your own in another file.\n';
 
@@ -94,7 +96,10 @@ const pcsdRuby = nodeFile(
   '[Unit]\nWants=pcsd-ruby.service\n',
 );
 
-/** An earlier boot unit hid /home, /tmp and devices, and its program looked past that. This program does not. */
+/**
+ * An earlier boot unit hid /home, /tmp and devices, and its program could see past that. This program cannot, so this
+ * drop-in switches the hiding off.
+ */
 export const withoutNamespace = nodeFile(
   `${byHand.unitFolder}/${bootUnit}.d/40-sandbox.conf`,
   `your copy of an earlier ${bootUnit} hides no files from muster`,
@@ -121,7 +126,9 @@ export function isWrittenByMuster(text: string | undefined): boolean {
   return text?.startsWith('# Written by muster') === true;
 }
 
-/** Adds the files of the node that a lost record has named. Otherwise they would be kept as somebody else's. */
+/**
+ * Adds muster's own files that the record lacks, as after its loss. Otherwise they would be kept as somebody else's.
+ */
 export async function withUnrecorded(record: InstallRecord, files: Files): Promise<InstallRecord> {
   const paths = [presets, needrestart, pcsdRuby, withoutNamespace, enabledMarkFile].map(({ path }) => path);
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
@@ -132,7 +139,7 @@ export async function withUnrecorded(record: InstallRecord, files: Files): Promi
   return { ...record, files: [...record.files, ...found] };
 }
 
-/** All of them but the mark, which has to wait until the daemons are enabled. */
+/** Returns the node's files except `enabledMarkFile`, which has to wait until the daemons are enabled. */
 export function nodeFiles({ services }: Pick<Config, 'services'>): DesiredFile[] {
   return [presets, needrestart, ...(services.some(({ unit }) => unit === pcsd) ? [pcsdRuby] : [])];
 }

@@ -16,7 +16,7 @@ import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { daemonTriggers } from '../findings/autostart.ts';
-import { collect, loadEnabled, look } from '../findings/node-facts.ts';
+import { collect, loadEnabled, look, type NodeFacts } from '../findings/node-facts.ts';
 import { checkVersions } from '../findings/programs.ts';
 import { unitsToStopLater } from '../findings/stop-order.ts';
 import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
@@ -47,16 +47,16 @@ import { unitFilesOnline, unitStep } from './unit-files.ts';
 
 const { unitFolder } = byHand;
 
-/** Idempotent. `config` comes from the node's file, or from the starter file if there is none. Throws InstallError. */
+/**
+ * Installs muster, and changes nothing if it is installed already. `config` comes from the node's file, or from the
+ * starter file if there is none. Throws InstallError.
+ */
 export async function install(config: Config, context: InstallContext): Promise<void> {
-  const { files, systemd, commands, say } = context;
+  const { files, systemd, say } = context;
   const node = look(config, context);
-  // If a prerequisite waits for muster itself, the node could never start its cluster, so the previous autostart stays.
-  const deadlock = (await checkDeadlock(node)).find(({ severity }) => severity === 'error');
-  if (deadlock) throw new InstallError('install-deadlock', { deadlock: deadlock.message, remedy: deadlock.remedy });
-  // A version number does not prove anything, so systemd decides later whether it accepts the units.
-  const tooOld = await checkVersions(node, commands, new AbortController().signal);
-  for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
+  await refuseDeadlock(node);
+  await noteOldVersions(node, context);
+
   const layout = await layoutOf(files, context.program);
   const known = await withUnrecorded((await readRecord(files)) ?? { ...emptyRecord, complete: false }, files);
   await refuseOther(layout, known, files);
@@ -66,9 +66,11 @@ export async function install(config: Config, context: InstallContext): Promise<
   const triggers = await enabledTriggers(config, context);
   const disabled = new Set([...known.units.filter(unit => unit !== earlierStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
+
   const unitFiles = unitFilesOnline(context);
   const options = { record, dropIns: await dropInsOf(node), unitFiles, writesUnits: layout !== packaged };
   const takeover = await planTakeover(config, options, context);
+
   const desired = layout === packaged ? [] : await programFiles(context);
   const isPlanned = (path: string) => [...desired, ...takeover.changes].some(file => file.path === path);
   const obsolete = record.files.filter(({ path }) => !isPlanned(path)).reverse();
@@ -77,6 +79,7 @@ export async function install(config: Config, context: InstallContext): Promise<
     ...obsolete.map(file => planRemoval(files, file)),
   ]);
   const changes = [...program, ...takeover.changes];
+
   const disabling = triggers.map(unit => unitStep('disable', unit, unitFiles, 'it starts the cluster without muster'));
   const trial = fileSteps(program).length + takeover.steps.length > 0 ? [tryProgram(layout, context)] : [];
   const preparation = [...(await starterSteps(layout, files)), ...fileSteps(program), ...trial];
@@ -90,10 +93,10 @@ export async function install(config: Config, context: InstallContext): Promise<
     say('nothing to do, because muster is installed');
     return;
   }
+
   const [begin, end] = recordSteps(files, record, changes, [...new Set([...takeover.keptDisabled, ...triggers])]);
-  const unknown = triggers.filter(unit => !known.units.includes(unit));
-  const object = `in ${recordPath} that ${joinNames(unknown)} ${unknown.length === 1 ? 'is' : 'are'} enabled`;
-  const first: Step = unknown.length > 0 ? { ...begin, change: { verb: 'record', object } } : begin;
+  const newTriggers = triggers.filter(unit => !known.units.includes(unit));
+  const first = namingTriggers(begin, newTriggers);
   const finishing = [reloadStep(context), { run: () => enforceStopOrder(config, context) }];
   const proof = { run: () => refuseLeftovers(config, context) };
   await runSteps(
@@ -102,14 +105,35 @@ export async function install(config: Config, context: InstallContext): Promise<
   );
 }
 
-/** One that only a link under /usr starts is left out, because `muster uninstall` must not enable it. */
+/** Throws if a prerequisite waits for muster itself, so that the node keeps an autostart that works. */
+async function refuseDeadlock(node: NodeFacts): Promise<void> {
+  const deadlock = (await checkDeadlock(node)).find(({ severity }) => severity === 'error');
+  if (deadlock) throw new InstallError('install-deadlock', { deadlock: deadlock.message, remedy: deadlock.remedy });
+}
+
+/** A version number proves nothing, so it only gets a note. systemd decides later whether it accepts the units. */
+async function noteOldVersions(node: NodeFacts, { commands, say }: InstallContext): Promise<void> {
+  const tooOld = await checkVersions(node, commands, new AbortController().signal);
+  for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
+}
+
+/** Makes the step that writes the record report which triggers it adds, if there are any. */
+function namingTriggers(recording: Step, triggers: readonly string[]): Step {
+  if (triggers.length === 0) return recording;
+  const object = `in ${recordPath} that ${joinNames(triggers)} ${triggers.length === 1 ? 'is' : 'are'} enabled`;
+  return { ...recording, change: { verb: 'record', object } };
+}
+
+/** Returns the enabled triggers of the daemons. It skips those linked under /usr, which uninstall must not enable. */
 async function enabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
   const node = look(config, context);
   const triggers = await daemonTriggers(node);
   return collect(triggers, async unit => ((await node.unit(unit)).unitFileState === 'enabled' ? [unit] : []));
 }
 
-/** `muster plan --fix`. A node that starts its cluster by hand gets the two units of the stop order too. */
+/**
+ * Writes the stop order for `muster plan --fix`. A node that starts its cluster by hand gets the two units for it too.
+ */
 export async function fixStopOrder(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd } = context;
   const { loadState, unitFileState } = await systemd.unit(stopOrderUnit);
@@ -121,11 +145,14 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
     const enabling = unitStep('enable', stopOrderUnit, unitFilesOnline(context));
     await runSteps([begin, ...fileSteps(changes), enabling, { run: () => systemd.reload() }, end], context);
   }
+
   await refreshDropIns(config, context);
   await removeEarlierStopOrder(context);
 }
 
-/** Nothing updates it any more, so it would keep a unit that has become a resource. */
+/**
+ * Removes the stop order of an earlier version. Nothing updates that, so it would keep a unit that became a resource.
+ */
 async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
   const record = await readRecord(context.files);
   const changes = await planStopOrderRemoval(record ?? emptyRecord, context.files);
@@ -154,13 +181,14 @@ function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
 }
 
 /**
- * The step checks that systemd accepts the units before anything depends on them. An older systemd or a drop-in may
- * make one invalid. A node that already uses muster then gets back the units that it has now.
+ * Returns a step that checks that systemd accepts the units before anything depends on them. An older systemd or a
+ * drop-in may make one invalid. A node that already uses muster then gets back the units that it has now.
  */
 async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
   const ownUnits = Object.keys(units);
   const paths = ownUnits.map(name => `${unitFolder}/${name}`);
   const before = await Promise.all(paths.map(async path => ({ path, text: await files.read(path) })));
+
   const run = async () => {
     await systemd.reload();
     for (const unit of ownUnits) {
@@ -175,8 +203,8 @@ async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
 }
 
 /**
- * Without one of its services up to pacemaker, muster would start nothing at each boot. An image that has no cluster
- * yet may get muster first.
+ * Throws if a service up to pacemaker is missing, because muster would then start nothing at each boot. An image that
+ * has no cluster yet may still get muster first.
  */
 async function refuseUnusable(config: Config, context: InstallContext): Promise<void> {
   const later = behindTheCluster(config.services);
@@ -201,6 +229,7 @@ async function refuseOther(layout: Layout, record: InstallRecord, files: Files):
     if ((await files.type(file)) === undefined) return;
     throw new InstallError('package-here', { file, command: `${packaged.command} install` });
   }
+
   // A unit in /etc overrides the one of the package. It is fine if it runs the program of the package.
   for (const unit of [guardUnit, bootUnit]) {
     const file = `${unitFolder}/${unit}`;
@@ -208,7 +237,7 @@ async function refuseOther(layout: Layout, record: InstallRecord, files: Files):
     if (known?.replaced === null && !(await planRemoval(files, known)).kept) continue;
     const text = await files.read(known?.replaced?.backup ?? file);
     const runs = unit === bootUnit ? packaged.command : packaged.folder;
-    // A shell runs both. An older boot unit has no shell.
+    // Both units run their program through a shell, but an older boot unit runs it directly.
     const isRun = new RegExp(`^Exec\\w+=(?:.* )?${runs}`, 'm');
     if (text !== undefined && !isRun.test(text)) throw new InstallError('other-unit', { file, unit, runs });
   }

@@ -13,7 +13,7 @@ import { emptyRecord, readRecord, recordSteps, runSteps, type OfflineContext } f
 import { planTakeover } from './takeover.ts';
 import { unitFilesOffline } from './unit-files.ts';
 
-/** Does nothing if this node does not use muster, or has moved over already. */
+/** Migrates the node. It does nothing if the node does not use muster, or has been migrated already. */
 export async function migrate(config: Config, context: OfflineContext): Promise<void> {
   const { files, say } = context;
   const recorded = await readRecord(files);

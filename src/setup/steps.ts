@@ -14,18 +14,18 @@ export interface InstallContext {
   readonly files: Files;
   readonly commands: Commands;
   readonly program: Program;
-  /** muster(8) and muster.yaml(5), in roff. */
+  /** Returns the texts of muster(8) and muster.yaml(5), in roff. */
   readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;
   readonly dryRun: boolean;
   /** Prints a note, or the line of a step together with its change. */
   readonly say: (line: string, change?: Change) => void;
 }
 
-/** What is there in a chroot too. */
+/** The parts of the context that also work in a chroot, where systemd does not run. */
 export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 export interface Step {
-  /** Undefined for bookkeeping, which is not printed. */
+  /** The change to print. A bookkeeping step has none. */
   readonly change?: Change | undefined;
   readonly run: () => Promise<void>;
 }
@@ -61,7 +61,7 @@ export interface DesiredFile {
   readonly mode: number;
   readonly sha256: string;
   readonly content: { readonly text: string } | { readonly copyOf: string };
-  /** True if an administrator may edit it. An edited file is kept. */
+  /** True if an administrator may edit the file. muster keeps an edited file. */
   readonly mayBeEdited?: boolean;
 }
 
@@ -71,7 +71,7 @@ export function textFile(path: string, what: string, text: string, mode = 0o644)
 
 export interface FileChange {
   readonly path: string;
-  /** The entry of the record before the change; undefined if the file is not muster's. */
+  /** The entry of the record while the change is under way, or undefined if the file is not muster's. */
   readonly intent: FileRecord | undefined;
   /** The entry of the record after the change. */
   readonly result?: FileRecord | undefined;
@@ -84,38 +84,59 @@ export function fileSteps(changes: readonly FileChange[]): Step[] {
   return changes.flatMap(({ step }) => step ?? []);
 }
 
-/** Writes a file. An older file is kept first, so that `muster uninstall` can restore it. */
+/** Plans the writing of a file. The step first saves an older file, so that `muster uninstall` can restore it. */
 export async function planFile(files: Files, desired: DesiredFile, record: InstallRecord): Promise<FileChange> {
-  const { path, what, mode, sha256, content, mayBeEdited } = desired;
+  const { path, mode, sha256, mayBeEdited } = desired;
   const known = record.files.find(file => file.path === path);
   const there = await files.digest(path);
-  const backup = `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`;
-  const replaced = there && !known ? { backup, sha256: there.sha256, mode: there.mode } : (known?.replaced ?? null);
+  const replaced = replacedBy(path, known, there);
   const result = { path, sha256: [sha256], replaced };
+
   // An identical file of someone else is not muster's, and must not be removed later.
   if (there?.sha256 === sha256 && there.mode === mode) return { path, intent: known, result: known && result };
   if (known && there && mayBeEdited && isEdited(known, there))
     return { path, intent: known, result: known, kept: true };
+
   const intent = { ...result, sha256: [...new Set(known?.sha256).add(sha256)] };
   // After an interrupted installation, the record may name a backup that does not exist. The original is still there.
-  const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : undefined;
+  const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : null;
+  return { path, intent, result, step: writeStep(files, desired, toSetAside) };
+}
+
+type Replaced = FileRecord['replaced'];
+
+/** Describes the file that was at `path` before muster, or returns null if there was none. */
+function replacedBy(
+  path: string,
+  known: FileRecord | undefined,
+  there: { sha256: string; mode: number } | undefined,
+): Replaced {
+  if (known) return known.replaced;
+  if (!there) return null;
+  const backup = `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`;
+  return { backup, sha256: there.sha256, mode: there.mode };
+}
+
+function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toSetAside: Replaced): Step {
   const run = async () => {
     if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
     if ('text' in content) await files.write(path, content.text, mode);
     else await files.copy(content.copyOf, path, mode);
   };
+
   const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
   const change: Change = { verb: 'write', object: path, rest: ` (${what})${aside}`, isNotable: aside !== '' };
-  return { path, intent, result, step: { change, run } };
+  return { change, run };
 }
 
-/** Removes a file of the record, or restores the previous one. */
+/** Plans the removal of a file of the record, or the restoring of the previous one. */
 export async function planRemoval(files: Files, known: FileRecord): Promise<FileChange> {
   const { path, replaced } = known;
   const there = await files.digest(path);
   if (there && isEdited(known, there)) return { path, intent: known, kept: true };
-  // It is as it was before muster: restored, or missing.
+  // The file is already as it was before muster, either restored or missing.
   if (there?.sha256 === replaced?.sha256) return { path, intent: known };
+
   const restoring: Change = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
   const step: Step = replaced
     ? { change: restoring, run: () => files.copy(replaced.backup, path, replaced.mode) }
@@ -127,19 +148,19 @@ function isEdited({ sha256, replaced }: FileRecord, there: { readonly sha256: st
   return !sha256.includes(there.sha256) && replaced?.sha256 !== there.sha256;
 }
 
-// What `muster install` did, so that `muster uninstall` can undo exactly that.
+// The record lists what `muster install` did, so that `muster uninstall` can undo exactly that.
 
 const sha256 = z.string().check(z.regex(/^[0-9a-f]{64}$/));
 const fileRecord = z.strictObject({
   path: z.string(),
-  /** Checksums of what muster wrote there. During an update, this includes what it is about to write. */
+  /** The checksums of what muster wrote to the path. During an update, they include what it is about to write. */
   sha256: z.array(sha256),
   /** The previous file, and where it is kept. */
   replaced: z.nullable(z.strictObject({ backup: z.string(), sha256, mode: z.number() })),
 });
 const schema = z.strictObject({
   schema: z.literal('muster.install/1'),
-  /** False during an installation, and after one that did not finish. */
+  /** True once an installation has finished. It is false during one, and after one that was interrupted. */
   complete: z.boolean(),
   /** Units that were enabled before muster, and that it has disabled. */
   units: z.array(z.string()),
@@ -152,7 +173,7 @@ export type InstallRecord = z.infer<typeof schema>;
 /** The record of a node without muster. */
 export const emptyRecord: InstallRecord = { schema: 'muster.install/1', complete: true, units: [], files: [] };
 
-/** Undefined if muster was never installed. Throws a message if the record is damaged. */
+/** Returns the record, or undefined if muster was never installed. Throws InstallError if the record is damaged. */
 export async function readRecord(files: Files): Promise<InstallRecord | undefined> {
   const text = await files.read(recordPath, Infinity);
   if (text === undefined) return undefined;
@@ -168,8 +189,8 @@ export async function writeRecord(files: Files, record: InstallRecord): Promise<
 }
 
 /**
- * The first and the last step of these changes. Between them, the record is not complete. `keptDisabled` are its units
- * afterwards.
+ * Returns the steps that write the record before and after these changes. Between them, the record is not complete.
+ * Afterwards it lists the units of `keptDisabled`.
  */
 export function recordSteps(
   files: Files,

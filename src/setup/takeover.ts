@@ -1,7 +1,7 @@
 /**
- * Puts muster in front of the daemons. `muster install` and an upgrade of the package share these steps. After each of
- * them the node still starts its whole cluster: the gate comes first, then the daemons are enabled, and only then does a
- * disabled pacemaker keep muster from starting it.
+ * Puts muster in front of the daemons. `muster install` and an upgrade of the package share these steps. After each
+ * step the node still starts its whole cluster. The gate comes first, and then the daemons are enabled. Only after that
+ * does a disabled pacemaker keep muster from starting it.
  */
 import { bootLink, enabledMark } from '../boot/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
@@ -16,7 +16,7 @@ import { unitStep, type UnitFiles } from './unit-files.ts';
 
 export interface Takeover {
   readonly steps: readonly Step[];
-  /** For the record. */
+  /** The changes of files, which the caller enters in the record. */
   readonly changes: readonly FileChange[];
   /** Units that muster has disabled, and that stay so until `muster uninstall`. */
   readonly keptDisabled: readonly string[];
@@ -31,7 +31,7 @@ export interface TakeoverOptions {
   readonly writesUnits?: boolean;
 }
 
-/** Changes nothing. */
+/** Plans the steps, and changes nothing itself. */
 export async function planTakeover(
   config: Config,
   options: TakeoverOptions,
@@ -43,6 +43,7 @@ export async function planTakeover(
   const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
   const lastState = last === undefined ? '' : await unitFiles.stateOf(last);
   const isLastUsable = !/^(|not-found|masked.*|bad)$/.test(lastState);
+  const isLastMissing = isFirst && !isLastUsable;
 
   const ownUnits = await collect(unitsToEnable, async unit => {
     const state = await unitFiles.stateOf(unit);
@@ -50,17 +51,20 @@ export async function planTakeover(
     const isRefused = unit === guardUnit && state.startsWith('masked');
     return state === 'enabled' || isRefused ? [] : [unit];
   });
+
   const forEarlierUnit = (await keepsEarlierSandbox(record, writesUnits, files)) ? [withoutNamespace] : [];
   const written = await Promise.all(
     [...nodeFiles(config), ...forEarlierUnit].map(file => planFile(files, file, record)),
   );
-  const mark = isLastUsable || !isFirst ? [await planFile(files, enabledMarkFile, record)] : [];
+  const mark = isLastMissing ? [] : [await planFile(files, enabledMarkFile, record)];
   const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
+
   const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
   const wanted = unitsWanted(config, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
   const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
   const enable = (unit: string) =>
     unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
+
   const linksOnDisk: Step = { run: () => files.syncFolder(bootLink('')) };
   const marking = fileSteps(mark).flatMap(step => [linksOnDisk, step]);
   const isClusterDisabled = !isFirst && lastState === 'disabled' && !relinking.some(({ unit }) => unit === last);
@@ -77,26 +81,34 @@ export async function planTakeover(
     ...(isClusterDisabled ? [] : marking),
     ...unlinking,
   ];
+
+  const notes = notesFor(isClusterDisabled, isLastMissing ? last : undefined);
+  // The daemons of a node of 0.1.0 stay on the list for as long as they cannot be enabled.
+  const notYet = isLastMissing ? record.units.filter(isOfTheCluster) : [];
+  return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
+}
+
+function notesFor(isClusterDisabled: boolean, missingDaemon: string | undefined): string[] {
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
       'the cluster is disabled on this node, so muster does not start it at boot; to enable it: systemctl enable pacemaker corosync',
     );
-  if (last !== undefined && isFirst && !isLastUsable)
+  if (missingDaemon !== undefined)
     notes.push(
-      `${last} is missing or masked, so muster starts the cluster even if it is disabled; once it is there: muster install`,
+      `${missingDaemon} is missing or masked, so muster starts the cluster even if it is disabled; once it is there: muster install`,
     );
-  // The daemons of a node of 0.1.0 stay on the list for as long as they cannot be enabled.
-  const notYet = isFirst && !isLastUsable ? record.units.filter(isOfTheCluster) : [];
-  return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
+  return notes;
 }
 
-/** After the first installation, a unit of these is disabled because its administrator wants that. */
+/** True for a daemon of the cluster. If one is disabled after the first installation, its administrator wants that. */
 export function isOfTheCluster(unit: string): boolean {
   return [...clusterDaemons, qdevice, pcsd].includes(unit);
 }
 
-/** The services of the file at the first installation, and always the units that an earlier muster has disabled. */
+/**
+ * Returns the units to enable: those that an earlier muster disabled, and at the first installation the services too.
+ */
 function unitsWanted({ services }: Config, record: InstallRecord, isFirst: boolean): string[] {
   if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
   const units = new Set([...services.map(({ unit }) => unit).filter(unit => unit !== pcsd), ...record.units]);

@@ -5,7 +5,7 @@
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
-import { lastValidPath } from '../config/load-config.ts';
+import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
 import type { Files } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
@@ -19,11 +19,15 @@ import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, fileSteps }
 import { isOfTheCluster } from './takeover.ts';
 import { unitFilesOnline, unitStep } from './unit-files.ts';
 
-/** Starts and stops nothing. Returns false if a unit could not be enabled again. Throws InstallError. */
+/**
+ * Uninstalls muster, and starts and stops nothing. Returns false if a unit could not be enabled again. Throws
+ * InstallError.
+ */
 export async function uninstall(context: InstallContext): Promise<boolean> {
   const { files, systemd, say } = context;
   const unitFiles = unitFilesOnline(context);
   const factsOf = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
+
   const known = await readRecord(files);
   const record = await withUnrecorded(known ?? emptyRecord, files);
   const own = (await factsOf(unitsToEnable.toReversed())).filter(({ unitFileState }) => unitFileState === 'enabled');
@@ -33,6 +37,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     say(`nothing to do, because muster is not installed (there is no ${recordPath})`);
     return true;
   }
+
   // An interrupted run may have removed the mark already.
   const wasMarked = record.complete && record.files.some(({ path }) => path === enabledMark);
   const hasEnabledDaemons = wasMarked || (await files.type(enabledMark)) !== undefined;
@@ -43,6 +48,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const { toEnable, toRelink } = await unitsToGiveBack(record, linked, hasEnabledDaemons, context);
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
+
   const steps: Step[] = [
     ...fileSteps(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
@@ -60,6 +66,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     },
   ];
   await runSteps(steps, context);
+
   for (const { path, kept } of [...earlier.removals, ...removals])
     if (kept) say(`${path} stays, because it was edited`);
   say('/etc/muster and the reports in /var/lib/muster stay');
@@ -74,18 +81,18 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
 interface GivenBack {
   /** Units of the record that are disabled. */
   readonly toEnable: readonly string[];
-  /** Those of the `linked` units, which 0.2.0 has started, that belong into the boot. */
+  /** The `linked` units, which 0.2.0 used to start, that the boot should start from now on. */
   readonly toRelink: readonly string[];
 }
 
-/** Says why the other units are left out. */
+/** Chooses the units to enable again, and prints why the others are left out. */
 async function unitsToGiveBack(
   record: InstallRecord,
   linked: readonly string[],
   hasEnabledDaemons: boolean,
   { systemd, files, say }: InstallContext,
 ): Promise<GivenBack> {
-  const whyLeft = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
+  const reasonToLeave = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
     const again = name === pacemaker ? 'corosync pacemaker' : shellQuote(name);
     if (loadState === 'masked') return `as it is: it is masked; after you have unmasked it: systemctl enable ${again}`;
     if (loadState === 'not-found') return 'as it is: it is not installed';
@@ -93,11 +100,12 @@ async function unitsToGiveBack(
       hasEnabledDaemons && isOfTheCluster(name) && unitFileState === 'disabled' && !linked.includes(name);
     return isChosen ? 'disabled, because it was disabled after muster was installed' : undefined;
   };
+
   const names = [...new Set([...record.units, ...linked])].filter(unit => unit !== earlierStartsTarget);
   // pacemaker also starts corosync, so after the first step the node can start its whole cluster without muster.
   names.sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
   const hasManager = names.includes(pacemaker) || (await dependsOnPacemaker(files));
-  const lacksManager = hasManager && whyLeft(await systemd.unit(pacemaker)) !== undefined;
+  const lacksManager = hasManager && reasonToLeave(await systemd.unit(pacemaker)) !== undefined;
 
   const toEnable: string[] = [];
   const toRelink: string[] = [];
@@ -105,16 +113,20 @@ async function unitsToGiveBack(
     const { name, requires, requisite, bindsTo, wants, unitFileState } = facts;
     const isLinked = linked.includes(name);
     if (unitFileState === 'enabled' && !isLinked) continue;
+
     const startsCorosync = [name, ...requires, ...requisite, ...bindsTo, ...wants].includes(corosync);
     const isHalf = lacksManager && startsCorosync && name !== pacemaker;
-    const why = isHalf ? `disabled, because without ${pacemaker} this node would vote but not act` : whyLeft(facts);
-    if (why) say(`${name} stays ${why}`);
-    else (isLinked ? toRelink : toEnable).push(name);
+    const reason = isHalf
+      ? `disabled, because without ${pacemaker} this node would vote but not act`
+      : reasonToLeave(facts);
+    if (reason) say(`${name} stays ${reason}`);
+    else if (isLinked) toRelink.push(name);
+    else toEnable.push(name);
   }
   return { toEnable, toRelink };
 }
 
-/** Outdated records must not hold this node if muster is installed again. */
+/** Removes what earlier runs have stored, because outdated records must not hold this node after a new installation. */
 async function forgetRuns(files: Files): Promise<void> {
   for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
   await files.remove(lastValidPath);

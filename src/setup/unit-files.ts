@@ -3,7 +3,7 @@ import type { CommandResult } from '../ports.ts';
 import type { InstallContext, OfflineContext, Step } from './steps.ts';
 
 export interface UnitFiles {
-  /** As `systemctl is-enabled` says it. */
+  /** Returns the state of the unit file, as `systemctl is-enabled` prints it. */
   stateOf(unit: string): Promise<string>;
   enable(unit: string): Promise<void>;
   disable(unit: string): Promise<void>;
@@ -27,6 +27,7 @@ export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
     const { exitCode, stderr, spawnError } = await systemctl(verb, unit);
     if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
   };
+
   return {
     stateOf: async unit => (await systemctl('is-enabled', unit)).stdout.trim(),
     enable: unit => change('enable', unit),
@@ -34,9 +35,9 @@ export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
   };
 }
 
-export function unitStep(verb: 'enable' | 'disable', unit: string, unitFiles: UnitFiles, why = ''): Step {
+export function unitStep(verb: 'enable' | 'disable', unit: string, unitFiles: UnitFiles, reason = ''): Step {
   return {
-    change: { verb, object: unit, rest: why && `, because ${why}`, isNotable: why !== '' },
+    change: { verb, object: unit, rest: reason && `, because ${reason}`, isNotable: reason !== '' },
     run: () => unitFiles[verb](unit),
   };
 }

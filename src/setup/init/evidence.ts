@@ -1,4 +1,4 @@
-/** What `muster init` reads of a node. */
+/** Reads the facts about a node from which `muster init` proposes a file. */
 import { cibPath, readCib, type Cib, type Resource } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
 import { deviceOf, fstabPath, readFstab, serversOf, type Server } from '../../cluster/fstab.ts';
@@ -19,39 +19,39 @@ type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 export interface NodeEvidence {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
-  /** The cluster connects to its remote nodes with this key. Debian's packages make another one on each node. */
+  /** True if the key for remote nodes exists. Debian's packages create a different key on each node. */
   readonly hasAuthkey: boolean;
   readonly hosts: string;
   readonly cib: Cib | undefined;
   readonly provided: readonly Provided[];
   readonly fstab: string;
-  /** Configuration of DRBD's resources. */
+  /** The texts of DRBD's resource files. */
   readonly drbd: readonly string[];
-  /** Those that this node logs in to at boot. */
+  /** The iSCSI targets that this node logs in to at boot. */
   readonly iscsiTargets: readonly IscsiTarget[];
-  /** multipath has settings, a map that is there now, or one that it remembers. */
+  /** True if multipath has settings, a current map, or a map that it remembers. */
   readonly usesMultipath: boolean;
   /** The disks of each volume group that the cluster activates, if LVM names them. */
   readonly physicalVolumes: ReadonlyMap<string, readonly string[]>;
-  /** Devices of resources that are not there although the cluster runs on this node. */
+  /** The devices of resources that are missing although the cluster runs on this node. */
   readonly missingDevices: ReadonlySet<string>;
-  /** The addresses of each server of a mount, a resource or a target. None if its name does not resolve. */
+  /** The addresses of each server of a mount, a resource or a target. A name that does not resolve has none. */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
   readonly sbd: DaemonSettings;
   readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
-  /** Undefined if neither systemd nor systemctl has answered. */
+  /** The unit files of the node, or undefined if neither systemd nor systemctl has answered. */
   readonly unitFiles: readonly UnitFileState[] | undefined;
   /** The addresses that this node has now. */
   readonly ownAddresses: readonly LinkAddress[];
-  /** What could not be looked at, one line each. */
+  /** One line for each thing that muster could not read. */
   readonly unseen: readonly string[];
-  /** Files that their own program misreads, one line each. */
+  /** One line for each file that its own program misreads. */
   readonly misread: readonly string[];
 }
 
 export const authkeyPath = '/etc/pacemaker/authkey';
 const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'resource-agents-deps.target'];
-/** Not /run: that is gone at the next boot. Resource agents write there what they start themselves. */
+/** muster skips /run, which is gone at the next boot. Resource agents write drop-ins there for what they start. */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 
 interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
@@ -59,13 +59,14 @@ interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
   readonly network: Pick<Ports['network'], 'resolve'>;
 }
 
-/** Unreadable parts are reported and skipped. */
+/** Reads the node. It skips the parts that it cannot read, and lists them in `unseen`. */
 export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<NodeEvidence> {
   const { files, commands } = ports;
   const unseen: string[] = [];
   const misread: string[] = [];
-  const attempt = <Value>(what: string, look: Promise<Value>) =>
-    look.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
+
+  const attempt = <Value>(what: string, pending: Promise<Value>) =>
+    pending.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
   const read = async (path: string) => {
     const text = await attempt(path, files.read(path));
     const wrong = misreading(path, text ?? '');
@@ -78,6 +79,7 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
     const paths = (await list(folder)).filter(name => name.endsWith(suffix)).map(name => `${folder}/${name}`);
     return Promise.all(paths.sort().map(async path => ({ path, text: (await read(path)) ?? '' })));
   };
+
   const dropIns = collect(withDropIns, unit =>
     collect(dropInRoots, async root => (await readAll(`${root}/${unit}.d`, '.conf')).map(file => ({ unit, ...file }))),
   );
@@ -102,6 +104,7 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
     unitFiles: await attempt('the unit files of systemd', unitFilesOf(ports, signal)),
     ownAddresses: 'links' in reading ? reading.links.flatMap(({ addresses }) => addresses) : [],
   };
+
   const resources = found.cib?.resources ?? [];
   const [resolved, physicalVolumes = new Map(), missingDevices] = await Promise.all([
     resolveServers(found, ports, signal),
@@ -113,6 +116,7 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
     unseen.push(
       `${shortList(unresolved)}: no address found, so muster cannot tell whether this cluster serves that name`,
     );
+
   const provided = clusterProvides(found.cib, found.drbd);
   return { ...found, provided, resolved, physicalVolumes, missingDevices, unseen, misread };
 }
@@ -127,13 +131,14 @@ async function resolveServers(
     if (agent.endsWith(':Filesystem')) return serversOf({ source: value('device'), type: value('fstype') });
     return agent.endsWith(':iscsi') && value('portal') ? portalOf(value('portal')) : [];
   });
+
   const servers = [...readFstab(fstab).flatMap(serversOf), ...ofResources].map(({ host }) => host);
   const names = [...new Set([...servers, ...iscsiTargets.flatMap(target => target.hosts)])];
   const resolve = async (name: string) => [name, await resolvedAddresses(name, hosts, network, signal)] as const;
   return new Map(await Promise.all(names.map(resolve)));
 }
 
-/** The setting `portal` of the agent iscsi. */
+/** Parses the setting `portal` of the agent iscsi. */
 export function portalOf(text: string): Server {
   // The last group of a bare IPv6 address is no port.
   const [, six, name, port = '3260'] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text) ?? [];
@@ -163,7 +168,7 @@ async function physicalVolumesOf(
   return new Map(complete.map(([group, disks]) => [group, disks.map(({ link }) => `/dev/disk/by-id/${link}`)]));
 }
 
-/** Empty unless the cluster runs, because a missing disk may otherwise just be late. */
+/** Finds the missing devices of resources, but only while the cluster runs. Otherwise a disk may just be late. */
 async function missingDevicesOf(
   resources: readonly Resource[],
   { systemd, files }: EvidencePorts,
@@ -190,19 +195,19 @@ async function unitFilesOf(
   }
 }
 
-/** Whether nothing but another unit starts it: it is disabled, or has nothing to be enabled by (`static`). */
+/** True if only another unit can start this one, because it is disabled or cannot be enabled (`static`). */
 export function isIdle({ unitFiles }: NodeEvidence, unit: string): boolean {
   return (
     unitFiles?.some(({ name, state }) => name === unit && /^(disabled|static|indirect|linked)/.test(state)) === true
   );
 }
 
-/** Whether systemd starts it at boot. */
+/** True if systemd starts the unit at boot. */
 export function isEnabled({ unitFiles }: NodeEvidence, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && /^enabled/.test(state)) === true;
 }
 
-/** Whether there is such a unit file; true where nobody knows. */
+/** True if the unit has a file and is not masked, or if muster could not list the unit files. */
 export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
   return unitFiles?.some(({ name, state }) => name === unit && !/^masked/.test(state)) !== false;
 }

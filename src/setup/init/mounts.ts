@@ -1,4 +1,4 @@
-/** The mounts of /etc/fstab that the cluster may need. */
+/** Proposes prerequisites for the mounts of /etc/fstab that the cluster may need. */
 import { fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../../cluster/fstab.ts';
 import { isBelow, type Provided } from '../../findings/cluster-provides.ts';
 import { shortList } from '../../lib/text.ts';
@@ -7,22 +7,23 @@ import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.
 import { keyOf, limits, nameFrom, serverProposal, type Part, type Proposal } from './proposal.ts';
 import { leftOutRemarks } from './shorten.ts';
 
-/** No cluster needs them, or systemd does not get as far as muster without them. */
+/** No cluster needs these mount points, or the boot does not reach muster without them. */
 const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
-/** They may hold what the cluster runs. systemd waits for them too, unless they are on the network or `nofail`. */
+/** These mount points may hold the cluster's programs. systemd waits for them, unless they are remote or `nofail`. */
 const ofPrograms = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
 const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs', 'cgroup', 'cgroup2', 'debugfs']);
 
 const onAccess = 'systemd mounts it at the first access';
 
 export function fstabPart(evidence: NodeEvidence): Part {
-  const whyLeftOut = leftOutTest(evidence);
+  const reasonToLeaveOut = leftOutTest(evidence);
   const mounts = readFstab(evidence.fstab).filter(one => one.unit && !virtual.has(one.type) && !isThereBefore(one));
-  const judged = mounts.map(mount => ({ mount, because: whyLeftOut(mount) }));
-  const wanted = judged.filter(({ because }) => because === undefined).map(({ mount }) => mount);
-  const automounts = judged.filter(({ because }) => because === onAccess).map(({ mount }) => mount);
+  const checked = mounts.map(mount => ({ mount, because: reasonToLeaveOut(mount) }));
+  const wanted = checked.filter(({ because }) => because === undefined).map(({ mount }) => mount);
+  const automounts = checked.filter(({ because }) => because === onAccess).map(({ mount }) => mount);
   const fromServers = automounts.filter(mount => serversOf(mount).length > 0);
-  const leftOut = judged.flatMap(({ mount, because }) => (because ? [{ thing: mount.path, because }] : []));
+  const leftOut = checked.flatMap(({ mount, because }) => (because ? [{ thing: mount.path, because }] : []));
+
   return {
     heading: 'File systems of /etc/fstab that the cluster does not mount itself.',
     // The first access to an automount fails if its server is not there yet.
@@ -33,7 +34,7 @@ export function fstabPart(evidence: NodeEvidence): Part {
   };
 }
 
-/** Makes the test for a mount that is not there by the time that the cluster is to start. It returns the reason. */
+/** Makes a test that returns why a mount cannot be expected before the cluster starts, or undefined if it can. */
 export function leftOutTest(evidence: NodeEvidence): (mount: Mount) => string | undefined {
   const isOfCluster = clusterHostTest(evidence);
   return mount => {

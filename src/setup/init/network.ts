@@ -1,4 +1,7 @@
-/** The quorum device, the networks of resources, and the fence devices. A node can work without any of them. */
+/**
+ * Proposes prerequisites for the quorum device, the networks of resources and the fence devices. A node can work
+ * without any of them.
+ */
 import { cibPath, isFencingOn, type Resource } from '../../cluster/cib.ts';
 import { clusterNodes, confSections, usualConf } from '../../cluster/corosync-conf.ts';
 import { deviceOf } from '../../cluster/fstab.ts';
@@ -13,7 +16,7 @@ import { sbdDisks } from './sbd.ts';
 
 const qnetdPort = '5403';
 
-/** The file gets no ring address, because muster reads those from corosync.conf at each boot. */
+/** Proposes the quorum device, but no ring address, because muster reads those from corosync.conf at each boot. */
 export function quorumPart(evidence: NodeEvidence): Part {
   const { corosyncConf: conf } = evidence;
   const heading = 'The quorum device.';
@@ -42,7 +45,7 @@ export function remotePart({ hasAuthkey }: NodeEvidence): Part {
   };
 }
 
-/** Such a network often carries a spare ring too, so the wait is brief. */
+/** Proposes the networks of resources. The wait is brief, because such a network often carries a spare ring too. */
 export function interfacePart(evidence: NodeEvidence): Part {
   const heading =
     'The networks of resources. The wait is short, because the other nodes may fence a node that is late.';
@@ -62,6 +65,7 @@ function networkOf({ id, agent, parameters }: Resource, evidence: NodeEvidence):
       ? [{ name: nameFrom(`replication-${resource}`, 'replication'), fields: { address }, limit, reason }]
       : [];
   }
+
   if (!/:IPaddr2?$/.test(agent)) return [];
 
   const [link = ''] = (parameters.get('nic') ?? '').split(':');
@@ -79,13 +83,14 @@ function replicationAddressOf(resource: string, { drbd, hostname }: NodeEvidence
   return canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
 }
 
-/** The fixed address of this node in the network of a floating one. Undefined if corosync.conf has it already. */
+/** Returns this node's fixed address in the network of a floating one, unless corosync.conf has it already. */
 function ownAddressBeside(
   ip: string,
   { ownAddresses, provided, corosyncConf = '', hosts }: NodeEvidence,
 ): string | undefined {
   const floating = canonicalAddress(ip);
   if (floating === undefined) return undefined;
+
   const fixed = ownAddresses.filter(
     ({ local, dynamic }) => !dynamic && !provided.some(({ addresses }) => addresses.includes(local)),
   );
@@ -94,13 +99,13 @@ function ownAddressBeside(
   return rings.some(ring => knownAddresses(ring, hosts).includes(address ?? '')) ? undefined : address;
 }
 
-/** As the agents of fence-agents call it, old names last. */
+/** The agents of fence-agents take their address in one of these parameters. The old names come last. */
 const addressNames = ['ip', 'ipaddr', 'ipaddress', 'host', 'hostname'];
 /** IPMI and SNMP speak UDP, whatever their port. */
 const withoutTcp =
   /fence_(ipmilan|idrac|ilo3|ilo4|ilo5|imm|ipmilanplus|\w+_snmp|ifmib|cisco_mds|ibmblade|intelmodular|emerson|ipdu|lindypdu)$/;
 
-/** The addresses and disks of the fence devices in the CIB. A cluster that cannot fence does not recover. */
+/** Proposes the addresses and disks of the fence devices in the CIB. A cluster that cannot fence does not recover. */
 export function fencingPart(evidence: NodeEvidence): Part {
   const { cib, hostname } = evidence;
   const heading = 'The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.';
@@ -122,7 +127,7 @@ function disksOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): P
   );
 }
 
-/** No node fences itself. */
+/** True if the device fences only this node. This node does not need it, because no node fences itself. */
 function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
   const listed = parameters.get('pcmk_host_list')?.match(/[^\s,;]+/g) ?? [];
   const hosts = [...listed, ...(parameters.get('pcmk_host_map')?.match(/[^\s;:=]+(?=[:=])/g) ?? [])];
@@ -131,7 +136,7 @@ function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
 
 function reach({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   const host = addressNames.map(name => parameters.get(name)).find(Boolean) ?? '';
-  // An address or a name, and nothing else: some agents take a whole URL, or several.
+  // muster accepts only one address or name, because some agents take a whole URL or a list.
   if (canonicalAddress(host) === undefined && !/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(host)) return [];
   const port = parameters.get('ipport') ?? '';
   const fields = /^\d+$/.test(port) && !withoutTcp.test(agent) ? { tcp: hostAndPort(host, port) } : { ping: host };

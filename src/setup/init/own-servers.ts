@@ -1,11 +1,14 @@
-/** Servers that work only once this cluster runs. After a power cut, all nodes would wait for each other. */
+/**
+ * Recognises servers that work only once this cluster runs. If nodes waited for them, none would start after a power
+ * cut.
+ */
 import { clusterNodes } from '../../cluster/corosync-conf.ts';
 import type { Mount } from '../../cluster/fstab.ts';
 import { knownAddresses } from '../../cluster/host-names.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import type { NodeEvidence } from './evidence.ts';
 
-/** Makes the test for an address of a resource, for this node and for its peers, by address or by name. */
+/** Makes a test for whether a host, by address or by name, is this node, a peer or an address of a resource. */
 export function clusterHostTest(evidence: NodeEvidence): (host: string) => boolean {
   const { corosyncConf = '', cib, hostname, hosts, provided, ownAddresses, resolved } = evidence;
   const members = clusterNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
@@ -15,6 +18,7 @@ export function clusterHostTest(evidence: NodeEvidence): (host: string) => boole
     ...ownAddresses.map(({ local }) => local),
     ...[...names].flatMap(name => (name === '' ? [] : knownAddresses(name, hosts))),
   ]);
+
   return host => {
     if (names.has(host.toLowerCase())) return true;
     const behind = resolved.get(host) ?? knownAddresses(host, hosts);
@@ -22,7 +26,10 @@ export function clusterHostTest(evidence: NodeEvidence): (host: string) => boole
   };
 }
 
-/** The servers of Lustre and Gluster often have addresses in a network of their own, which no file of the cluster names. */
+/**
+ * True if the cluster itself serves Lustre or Gluster. Their servers often have addresses in a network of their own,
+ * which no file of the cluster names.
+ */
 export function servesThatType({ type }: Pick<Mount, 'type'>, { cib }: NodeEvidence): boolean {
   const resources = cib?.resources ?? [];
   if (type.endsWith('glusterfs')) return resources.some(({ agent }) => /:(glusterd|glusterfs:volume)\b/.test(agent));

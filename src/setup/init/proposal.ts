@@ -1,23 +1,23 @@
-/** The form of what `muster init` proposes, and how long a boot waits for it. */
+/** Defines the form of a proposal of `muster init`, and how long a boot waits for each kind of thing. */
 import { safeDelay } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 import type { NodeEvidence } from './evidence.ts';
 
-/** A list is one of alternatives, or of names. */
+/** A value in the prerequisites file. A list holds alternatives or names. */
 export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
-/** A prerequisite for the file. */
+/** A prerequisite that `muster init` proposes for the file. */
 export interface Proposal {
-  /** Made unique when all are put together. */
+  /** The preferred name. `propose` adds a number if another proposal has it too. */
   readonly name: string;
-  /** As in the file: the kind first. */
+  /** The settings as the file will have them, beginning with the kind. */
   readonly fields: Readonly<Record<string, Value>>;
-  /** After this time the cluster starts without it. */
+  /** The time after which the cluster starts without this prerequisite. */
   readonly limit: Milliseconds;
-  /** What has to be there first, as `keyOf` has it: the names are known only when all are put together. */
+  /** The `keyOf` of each proposal that must be met first. Their final names are not known yet. */
   readonly after?: readonly string[];
-  /** Where it comes from, for the comment above it. */
+  /** The origin of the proposal, for the comment above its entry. */
   readonly reason: string;
 }
 
@@ -27,45 +27,48 @@ export interface Part {
   readonly proposals: readonly Proposal[];
   /** Units that muster does not wait for, but that must outlast the resources at shutdown. */
   readonly stopAfterPacemaker?: readonly string[];
-  /** What the administrator has to know or decide: comments in the file. */
+  /** The facts that the administrator has to know or decide on. They become comments in the file. */
   readonly remarks?: readonly string[];
-  /** What was taken from where, one line each. */
+  /** One line for each source, which says what muster took from it. */
   readonly taken: readonly string[];
 }
 
 /** A guess may delay a start, but never prevent it. */
 export const limits = {
-  /** Only for what pacemaker cannot start without, or what the administrator has asked for. */
+  /** A wait has no limit only if pacemaker cannot start without the thing, or the administrator has asked for it. */
   required: Infinity,
   /** An array may take minutes after a power cut. */
   storage: 300_000,
-  /** For storage that no resource is known to need. */
+  /** This limit applies to storage that no resource is known to need. */
   otherStorage: 120_000,
-  /** For a mount whose server has had its own time. */
+  /** This limit applies to a mount after the separate wait for its server. */
   mount: 30_000,
-  /** muster goes on logging in while it waits for a named disk. */
+  /** The iSCSI login needs little time, because muster keeps logging in while it waits for a named disk. */
   login: 15_000,
 } satisfies Record<string, Milliseconds>;
 
-/** For what a node can work without. Peers fence a node that they have not seen within dc-deadtime. */
+/**
+ * Returns the limit for things that a node can work without. Peers fence a node that they have not seen within
+ * dc-deadtime.
+ */
 export function briefLimit({ cib }: NodeEvidence): Milliseconds {
   return safeDelay(cib);
 }
 
-/** What a proposal waits for, in one line. */
+/** Describes in one line what a proposal waits for. */
 export function thingOf({ fields }: Proposal): string {
   const texts = (of: Value): string[] => (typeof of === 'object' ? Object.values(of).flatMap(texts) : [String(of)]);
   return 'iscsi' in fields ? 'iSCSI' : texts(Object.values(fields)[0] ?? '').join(' or ');
 }
 
-/** The same for two proposals that wait for the same thing: a mount point and its unit are one. */
+/** Returns a key that is equal for proposals that wait for the same thing, such as a mount point and its unit. */
 export function keyOf(proposal: Proposal): string {
   const [kind = ''] = Object.keys(proposal.fields);
   const thing = thingOf(proposal);
   return kind === 'mount' ? `unit ${mountUnitName(thing) ?? thing}` : `${kind} ${thing}`;
 }
 
-/** A name of a prerequisite out of any text: `/srv/data` is `srv-data`. */
+/** Makes the name of a prerequisite from any text, so that `/srv/data` becomes `srv-data`. */
 export function nameFrom(text: string, otherwise: string): string {
   const name = text.replaceAll(/[^A-Za-z0-9_.]+/g, '-').replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '');
   return name.slice(0, 48) || otherwise;

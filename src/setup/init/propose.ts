@@ -1,4 +1,4 @@
-/** From what the node shows to the text of its file. Pure. */
+/** Turns the facts about a node into the text of its prerequisites file. It does no I/O. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { exists, isRemoteNode, type NodeEvidence } from './evidence.ts';
@@ -13,9 +13,9 @@ import { daemonPart, dropInPart, timePart } from './units.ts';
 
 export interface Starter {
   readonly text: string;
-  /** What was taken from where, and what could not be looked at: one line each. */
+  /** One line for each source that muster has used, and for each that it could not read. */
   readonly taken: readonly string[];
-  /** What happens if the storage stays away, and how to choose the other way. */
+  /** The lines that say what happens if the storage stays away, and how to choose the other behaviour. */
   readonly choice: readonly string[];
 }
 
@@ -33,6 +33,7 @@ export function propose(evidence: NodeEvidence, schemaPath: string, { requireSto
     dropInPart(evidence, daemons.stopAfterPacemaker ?? []),
     timePart(evidence),
   ];
+
   const parts = merged(found.map(shortened));
   return {
     text: render({ parts, services: unusualServices(evidence), schemaPath }, evidence),
@@ -53,7 +54,7 @@ function choiceOf({ proposals }: Part, requireStorage: boolean): string[] {
   return ['--require-storage had no effect, because muster found no disk or server that it is sure of'];
 }
 
-/** The same thing seen twice is waited for once, with the longer limit. Two things of one name get a number. */
+/** Merges proposals for the same thing into one with the longer limit. Numbers different things that share a name. */
 function merged(parts: readonly Part[]): Part[] {
   const alike = Map.groupBy(
     parts.flatMap(({ proposals }) => proposals),
@@ -61,8 +62,9 @@ function merged(parts: readonly Part[]): Part[] {
   );
   const nameByKey = new Map<string, string>();
   const names = new Set(['corosync-config']);
+
   const named = (proposal: Proposal): Proposal[] => {
-    // What is no text would make the file invalid.
+    // Control characters and undecodable bytes would make the file invalid.
     if (/\p{Cc}|\ufffd/u.test(thingOf(proposal)) || nameByKey.has(keyOf(proposal))) return [];
     let { name } = proposal;
     for (let number = 2; names.has(name); number += 1) name = `${proposal.name}-${number}`;
@@ -70,16 +72,21 @@ function merged(parts: readonly Part[]): Part[] {
     nameByKey.set(keyOf(proposal), name);
     return [{ ...proposal, name }];
   };
+
   const settled = (proposal: Proposal): Proposal => {
     const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(one => one.limit));
     const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
     return { ...proposal, limit, fields: after.length > 0 ? { ...proposal.fields, after } : proposal.fields };
   };
+
   const unique = parts.map(part => ({ ...part, proposals: part.proposals.flatMap(named) }));
   return unique.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
 }
 
-/** Undefined on a usual member, because a copy of the default would become wrong with the first change of the node. */
+/**
+ * Returns `services:` for an unusual node. A usual member gets undefined, because a copy of the default would become
+ * wrong when the node changes.
+ */
 function unusualServices(evidence: NodeEvidence): Value[] | undefined {
   const pcsd = exists(evidence, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
   if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];

@@ -1,4 +1,4 @@
-/** The text of the file, with a comment for each entry that says where it comes from. */
+/** Writes the text of the prerequisites file, with a comment for each entry that says where it comes from. */
 import { writeDuration } from '../../lib/duration.ts';
 import { printable } from '../../lib/terminal-text.ts';
 import { isRemoteNode, type NodeEvidence } from './evidence.ts';
@@ -6,7 +6,7 @@ import { limits, type Part, type Proposal, type Value } from './proposal.ts';
 
 export interface Content {
   readonly parts: readonly Part[];
-  /** Undefined where the default is right, which muster works out at each boot. */
+  /** The entries of `services:`, or undefined if the default is right. muster works out the default at each boot. */
   readonly services: readonly Value[] | undefined;
   readonly schemaPath: string;
 }
@@ -23,6 +23,7 @@ export function render({ parts, services, schemaPath }: Content, evidence: NodeE
     'Check it, because only you know what matters here. `muster check` tests each prerequisite now, and `muster plan` says whether this node would start after a reboot. muster waits for the ring address by itself.',
     ...unseen.map(line => `This file may be incomplete: ${line}.`),
   ];
+
   const blocks = [
     head.map(text => comment(text)).join('\n#\n'),
     'version: 1',
@@ -62,7 +63,9 @@ function inOneLine(value: Value): string {
   return `{ ${pairs.join(', ')} }`;
 }
 
-/** Plain where YAML takes a word for nothing but text, else in double quotes, which mean the same as in JSON. */
+/**
+ * Writes a value without quotes if YAML reads it as plain text. Otherwise it uses double quotes, which work as in JSON.
+ */
 function word(value: string | number | boolean): string {
   if (typeof value !== 'string') return String(value);
   const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);

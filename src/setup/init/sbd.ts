@@ -1,4 +1,4 @@
-/** The disks of sbd, which are the only thing that `muster init` requires by itself. */
+/** Proposes the disks of sbd, which are the only thing that `muster init` requires by itself. */
 import { sbdDisksOf } from '../../cluster/sbd.ts';
 import { isEnabled, type NodeEvidence } from './evidence.ts';
 import { limits, type Part } from './proposal.ts';
@@ -7,8 +7,9 @@ export function sbdPart(evidence: NodeEvidence): Part {
   const heading = 'The disks of sbd. pacemaker does not start without sbd.';
   const { file, values } = evidence.sbd;
   if (file === undefined || !values.has('SBD_DEVICE')) return { heading, proposals: [], taken: [] };
-  const whyNot = evidence.unitFiles ? 'sbd is not enabled' : 'muster cannot tell whether sbd is enabled';
-  const found = hasSbd(evidence) ? sbdDisks(evidence).join(', ') || 'no disks' : `left out, because ${whyNot}`;
+
+  const reason = evidence.unitFiles ? 'sbd is not enabled' : 'muster cannot tell whether sbd is enabled';
+  const found = hasSbd(evidence) ? sbdDisks(evidence).join(', ') || 'no disks' : `left out, because ${reason}`;
   const disks = {
     name: 'sbd-disks',
     fields: { sbd: 'disks' },
@@ -18,7 +19,7 @@ export function sbdPart(evidence: NodeEvidence): Part {
   return { heading, proposals: sbdDisks(evidence).length > 0 ? [disks] : [], taken: [`${file}: ${found}`] };
 }
 
-/** Empty if sbd does not run on this node, or runs with a watchdog alone. */
+/** Returns the disks of sbd. There are none if sbd does not run on this node, or runs with a watchdog alone. */
 export function sbdDisks(evidence: NodeEvidence): readonly string[] {
   return hasSbd(evidence) ? sbdDisksOf(evidence.sbd.values) : [];
 }

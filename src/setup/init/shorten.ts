@@ -3,16 +3,16 @@ import { mostMatches } from '../../kinds/path.ts';
 import { count, joinNames, mostNamed } from '../../lib/text.ts';
 import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
 
-/** Of one section. */
+/** muster shortens a section of the file that has more entries than this. */
 const mostEntries = 12;
 
 export interface LeftOut {
   readonly thing: string;
-  /** Follows `left out, because`. It speaks of each thing as `it`. */
+  /** The words that follow `left out, because`. They call each thing `it`. */
   readonly because: string;
 }
 
-/** One remark for each reason. */
+/** Returns one remark for each reason, which names all things that were left out for it. */
 export function leftOutRemarks(all: readonly LeftOut[]): string[] {
   return Array.from(
     Map.groupBy(all, ({ because }) => because),
@@ -24,7 +24,7 @@ export function leftOutRemarks(all: readonly LeftOut[]): string[] {
   );
 }
 
-/** Many devices become patterns with a count. Of many other things, only the first ones stay. */
+/** Shortens a long section. Its devices become patterns with a count, and only the first of its other entries stay. */
 export function shortened(part: Part): Part {
   const unique = withoutRepeats(part.proposals);
   if (unique.length <= mostEntries) return { ...part, proposals: unique };

@@ -1,4 +1,4 @@
-/** The disks and servers that resources need, and the way to shared disks. */
+/** Proposes the disks and servers that resources need, and the iSCSI login and multipath that lead to shared disks. */
 import { cibPath, type Cib, type Resource } from '../../cluster/cib.ts';
 import { deviceOf, serversOf } from '../../cluster/fstab.ts';
 import { loginStarters } from '../../cluster/iscsi.ts';
@@ -21,7 +21,7 @@ import {
 import { sbdDisks } from './sbd.ts';
 import { leftOutRemarks, type LeftOut } from './shorten.ts';
 
-/** What the settings of a resource say about its storage. */
+/** A piece of storage that a resource needs, according to its settings. */
 type Need =
   | { readonly is: 'device'; readonly path: string; readonly reason: string; readonly name?: string }
   | { readonly is: 'server'; readonly host: string; readonly port: string | undefined; readonly reason: string }
@@ -78,6 +78,7 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
       leaveOut(path, 'the cluster runs without it on this node');
       return;
     }
+
     const rest =
       origin.is === 'doubtful'
         ? { limit: briefLimit(evidence), reason: `${reason}, which the resource ${origin.suspect} may attach` }
@@ -110,6 +111,7 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
     const path = deviceOf(source);
     return path === undefined ? [] : [{ is: 'device', path, reason }];
   };
+
   switch (agent.split(':').at(-1)) {
     case 'Filesystem': {
       const mount = { source: value('device'), type: value('fstype') };
@@ -148,7 +150,7 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
 function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidence): Need[] {
   const section = drbdSection(drbd, 'resource', resource);
   const own = drbdSection([section], 'on', hostname);
-  // Each volume has one. A section `disk { … }` and `meta-disk` are something else.
+  // Each volume has one `disk` line. A section `disk { … }` and `meta-disk` must not match.
   const disk = /(?<=(?<![-\w])disk\s+"?)\/dev\/[^\s;"]+/g;
   const paths = [...new Set(own.match(disk) ?? section.match(disk))];
   if (paths.length === 0) return [{ is: 'unnamed', what: `DRBD's ${resource} (${id})` }];
@@ -156,7 +158,7 @@ function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidenc
   return paths.map(path => ({ is: 'device', path, reason, name: nameFrom(`drbd-${resource}`, 'drbd') }));
 }
 
-/** Whether resources use disks, and whether the file names them. */
+/** Says whether resources use disks, and whether the file names them. */
 type Disks = 'none' | 'named' | 'unnamed';
 
 function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: readonly string[]): Disks {
@@ -169,10 +171,11 @@ function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: re
   return hasDisk ? 'unnamed' : 'none';
 }
 
-/** The way to shared disks: the iSCSI login and multipath. */
+/** Proposes the iSCSI login and multipath, through which this node reaches shared disks. */
 function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
   if (disks === 'none' && sbdDisks(evidence).length === 0) return [];
   const logins = loginProposals(evidence, disks === 'unnamed');
+
   const unit = 'multipathd.service';
   if (!isEnabled(evidence, unit) || !evidence.usesMultipath) return logins;
   // On RHEL, systemd skips multipathd without multipath.conf. A wait for a disk gives it the time that it needs.
@@ -180,7 +183,7 @@ function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
   return [...logins, { name: 'multipathd', fields: { unit }, limit, reason: 'enabled on this node' }];
 }
 
-/** Any target is enough, and none is required, because muster does not know which one holds which disk. */
+/** Proposes a login to any target. None is required, because muster does not know which target holds which disk. */
 function loginProposals(evidence: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
   const isOfCluster = clusterHostTest(evidence);
   const targets = evidence.iscsiTargets.filter(({ hosts }) => !hosts.every(isOfCluster));

@@ -1,4 +1,6 @@
-/** The units that the cluster needs: those of drop-ins, of resources and of the time daemon. */
+/**
+ * Proposes the units that the cluster needs: those that drop-ins name, those that resources use, and the time daemon.
+ */
 import { generatedDropIn } from '../../boot/units.ts';
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { readFstab, type Mount } from '../../cluster/fstab.ts';
@@ -13,12 +15,12 @@ import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal 
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
-/** The cluster's own, and what muster sees to by itself. */
+/** These units are no prerequisites, because they belong to the cluster or muster handles them itself. */
 const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
 
 /**
- * Takes over the units that drop-ins make the daemons wait for, and names their sleeps. `onDemand`: units that may be
- * down on a healthy node, so that a wait for them might never end.
+ * Proposes the units that drop-ins make the daemons wait for, and reports their sleeps. It skips the `onDemand` units,
+ * which may be down on a healthy node, so that a wait for them might never end.
  */
 export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]): Part {
   const mounts = readFstab(evidence.fstab);
@@ -29,14 +31,16 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
     return found.map(([, key = '', value = '']) => ({ unit, path, key, value }));
   });
   const before = settings.filter(({ key, value }) => key === 'ExecStartPre' && value !== '');
+
   const named = settings
     .flatMap(({ path, key, value }) => unitsOf(key, value.split(/\s+/), mounts).map(unit => ({ unit, path, key })))
     .filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, mounts));
   const pulledIn = new Set(named.filter(({ key }) => starting.has(key)).map(({ unit }) => unit));
-  // After= starts nothing.
+  // A disabled unit that only After= names stays down, because After= starts nothing.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
   const wanted = named.filter(each => !idle.includes(each));
   const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, evidence, mounts));
+
   const remarks = before.map(({ path, unit, value }) =>
     isSleep(words(value))
       ? `${path} lets ${unit} sleep (${value}). What did it wait for? Name that here, then remove the line there.`
@@ -44,11 +48,12 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
   );
   for (const { path, unit } of idle)
     remarks.push(`${path} names ${unit}, which is not enabled. If something starts it at boot, name it here.`);
+
   const taken = [...new Set(settings.map(({ path }) => path))].map(path => {
     const sleeps = before.filter(setting => setting.path === path && isSleep(words(setting.value)));
     const found = wanted.filter(each => each.path === path).map(({ unit }) => unit);
-    const told = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
-    return `${path}: ${told.join(', ') || 'nothing to wait for'}`;
+    const waits = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
+    return `${path}: ${waits.join(', ') || 'nothing to wait for'}`;
   });
   return { heading: 'What your drop-ins have waited for until now.', proposals, remarks, taken };
 }
@@ -59,14 +64,14 @@ function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mount
   if (mount !== undefined)
     return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, reason };
 
-  // It was started by the daemon's own start, which now comes after it.
+  // The daemon used to pull in a disabled unit. The daemon now starts later, so muster has to start that unit.
   const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
   // The drop-in still makes systemd wait for a start that takes longer.
   const limit = briefLimit(evidence);
   return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, reason };
 }
 
-/** The units that a setting names. */
+/** Returns the units that a setting of a drop-in names. */
 function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
   if (!ordering.has(key)) return [];
   if (!key.endsWith('MountsFor')) return values.map(name => completeUnitName(name));
@@ -83,12 +88,13 @@ function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly M
     const path = pathOfUnit(name);
     return path.startsWith('/dev/') && !evidence.provided.some(each => isBelow(path, each));
   }
+
   const isThere = exists(evidence, name.replace(/@.*\./, '@.'));
   const isResource = evidence.provided.some(({ units }) => units.includes(name));
   return ['service', 'socket', 'path'].includes(unitType(name) ?? '') && isThere && !isResource;
 }
 
-/** The prefixes of systemd.service(5) are no part of the program's name. */
+/** Splits a command into words, and removes the prefixes of systemd.service(5) from the name of the program. */
 function words(command: string): string[] {
   const found = [...command.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(([, ...parts]) => parts.find(Boolean) ?? '');
   const [program = '', ...rest] = found;
@@ -100,7 +106,7 @@ const docker = 'docker.service';
 const drivers = ['qemu', 'xen', 'lxc', 'storage', 'network', 'nodedev', 'nwfilter', 'secret', 'proxy'];
 const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.service`)];
 
-/** The daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
+/** Finds the daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
 export function daemonPart(evidence: NodeEvidence): Part {
   const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
   // The agent SAPStartSrv stops its unit, and that stop would wait for pacemaker's own.
@@ -110,10 +116,12 @@ export function daemonPart(evidence: NodeEvidence): Part {
     (unit.startsWith('SAP') && ofStartSrv.includes(unit));
   const isStarted = (unit: string) =>
     isEnabled(evidence, unit) || isEnabled(evidence, unit.replace(/\.service$/, '.socket'));
+
   const used = resources.flatMap(resource => [...daemonsOf(resource).filter(isStarted), ...sapUnitsOf(resource)]);
   const units = [...new Set(used)].filter(unit => exists(evidence, unit) && !isResource(unit));
   const awaited = units.filter(unit => unit === docker && isEnabled(evidence, unit));
   const unstarted = resources.map(daemonsOf).filter(any => !any.some(unit => isStarted(unit) || isResource(unit)));
+
   return {
     heading: "The daemons that the cluster's resources use.",
     proposals: awaited.map(unit => ({
@@ -135,7 +143,7 @@ function daemonsOf({ agent }: Resource): readonly string[] {
   return /^ocf:.*:VirtualDomain$/.test(agent) ? libvirt : [];
 }
 
-/** The agents start these themselves if they are down, so they count even if they are not enabled. */
+/** Returns the units of a SAP resource. They count even if they are not enabled, because the agents start them. */
 function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
   if (!/^ocf:.*:SAP(Instance|StartSrv|Database|Hana\w*)$/.test(agent)) return [];
   const value = (name: string): string => parameters.get(name) ?? '';
@@ -146,12 +154,15 @@ function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
   return [...units, 'saphostagent.service', 'sapinit.service'];
 }
 
-/** Certificates and logs are worth little while the clock is wrong, but a cluster is worth more. */
+/**
+ * Proposes a brief wait for the clock. Certificates and logs need the right time, but a running cluster matters more.
+ */
 export function timePart(evidence: NodeEvidence): Part {
   const heading = 'The clock.';
   const unit = timeDaemons.find(name => isEnabled(evidence, name));
   const none = evidence.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
   if (unit === undefined) return { heading, proposals: [], taken: [`time daemon: ${none}`] };
+
   const reason = 'enabled on this node; a cluster with a wrong clock is better than none';
   const limit = briefLimit(evidence);
   const daemon = { name: 'time-daemon', fields: { unit }, limit, reason };

@@ -26,7 +26,7 @@ test('an update that systemd refuses leaves the units with which the node starts
   const node = machine();
   await node.install(plain);
   const older = `${node.tree.text(path) ?? ''}# of an earlier version\n`;
-  const record = node.record() as unknown as { files: { path: string; sha256: string[] }[] };
+  const record = node.record()!;
   const sha256 = createHash('sha256').update(older).digest('hex');
   const files = record.files.map(file => (file.path === path ? { ...file, sha256: [sha256] } : file));
   node.tree.put('/var/lib/muster/install.json', JSON.stringify({ ...record, files }));

@@ -48,7 +48,8 @@ export function portsOf({
           stdout: program === 'pvs' ? (site.pvs ?? '') : JSON.stringify(shown),
           stderr: '',
         }),
-    } as unknown as Ports['commands'],
+      follow: () => Promise.reject(new Error('muster init follows no command')),
+    },
     network: {
       resolve: ({ name }) => {
         const answers = site.names ? site.names[name] : ['198.51.100.1'];
