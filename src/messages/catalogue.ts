@@ -10,24 +10,24 @@ type NamesIn<Words extends string> = Words extends `${string}{${infer Name}}${in
   : never;
 type FactsOf<Code extends MessageCode> = NamesIn<(typeof messages)[Code]['words']>;
 
-/** A code with all facts that its words name. */
+/** A code, together with the values for all placeholders in its text. */
 export type Message = {
   [Code in MessageCode]: [FactsOf<Code>] extends [never]
     ? readonly [code: Code]
     : readonly [code: Code, facts: Readonly<Record<FactsOf<Code>, string>>];
 }[MessageCode];
 
-/** The words of a message, with the facts filled in. */
+/** Returns the text of a message, with the placeholders filled in. */
 export function wordsOf(...[code, facts]: Message): string {
   const known: Readonly<Partial<Record<string, string>>> = facts ?? {};
   return messages[code].words.replace(/\{(\w+)\}/g, (place, name: string) => known[name] ?? place);
 }
 
-/** The same with its code in front, as it is printed. */
-export function labelled(...said: Message): string {
+/** Returns the text of a message with its code in front, as muster prints it. */
+export function labelled(...message: Message): string {
   // The code comes first, because many messages end with a command: in `muster up [needs-root]` it would read as
   // an argument.
-  return `${said[0]}: ${wordsOf(...said)}`;
+  return `${message[0]}: ${wordsOf(...message)}`;
 }
 
 /** An error that is printed as a message, without a stack trace. */
@@ -35,17 +35,17 @@ export class UserError extends Error {
   readonly code: MessageCode;
   readonly exitCode: number;
 
-  constructor(...said: Message) {
-    super(wordsOf(...said));
-    this.code = said[0];
-    this.exitCode = messages[this.code].exit ?? 1;
+  constructor(...message: Message) {
+    super(wordsOf(...message));
+    this.code = message[0];
+    this.exitCode = messages[this.code].exit ?? exitStatus.failure;
   }
 }
 
 export const messages = {
   ...changeMessages,
 
-  // Wrong usage. Nothing was changed.
+  // These messages report wrong usage. Nothing was changed.
   'needs-root': misuse(
     '{what}: run it as root, or only look with: {look}',
     'This command changes what runs, what is enabled, or a file under /etc. Only root may do that.',
@@ -204,7 +204,7 @@ export const messages = {
     'Look up the code in the reason with `muster explain`.',
   ),
 
-  // Reports of runs. None of these messages makes a run fail.
+  // These messages concern the reports of runs. None of them makes a run fail.
   'reports-unreadable': failure(
     'the reports in {folder} cannot be read: {reason}',
     'This user may not read the folder, or its disk is broken.',

@@ -3,7 +3,7 @@ import { exitsWith, failure, notice } from './entry.ts';
 import { exitStatus } from './exit-status.ts';
 
 export const changeMessages = {
-  // Runs, and commands that change the cluster on this node.
+  // These messages come from runs, and from commands that change the cluster on this node.
   'file-invalid': exitsWith(exitStatus.invalidFile)(
     '{problems} in the prerequisites file: nothing was done',
     'The prerequisites file has errors. Each one is printed above the message with file, line and column. muster never uses part of an invalid file.',
@@ -180,7 +180,7 @@ export const changeMessages = {
     'Report the message. `muster install` writes a starter file instead.',
   ),
 
-  // `muster install` and `muster uninstall`. They never start or stop a service.
+  // These messages come from `muster install` and `muster uninstall`, which never start or stop a service.
   'install-in-progress': exitsWith(exitStatus.inProgress)(
     'nothing was done, because another muster install or uninstall is in progress; try again when it has finished',
     'Two installations at once could lose the list of units that were enabled before.',

@@ -1,7 +1,7 @@
 /** The parts of an entry in the catalogue of codes. */
 import { exitStatus } from './exit-status.ts';
 
-/** What `muster explain CODE` and docs/messages.md say about a code. Sentences in plain text, with backticks around code. */
+/** The explanation of a code in `muster explain` and docs/messages.md. It is plain text, with backticks around code. */
 export interface Explanation {
   readonly cause: string;
   readonly remedy: string;
@@ -12,11 +12,11 @@ export interface Coded extends Explanation {
   readonly words: string;
 }
 
-/** A message. To add one, add its entry: the page and `muster explain` are made from it. */
+/** The entry of a message. A new message needs only this, because the page and `muster explain` are made from it. */
 interface Entry<Words extends string> extends Explanation {
-  /** The exit status of a command that ends with this message; null if the command continues. */
+  /** The exit status of a command that ends with this message, or null if the command continues. */
   readonly exit: number | null;
-  /** One sentence without a full stop: event, object, effect, remedy. `{name}` stands for a fact. */
+  /** The text, without a full stop. It gives event, object, effect and remedy. `{name}` is a placeholder. */
   readonly words: Words;
 }
 

@@ -4,11 +4,11 @@ import type { Explanation } from './entry.ts';
 /** A problem of this node or its file that an administrator should know. Its code is stable, and explained below. */
 export interface Finding {
   readonly code: FindingCode;
-  /** `error`: muster cannot do its job. `warning`: it can, but not always or not soon. `note`: worth knowing. */
+  /** With an `error` muster cannot do its job, and with a `warning` not always or not soon. A `note` only informs. */
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
-  /** The prerequisite that this makes impossible to meet at boot, even if it is met now. */
+  /** The prerequisite that this problem makes impossible to meet at boot, even if it is met now. */
   readonly prerequisite?: string;
 }
 
@@ -16,18 +16,18 @@ export type FindingCode = keyof typeof findings;
 
 /** A finding that keeps a running cluster from doing its work. It is part of the first line. */
 export interface Obstacle extends Finding {
-  /** Follows `READY, but`. */
+  /** The words that follow `READY, but` in the first line. */
   readonly effect: string;
   /** True if resources cannot start. */
   readonly blocks: boolean;
-  /** The ids of the resources that run nowhere because of it, without those that only wait for them. */
+  /** The ids of the resources that run nowhere because of this obstacle, without those that only wait for them. */
   readonly resources?: readonly string[];
   /** The main command of the remedy, for a line that has no room for all its steps. */
   readonly command?: string;
 }
 
 interface Entry extends Explanation {
-  /** How serious it is, with any exception. */
+  /** The severity of the finding, followed by any exceptions. */
   readonly severity: `${'error' | 'warning' | 'note'}${string}`;
 }
 
@@ -234,7 +234,7 @@ export const findings = {
     'Fix what the message names. Until then, each start of this node takes longer.',
   ),
 
-  // These say why this node would not start after a reboot.
+  // These findings say why this node would not start after a reboot.
   'corosync-refuses': warning(
     '`corosync -t` refuses corosync.conf as it is now. A running corosync keeps its old settings, but the next start fails.',
     'Correct what the message names, until `corosync -t` accepts the file.',
@@ -276,7 +276,7 @@ export const findings = {
     'Follow the advice in the finding, which usually ends with `muster release`.',
   ),
 
-  // These can follow `READY, but`.
+  // These findings can follow `READY, but`.
   'cib-unsaved': warning(
     'One write of the cluster configuration failed, for example on a full disk. pacemaker then keeps all changes in memory only, even after the disk is repaired.',
     'Repair the disk. Then run `pkill -PIPE -x pacemaker-based`, which allows writes again and stops nothing. The next change of the configuration is saved with all earlier ones.',

@@ -1,0 +1,39 @@
+/** Every reason why `muster down` and `muster up --recover` refuse to stop this node. */
+import type { Coded } from './entry.ts';
+
+export type ObjectionCode = keyof typeof objections;
+
+export const objections = {
+  unmanaged: {
+    words: 'resources that pacemaker does not manage are active here',
+    cause:
+      'They are unmanaged or in maintenance. A stopped pacemaker leaves them running unwatched, and another node may start them a second time.',
+    remedy:
+      'Let the cluster manage them again with `pcs resource manage`, or stop them by hand. To end a maintenance, run `pcs node unmaintenance`. For that of the whole cluster, run `pcs property set maintenance-mode=false`. For that of one resource, run `crm_resource --resource NAME --meta --delete-parameter maintenance`.',
+  },
+  quorum: {
+    words: 'the rest of the cluster would lose quorum',
+    cause:
+      'Without the votes of this node, `corosync-quorumtool -s` shows too few. The other nodes then follow `no-quorum-policy`.',
+    remedy: 'Bring back another node first, or stop all nodes with `pcs cluster stop --all`.',
+  },
+  locks: {
+    words: 'something other than a resource holds locks of dlm here',
+    cause:
+      'A GFS2 that was mounted by hand, or a shared volume that was activated by hand, keeps dlm from stopping. A node that fails to stop is fenced.',
+    remedy: 'Unmount or deactivate what the message names. `dlm_tool ls` lists the lockspaces.',
+  },
+  fencing: {
+    words: 'another node is waiting to be fenced',
+    cause:
+      'Until that is done, pacemaker does not stop on this node, and no node recovers the resources of the other one.',
+    remedy:
+      'Wait until `stonith_admin --history "*"` shows it. If fencing can never succeed, first make sure that the other node is powered off.',
+  },
+  unseen: {
+    words: 'muster cannot tell what a stop would do',
+    cause: 'crm_mon or corosync does not answer, or corosync is down under a running pacemaker.',
+    remedy:
+      'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
+  },
+} as const satisfies Readonly<Record<string, Coded>>;

@@ -1,0 +1,64 @@
+/** The explanations of the first word of a report and of `muster status`. */
+import type { Explanation } from './entry.ts';
+import { exitStatus } from './exit-status.ts';
+
+export interface OutcomeEntry extends Explanation {
+  readonly exit: number;
+}
+
+/** Every way in which a run can end. */
+export const outcomes = {
+  ready: {
+    exit: exitStatus.success,
+    cause: 'All services run, and muster has checked that each one works.',
+    remedy:
+      'Nothing, unless the first line continues with `but`. Then the cluster cannot do its work yet, and `to do:` has the steps.',
+  },
+  degraded: {
+    exit: exitStatus.success,
+    cause: 'The cluster works. An optional prerequisite or service is missing, or was skipped on request.',
+    remedy: '`muster report` names what is missing. `muster check NAME` checks it again.',
+  },
+  held: {
+    exit: exitStatus.held,
+    cause:
+      'The node went down uncleanly and the rejoin guard holds it, or the kernel command line has `nocluster`. pcsd was started anyway.',
+    remedy: 'Find out why the node went down, then run `muster release`. Or boot without `nocluster`.',
+  },
+  failed: {
+    exit: exitStatus.failure,
+    cause:
+      'The prerequisites were met, but a service did not start or was not ready in time. Or systemd did not answer.',
+    remedy: 'Follow `to do:` in `muster report`. muster has already looked for the cause.',
+  },
+  broken: {
+    exit: exitStatus.broken,
+    cause:
+      'A required unit is masked or missing, or a program is not installed. corosync and pacemaker were not started, unless only a later service needs it. At boot the status is 124 for a prerequisite, and muster.service tries again.',
+    remedy: 'Follow `to do:` in the report. If the cluster does not start by itself then, run `muster up`.',
+  },
+  late: {
+    exit: exitStatus.late,
+    cause:
+      'A required prerequisite was not met within its `timeout` or within `deadline`, or systemd did not start the units in time. corosync and pacemaker were not started, unless only a later service needs it.',
+    remedy:
+      '`muster report` shows what was missing. At boot muster.service tries again, and `muster skip NAME` ends the wait. By hand, use `muster up --without NAME`.',
+  },
+  interrupted: {
+    exit: exitStatus.sigterm,
+    cause: 'Ctrl-C, SIGTERM, `systemctl stop muster` or a shutdown ended the wait. No cluster was stopped.',
+    remedy: '`muster up` starts again and keeps what is already done.',
+  },
+} satisfies Record<string, OutcomeEntry>;
+
+/** The states of a node on which only one of corosync and pacemaker runs. */
+export const nodeStates = {
+  stranded: {
+    cause: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced.',
+    remedy: 'Start pacemaker with `muster up`, or stop corosync with `muster down`.',
+  },
+  'no-corosync': {
+    cause: 'pacemaker runs without corosync, so it is in no cluster.',
+    remedy: 'Find out why corosync stopped: `journalctl -b -u corosync.service`. Then run `muster up --recover`.',
+  },
+} satisfies Record<string, Explanation>;
