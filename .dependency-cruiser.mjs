@@ -2,7 +2,7 @@
  * The architecture as rules: data flows config > kinds > engine > report, and each package has one importer.
  * Run by `npm run check`.
  */
-/** What a start needs, from the bottom up. */
+/** The layers that a start needs, from the bottom up. */
 const core = [
   'lib',
   'messages',
@@ -17,12 +17,12 @@ const core = [
   'report',
 ];
 /** The core imports none of these. Where a run uses one, `cli` hands it in. */
-const beside = ['status', 'findings', 'diagnose', 'pictures', 'setup', 'rehearsal'];
+const beside = ['findings', 'diagnose', 'status', 'pictures', 'setup', 'rehearsal', 'control'];
 const entries = ['run-process', 'main', 'executable'];
 const layers = [...core, ...beside, 'cli', ...entries];
-const mayNotImport = (from, to, why) => ({
+const mayNotImport = (from, to, reason) => ({
   name: `${from.join('-')}-imports-no-${to.join('-')}`,
-  comment: why,
+  comment: reason,
   severity: 'error',
   from: { path: `^src/(${from.join('|')})(/|\\.ts)` },
   to: { path: `^src/(${to.join('|')})(/|\\.ts)` },

@@ -8,7 +8,7 @@ export function inPastTense(print: (line: string) => void): InstallContext['say'
   return (line, change) => print(change ? asDone(change) : line);
 }
 
-/** A dry run and `--verbose` print each step at once. Otherwise a few lines follow at the end. */
+/** Collects the steps of a change. A dry run and `--verbose` print each at once. Otherwise a summary follows. */
 export class ChangeLog {
   /** Every step and note, for JSON. */
   readonly lines: string[] = [];

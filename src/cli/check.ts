@@ -1,12 +1,13 @@
 import type { Prerequisite } from '../config/config.ts';
+import { loadOrExplain } from '../control/load.ts';
 import { prerequisiteFindings } from '../findings/findings.ts';
 import { withHint } from '../kinds/condition.ts';
 import { conditionOf, describeSpec } from '../kinds/spec.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
-import { loadOrExplain } from '../control/load.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
 export function check(call: Call, asked: readonly string[]): Promise<number> {
@@ -14,21 +15,26 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
     config,
     chosen: choose(config.prerequisites, asked),
   }));
+
   return call.interruptible(async signal => {
     const [prerequisites, findings] = await call.withPortsToLook(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
-      const looks = Promise.all(chosen.map(one => lookAt(one, ports, signal)));
-      return Promise.all([looks, prerequisiteFindings(config, names, ports, signal)]);
+      const checks = Promise.all(chosen.map(one => checkOnce(one, ports, signal)));
+      return Promise.all([checks, prerequisiteFindings(config, names, ports, signal)]);
     }, reading);
+
     const met = prerequisites.every(({ required, status }) => !required || status === 'met');
     const text = () => renderCheck(prerequisites, call.style, findings);
     call.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
-    return met && !findings.some(({ code }) => code === 'not-a-pattern') ? 0 : 1;
+    return met && !findings.some(({ code }) => code === 'not-a-pattern') ? exitStatus.success : exitStatus.failure;
   });
 }
 
-/** A pipe or a file may lead to a log or to monitoring, and the terminal of a unit is the console. */
+/**
+ * True if only the person who typed the command sees the output. A pipe or a file may lead to a log or to monitoring,
+ * and the terminal of a unit is the console.
+ */
 function isOnTerminal({ console, atBoot }: Call): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
@@ -38,7 +44,7 @@ function choose(all: readonly Prerequisite[], names: readonly string[]): readonl
   return names.length === 0 ? all : [...new Set(names)].flatMap(name => all.find(one => one.name === name) ?? []);
 }
 
-async function lookAt(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {
+async function checkOnce(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {
   const { name, implicit, spec, polling, required } = prerequisite;
   const description = implicit ? '' : (prerequisite.description ?? '');
   const { status, reason, hint } = await conditionOf(spec, polling, ports).look(signal);

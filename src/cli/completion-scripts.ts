@@ -1,44 +1,7 @@
-/** `muster completion`: the script of each shell, and the names that the scripts ask for. */
-import { timedOut } from '../lib/async.ts';
-import { UserError } from '../messages/catalogue.ts';
-import { readBoots } from '../report/history.ts';
-import { numberBoots } from '../report/kept-runs.ts';
-import type { Call } from './context.ts';
-import { load } from '../control/load.ts';
+/** The completion scripts of bash, zsh and fish, made from the definitions of the verbs. */
 import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
 
-/** Somebody waits with a finger on the key. */
-const patience = 2000;
-
-/** Prints the script of a shell, or the names that such a script asks for. */
-export async function completion(call: Call<{ names?: string }>, [shell = '']: readonly string[]): Promise<number> {
-  const { names } = call.options;
-  const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
-  if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));
-  else if (script) call.console.out(script());
-  else throw new UserError('no-shell');
-  return 0;
-}
-
-/** A file that is missing, invalid or does not answer gives no names, because completion cannot report errors. */
-async function namesOf(kind: string, call: Call): Promise<readonly string[]> {
-  if (kind === 'codes') {
-    // Only loaded here: completion must be quick.
-    const { codeGroups } = await import('./explain.ts');
-    return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
-  }
-  if (kind === 'comparisons') return ['all', ...(await namesOf('boots', call))];
-  if (kind === 'boots') {
-    const kept = await call.within(patience, readBoots({ ...call.history, notice: () => undefined }));
-    return kept === timedOut ? [] : numberBoots(kept, call.system.identity().bootId).map(boot => String(boot.offset));
-  }
-  const loaded = await call.within(patience, load(call, { trusting: true }));
-  if (loaded === timedOut || !loaded.config) return [];
-  if (kind === 'services') return loaded.config.services.map(({ unit }) => unit.replace(/\.service$/, ''));
-  return loaded.config.prerequisites.map(({ name }) => name);
-}
-
-/** By the first word of a placeholder: the names that a shell gets for it from `muster completion --names`. */
+/** Maps the first word of a placeholder to the kind of names that `muster completion --names` prints for it. */
 const namesFor: Readonly<Record<string, string>> = {
   name: 'prerequisites',
   unit: 'services',
@@ -47,7 +10,7 @@ const namesFor: Readonly<Record<string, string>> = {
   with: 'comparisons',
 };
 
-/** How to complete a value. `then` follows it in the same word: `=` in `name=30s`. */
+/** Says how to complete a value. `then` follows the value in the same word, like the `=` in `name=30s`. */
 function valueOf({ choices, form, placeholder }: Value) {
   const [, word = '', then = ''] = /(\w+)(=?)/.exec(form ?? placeholder ?? '') ?? [];
   return { choices: choices?.join(' '), names: namesFor[word], isFile: word === 'file', then };
@@ -61,7 +24,7 @@ const verbsWithHelp = [...verbs, { name: 'help', description: 'Show the help of 
 const headOf = (shell: string): string => `# ${shell} completion of muster, as printed by: muster completion ${shell}
 # The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]`;
 
-/** Needs only bash 4.4. It never evaluates the command line or a name. */
+/** Returns a script that needs only bash 4.4. It never evaluates the command line or a name. */
 export function bashCompletion(): string {
   return `${headOf('bash')}
 # What can stand somewhere: of CHOICE..., names KIND, file, anything; = after it: = follows; ...: more may follow.
@@ -150,7 +113,7 @@ function bashValue(value: Value): string {
   return isFile ? 'file' : 'anything';
 }
 
-/** Source it, or save it as `_muster` in a folder of `fpath`. */
+/** Returns a script that can be sourced, or saved as `_muster` in a folder of `fpath`. */
 export function zshCompletion(): string {
   return `#compdef muster
 ${headOf('zsh')}
@@ -200,13 +163,20 @@ function zshCase(verb: VerbDefinition): string {
 }
 
 function zshOption(option: VisibleOption): string[] {
-  const { short, long, description, placeholder, optional, each, several } = option;
-  const before = each || several ? '*' : short ? `(${short} ${long})` : '';
+  const { long, description, placeholder, optional, several } = option;
+  const before = zshRepetition(option);
   const what = `[${description.replaceAll(/[[\]\\]/g, '\\$&')}]`;
   if (placeholder === undefined) return flagsOf(option).map(flag => `${before}${flag}${what}`);
+
   const after = `${optional ? '::' : ':'}${placeholder.replaceAll(/[[:\\]/g, '\\$&')}:${zshValue(option)}`;
   const specs = flagsOf(option).map(flag => `${before}${flag}${flag === long ? '=' : ''}${what}${after}`);
   return several ? [...specs, `*: : _muster_goes_on ${long} ${valueOf(option).names}`] : specs;
+}
+
+/** Returns `*` for an option that may be repeated. Otherwise its short and its long form exclude each other. */
+function zshRepetition({ short, long, each, several }: VisibleOption): string {
+  if (each || several) return '*';
+  return short ? `(${short} ${long})` : '';
 }
 
 function zshValue(value: Value): string {
@@ -268,11 +238,13 @@ function fishLines(verb: VerbDefinition): string[] {
     const { short, long, description, placeholder, optional, several } = option;
     const flag = `${when()}${short ? ` -s ${short.slice(1)}` : ''} -l ${long.slice(2)} -d ${quotedForFish(description)}`;
     const valueIf = (test: string) => when(`; and ${test} ${flagsOf(option).join(' ')}`) + fishValue(option);
+
     if (placeholder === undefined) return flag;
     if (optional) return [flag, valueIf('__muster_follows')];
     if (valueOf(option).isFile) return `${flag} -r -F`;
     return [`${flag} -x${fishValue(option)}`, ...(several ? [valueIf('__muster_goes_on')] : [])];
   });
+
   return argument ? [...lines, `${when()}${fishValue(argument)} -d ${quotedForFish(argument.description)}`] : lines;
 }
 

@@ -6,7 +6,7 @@ import { UserError, type Message } from '../messages/catalogue.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
-/** What other tools call muster's verbs and options. */
+/** The names that other tools have for muster's verbs and options. */
 const otherVerbs = {
   up: ['start', 'run', 'boot', 'wait'],
   'up --recover': ['restart', 'recover'],
@@ -35,7 +35,7 @@ const otherOptions = {
 
 const toAFile = 'choose the output with --format, and save it with >FILE';
 const inTheFile = 'set `deadline:` or `timeout:` in the prerequisites file';
-/** Options of other tools, for which muster has no option. */
+/** The advice for options of other tools that muster does not have. */
 const inOtherWays: Readonly<Record<string, string>> = {
   '-o': toAFile,
   '--output': toAFile,
@@ -51,10 +51,10 @@ function withGuess(word: string, guess: string | undefined, otherwise = 'see: mu
   return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
 }
 
-/** One error for all these names. Each gets a suggestion, or `otherwise` if no known name is like it. */
+/** Makes one error for all these names. Each gets a suggestion, or `otherwise` if no known name is like it. */
 export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
-  const told = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
-  return new UserError('unknown-name', { what, names: told.join(', ') });
+  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
+  return new UserError('unknown-name', { what, names: described.join(', ') });
 }
 
 /** Throws if a name belongs to none of these prerequisites. */
@@ -62,6 +62,7 @@ export function expectNames(names: readonly string[], among: readonly { name: st
   const known = among.map(({ name }) => name);
   const unknown = names.filter(name => !known.includes(name));
   if (unknown.length === 0) return;
+
   const isFile = unknown.some(name => /\.ya?ml$/i.test(name));
   const otherwise = isFile ? 'a file follows --config' : `${whose} has: ${known.join(', ') || 'none'}`;
   throw unknownNames('prerequisite', unknown, known, otherwise);
@@ -76,24 +77,33 @@ export function expectTwoDashes([name, ...words]: readonly string[]): void {
     throw new UserError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
 }
 
-/** `message` is commander's text, including `error: `. */
+/** Turns an error of commander into a message of muster. `message` is commander's text, including `error: `. */
 export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Message {
   const command = verb ? `muster ${verb.name}` : 'muster';
-  const [, problem, word = ''] = /^error: ([a-z ]+) '([^']*)'/.exec(message) ?? [];
-  const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
+  const { problem, word, guess } = parseError(message);
+
   if (problem === 'unknown command')
     return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, otherVerbs) ?? guess) }];
   if (problem === 'unknown option') {
     const what = verb ? `option of ${command}` : 'option before the verb';
     return ['unknown-name', { what, names: dashMissing(word, verb, argv) ?? unknownOption(word, guess, verb) }];
   }
+
   if (problem === 'missing required argument') return ['argument-missing', { verb: command, what: word }];
   if (message.startsWith(`error: option '${word}' argument missing`)) {
     const { long, placeholder = 'value' } = flagParts(word);
     return ['value-missing', { option: long, what: placeholder }];
   }
+
   const reason = printable(message.replace(/^error: /, '').trim());
   return wrongChoice(message, command) ?? tooMany(message, command) ?? ['wrong-usage', { reason }];
+}
+
+/** Returns the kind of commander's error, the word that it is about, and commander's own suggestion. */
+function parseError(message: string): { problem: string | undefined; word: string; guess: string | undefined } {
+  const [, problem, word = ''] = /^error: ([a-z ]+) '([^']*)'/.exec(message) ?? [];
+  const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
+  return { problem, word, guess };
 }
 
 /** Finds `-wach`. commander would read it as `-w -ach`, and report `-ach`. */
@@ -109,8 +119,10 @@ function unknownOption(word: string, guess: string | undefined, verb: VerbDefini
     visibleOptions(one).some(({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag));
   const takers = verbs.filter(one => takes(one, word)).map(({ name }) => name);
   if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : withGuess(word, guess);
+
   const advice = Object.hasOwn(inOtherWays, word) ? inOtherWays[word] : undefined;
   if (advice !== undefined) return withGuess(word, undefined, advice);
+
   const own = translate(word, otherOptions);
   if (takes(verb, own?.split(' ')[0])) return withGuess(word, own);
   if (takers.length > 0) return `${word} (it is one of: ${takers.join(', ')})`;

@@ -1,24 +1,27 @@
 import { planRun } from '../config/plan.ts';
+import { loadOrExplain } from '../control/load.ts';
 import { unitTimeouts } from '../findings/delays.ts';
 import { findingsByHand, withReasons } from '../findings/findings.ts';
 import { look } from '../findings/node-facts.ts';
-import { planDocument, renderPlan } from '../report/plan.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import { planDot } from '../report/plan-dot.ts';
+import { planDocument, renderPlan } from '../report/plan.ts';
 import { fixStopOrder } from '../setup/install.ts';
+import { askNextBoot } from '../status/next-boot.ts';
 import { inPastTense } from './change-log.ts';
 import type { Call } from './context.ts';
-import { loadOrExplain } from '../control/load.ts';
-import { askNextBoot } from '../status/next-boot.ts';
 import { expectRoot, installContext, throwInWords } from './setup.ts';
 
 /**
- * Shows whether the node would start after a reboot, the start order, the longest wait and the findings. The exit status is 1 for an error, and with `strict` for
- * a warning too. Only `fix` changes anything: the drop-ins that follow from the file, such as the stop order.
+ * Shows whether the node would start after a reboot, the start order, the longest wait and the findings. The exit
+ * status is 1 for an error, and with `strict` for a warning too. Only `fix` changes anything: the drop-ins that follow
+ * from the file, such as the stop order.
  */
 export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Promise<number> {
   const { fix, strict } = call.options;
   if (fix) expectRoot(call, 'muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadOrExplain(call);
+
   return call.withPortsToLook(async ports => {
     if (fix) await fixStopOrder(config, installContext(call, ports, inPastTense(call.say))).catch(throwInWords);
     return call.interruptible(async signal => {
@@ -29,6 +32,7 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
         askNextBoot(call, config, { ports, signal, isThorough: true }),
       ]);
       signal.throwIfAborted();
+
       const all = withReasons(found, nextBoot?.reasons ?? []);
       const ok = all.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
       call.print(planRun(config, timeouts), {
@@ -36,7 +40,7 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
         json: planned => planDocument(planned, all, ok, nextBoot),
         dot: planned => planDot(planned, all),
       });
-      return ok ? 0 : 1;
+      return ok ? exitStatus.success : exitStatus.failure;
     });
   });
 }

@@ -1,8 +1,8 @@
-/** The command line: from its words to a verb and an exit status. */
+/** Parses the command line, runs its verb and returns the exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { messageOf } from '../lib/text.ts';
 import { labelled, messages, UserError } from '../messages/catalogue.ts';
-import { exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
+import { checkStatus, exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
 import { problems } from '../messages/problems.ts';
 import { wrap } from '../report/text/wrap.ts';
 import { Call, complain, withConsole, type CliContext, type CommonOptions } from './context.ts';
@@ -10,7 +10,7 @@ import { expectTwoDashes, explainUsage } from './did-you-mean.ts';
 import type { OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
 import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
-/** Returns the exit status. */
+/** The function of a verb, which returns the exit status. */
 type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
 
 /** Each module exports a function with the name of the verb. They load on use, so that `--help` is quick. */
@@ -21,14 +21,14 @@ const modules: { readonly [Name in VerbName]: () => Promise<Record<Name, Verb>> 
   rehearse: () => import('./rehearse.ts'),
   status: () => import('./status.ts'),
   report: () => import('./report.ts'),
-  skip: () => import('../control/skip.ts'),
+  skip: () => import('./skip.ts'),
   explain: () => import('./explain.ts'),
   down: () => import('./down.ts'),
   release: () => import('./release.ts'),
   init: () => import('./setup.ts'),
   install: () => import('./setup.ts'),
   uninstall: () => import('./setup.ts'),
-  completion: () => import('./completion-scripts.ts'),
+  completion: () => import('./completion.ts'),
   schema: () => import('./setup.ts'),
 };
 
@@ -44,21 +44,22 @@ export async function loadVerbs(): Promise<void> {
 /** Runs `argv` (without node and script) and returns the exit status. A user's mistake never makes it throw. */
 export async function runCli(argv: readonly string[], given: CliContext, version: string): Promise<number> {
   if (argv[0] !== 'status' || !argv.includes('--check')) return runVerb(argv, given, version);
+
   // Monitoring reads only stdout, and would take the exit status of wrong usage for a critical node.
   let problem = '';
   const context = withConsole(given, { errIsJournal: false, errIsTerminal: false, err: text => (problem += text) });
-  const unknown = 3;
   const exitCode = await runVerb(argv, context, version, Infinity).catch((error: unknown) => {
     problem = messageOf(error);
     return Infinity;
   });
-  if (exitCode <= unknown) return exitCode;
+  if (exitCode <= checkStatus.UNKNOWN) return exitCode;
+
   const { checkLine } = await import('../status/health.ts');
   given.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
-  return unknown;
+  return checkStatus.UNKNOWN;
 }
 
-/** `refused`: the exit status for a command that muster refuses, in place of that of its message. */
+/** Runs one verb. If muster refuses the command, `refused` replaces the exit status of the message. */
 async function runVerb(argv: readonly string[], given: CliContext, version: string, refused?: number): Promise<number> {
   const { console } = given;
   // The output on a terminal ends with the command that explains the messages in it.
@@ -69,22 +70,25 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
     console.err(text);
   };
   const context = withConsole(given, { err });
+
   // `help chek` becomes `chek`, so that muster suggests `check`. commander would only show the general help.
   const [first, topic = '-'] = argv;
   const isHelpOfNone = first === 'help' && !topic.startsWith('-') && !verbs.some(({ name }) => name === topic);
   const words = isHelpOfNone ? argv.slice(1) : argv;
+
   let exitCode = 0;
   const program = createProgram(context, version, code => (exitCode = code), words);
   try {
     expectTwoDashes(words);
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
-    // Help, or a typing error whose message says it all.
+    // commander throws after it has shown the help, or after a typing error has been reported.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? exitStatus.usage);
     if (!(error instanceof UserError)) throw error;
     complain(context, `muster: ${error.code}: ${error.message}`);
     exitCode = refused ?? error.exitCode;
   }
+
   const quiet = program.commands.some(verb => verb.opts<CommonOptions>().quiet);
   if (!quiet && console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${[...codes].join(' ')}\n`);
   return exitCode;
@@ -102,8 +106,9 @@ export function createProgram(
 ): Command {
   const { console } = context;
   const columns = () => Math.min(100, console.columns());
-  const tellUsage = (verb?: VerbDefinition) => (text: string) =>
+  const usagePrinter = (verb?: VerbDefinition) => (text: string) =>
     complain(context, `muster: ${labelled(...explainUsage(text, verb, argv))}`);
+
   const program = new Command('muster')
     .usage('VERB [options]')
     .description(
@@ -113,22 +118,24 @@ export function createProgram(
     .helpOption('-h, --help', 'show this help; for a verb: muster VERB --help')
     .addHelpText('after', () => afterHelp(columns()))
     .exitOverride()
-    .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: tellUsage() })
+    .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: usagePrinter() })
     .configureOutput({ getOutHelpWidth: columns, getErrHelpWidth: columns })
     .commandsGroup(forTools)
     .helpCommand('help [verb]', 'Show this help or the help of a verb.')
     .configureHelp({ subcommandTerm: verb => `${verb.name()} ${verb.usage()}`.replace(' [options]', '') });
+
   for (const verb of verbs) {
     const command = program.command(verb.name).description(verb.description).helpGroup(verb.group);
     if ('argument' in verb) command.addArgument(argumentOf(verb.argument));
     if (argv && !argv.includes(verb.name)) continue;
+
     const ofAllVerbs = 'Options of all verbs:';
     for (const option of verb.options) command.addOption(optionOf(option));
     for (const option of commonOptions(verb)) command.addOption(optionOf(option).helpGroup(ofAllVerbs));
     command
       .addHelpOption(optionOf(helpOption).helpGroup(ofAllVerbs))
       .addHelpText('after', `\nExamples:\n${commandLines(verb.examples)}`)
-      .configureOutput({ outputError: tellUsage(verb) })
+      .configureOutput({ outputError: usagePrinter(verb) })
       .action(async () => {
         const run = await loadVerb(verb.name);
         done(await run(new Call(context, command.opts<CommonOptions>()), command.args));
@@ -148,7 +155,7 @@ function optionOf({ flags, description, choices, default: usual, each, hidden = 
   return choices ? option.choices(choices) : option;
 }
 
-/** The part of `--help` below the options. */
+/** Returns the part of `--help` below the options. */
 function afterHelp(columns: number): string {
   const firstSteps = commandLines({
     'muster init': "write a first file from this node's configuration",

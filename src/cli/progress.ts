@@ -15,11 +15,13 @@ export interface ProgressOutput {
 export function startProgress(call: Call): ProgressOutput {
   const { console, options } = call;
   const { err, errIsJournal, errIsTerminal } = console;
+
   // Events as JSON would damage the live view.
   if (!options.verbose && !options.quiet && !errIsJournal && call.canRedraw(errIsTerminal)) {
     const style = () => ({ ...call.styleOn(true), rows: console.rows() });
     return startLive({ screen: openScreen(err), write: err, style, clock: call.host.clock });
   }
+
   const linesOf = errIsJournal ? createJournalLines() : createProgressLines({ utf8: call.style.utf8 });
   const sink: EventSink = event => {
     if (options.verbose) err(`${JSON.stringify(event)}\n`);

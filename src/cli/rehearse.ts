@@ -1,10 +1,12 @@
 import type { Config } from '../config/config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
+import { loadOrExplain } from '../control/load.ts';
 import { formatDuration, parseDuration, type Milliseconds } from '../lib/duration.ts';
 import { longestDuration } from '../lib/schema.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { count, messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
 import { explore, type Exploration } from '../rehearsal/explore.ts';
@@ -17,16 +19,15 @@ import { wrap } from '../report/text/wrap.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { Call, complain, misplaced, wrongValue, type CallStyle } from './context.ts';
 import { expectNames, unknownNames } from './did-you-mean.ts';
-import { loadOrExplain } from '../control/load.ts';
 import { startProgress } from './progress.ts';
 
 interface RehearseOptions {
-  /** `NAME=30s`. */
+  /** The values of `--delay`, each like `NAME=30s`. */
   readonly delay?: readonly string[];
   readonly never?: readonly string[];
-  /** `NAME` or `NAME=PERIOD`. */
+  /** The values of `--flap`, each `NAME` or `NAME=PERIOD`. */
   readonly flap?: readonly string[];
-  /** `UNIT` or `UNIT:TIMES`. */
+  /** The values of `--fail`, each `UNIT` or `UNIT:TIMES`. */
   readonly fail?: readonly string[];
   readonly shutdownAt?: string;
   readonly seed?: string;
@@ -42,15 +43,18 @@ export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
   // It does not matter who can write the file, because nothing in it is run.
   const config = await loadOrExplain(call, { trusting: true });
   if (options.explore !== undefined) refuseBesideExplore(call);
+
   const base = options.scenario === undefined ? fairWeather : await loadScenario(call, options.scenario, config);
   const scenario = withFlags(base, config, options);
   const { host, version } = call.system.identity();
   const settings = { host, version, startedAt: call.host.clock.wallTime() };
+
   if (options.explore !== undefined) {
     const request = { count: wholeNumber('--explore', options.explore, 100_000, 1), seed: scenario.seed };
     call.print(await explore(config, request, settings), { text: endingsAsText, json: endingsAsDocument });
-    return 0;
+    return exitStatus.success;
   }
+
   // Print plain lines, because the run takes no time.
   const quiet = options.quiet === true || options.format !== 'text';
   const progress = startProgress(new Call(call, { ...options, plain: true, quiet }));
@@ -73,47 +77,57 @@ async function loadScenario(call: Call, path: string, config: Config): Promise<S
     throw new UserError('scenario-unreadable', { file, reason: messageOf(error) });
   });
   if (text === undefined) throw new UserError('scenario-unreadable', { file, reason: 'there is no such file' });
+
   const { scenario, diagnostics } = readScenario({ file, text }, config);
   if (scenario) return scenario;
   complain(call, printDiagnostics(diagnostics, [{ file, text }]));
   throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
-/** Options override the scenario file. */
+/** Adds the options to a scenario. They override what the scenario file says. */
 function withFlags(base: Scenario, config: Config, options: RehearseOptions): Scenario {
   const scenario = { ...base, prerequisites: new Map(base.prerequisites), services: new Map(base.services) };
-  const told = new Map<string, string>();
+  const optionByName = new Map<string, string>();
   // Refuse two options for the same thing, because one of them would have no effect.
   const expectOnce = (option: string, name: string) => {
-    const before = told.get(name);
+    const before = optionByName.get(name);
     if (before) throw misplaced(option, `${before} says already what becomes of ${name}`);
-    told.set(name, option);
+    optionByName.set(name, option);
   };
-  const set = (option: string, name: string, course: Course) => {
+
+  for (const { option, name, course } of coursesIn(options)) {
     if (name === '') refuse(option, 'the name of a prerequisite', name);
     expectNames([name], config.prerequisites);
     expectOnce(option, name);
     scenario.prerequisites.set(name, course);
-  };
-  for (const given of options.delay ?? []) {
-    const [name, text = ''] = splitAt(given, given.indexOf('='));
-    set('--delay', name, [{ at: time('--delay', text, `${name || 'NAME'}=30s`), met: true }]);
   }
-  for (const name of options.never ?? []) set('--never', name, never);
-  for (const given of options.flap ?? []) {
-    const [name, text = flapPeriod] = splitAt(given, given.indexOf('='));
-    const period = time('--flap', text, `${name}=2s`);
-    set('--flap', name, period > 0 ? flapping(period) : refuse('--flap', 'a time above 0', text));
-  }
+
   for (const given of options.fail ?? []) {
     const [unit, times] = splitUnit(given, config);
     expectOnce('--fail', unit);
     const fails = times === undefined ? Infinity : wholeNumber('--fail', times, 1000);
     scenario.services.set(unit, { ...(base.services.get(unit) ?? usualService), fails });
   }
+
   if (options.shutdownAt !== undefined) scenario.shutdownAt = time('--shutdown-at', options.shutdownAt, '40s');
   if (options.seed !== undefined) scenario.seed = wholeNumber('--seed', options.seed, 4_294_967_295);
   return scenario;
+}
+
+/** Yields the course of each prerequisite that an option names. It is lazy, so the first mistake is reported first. */
+function* coursesIn(options: RehearseOptions): Generator<{ option: string; name: string; course: Course }> {
+  for (const given of options.delay ?? []) {
+    const [name, text = ''] = splitAt(given, given.indexOf('='));
+    yield { option: '--delay', name, course: [{ at: time('--delay', text, `${name || 'NAME'}=30s`), met: true }] };
+  }
+
+  for (const name of options.never ?? []) yield { option: '--never', name, course: never };
+
+  for (const given of options.flap ?? []) {
+    const [name, text = flapPeriod] = splitAt(given, given.indexOf('='));
+    const period = time('--flap', text, `${name}=2s`);
+    yield { option: '--flap', name, course: period > 0 ? flapping(period) : refuse('--flap', 'a time above 0', text) };
+  }
 }
 
 function splitAt(text: string, at: number): [string, string?] {
@@ -126,6 +140,7 @@ function splitUnit(text: string, { services }: Config): [unit: string, times: st
   const [name, times] = isKnown(text) ? [text] : splitAt(text, text.lastIndexOf(':'));
   if (name === '') refuse('--fail', 'the name of a service', name);
   if (isKnown(name)) return [completeUnitName(name), times];
+
   const known = services.map(({ unit }) => unit.replace(/\.service$/, ''));
   throw unknownNames('service', [name], known, `the file has: ${known.join(', ') || 'none'}`);
 }
@@ -157,10 +172,10 @@ function endingsAsDocument({ runs, endings, longest }: Exploration): object {
 /** Prints each scenario as the text of a file, so that it can be copied and rehearsed. */
 function endingsAsText({ runs, endings, longest }: Exploration, { columns }: CallStyle): string {
   const indent = (scenario: Scenario) => writeScenario(scenario).replaceAll(/^(?=.)/gm, '    ');
-  const told = endings.map(
+  const blocks = endings.map(
     ({ outcome, exitCode, reason, count, scenario }) =>
       `${outcome.toUpperCase()}, exit ${exitCode}: ${count} of ${runs}\n${wrap('  ', reason, columns).join('\n')}\n${indent(scenario)}`,
   );
   const slowest = longest ? [`Longest start: ${formatDuration(longest.durationMs)}\n${indent(longest.scenario)}`] : [];
-  return [`${runs} simulated runs, ${count(endings.length, 'outcome')}\n`, ...told, ...slowest].join('\n');
+  return [`${runs} simulated runs, ${count(endings.length, 'outcome')}\n`, ...blocks, ...slowest].join('\n');
 }

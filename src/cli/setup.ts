@@ -1,12 +1,16 @@
 /** The verbs that set a node up: init, install, uninstall and schema. */
 import type { Config } from '../config/config.ts';
-import { keepValid, readLastValid, surroundings } from '../config/load-config.ts';
+import { keepValid, readLastValid } from '../config/last-valid.ts';
+import { surroundings } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
+import { diskLimit, loadOrExplain } from '../control/load.ts';
+import { tryLock } from '../control/take-lock.ts';
 import { timedOut } from '../lib/async.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
+import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
@@ -19,11 +23,10 @@ import { configPath, isStarterFile, layoutOf } from '../setup/layout.ts';
 import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
+import { askNextBoot } from '../status/next-boot.ts';
+import { load } from '../status/node-files.ts';
 import { ChangeLog, inPastTense } from './change-log.ts';
 import { misplaced, type Call } from './context.ts';
-import { diskLimit, load, loadOrExplain } from '../control/load.ts';
-import { askNextBoot } from '../status/next-boot.ts';
-import { tryLock } from '../control/take-lock.ts';
 
 /** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
 export async function init(
@@ -33,6 +36,7 @@ export async function init(
   const file = call.givenFile ?? configPath;
   if (!stdout && !call.givenFile) expectRoot(call, `muster init writes ${file}`, 'muster init --stdout');
   if (!stdout && !force && (await isEdited(call, file))) throw new UserError('file-exists', { file });
+
   return call.interruptible(signal =>
     call.withPortsToLook(async ports => {
       const layout = await layoutOf(ports.files, call.system.program());
@@ -40,6 +44,7 @@ export async function init(
       const sources = [{ file, text }];
       const { diagnostics } = readConfig(sources);
       if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
+
       taken.forEach(call.say);
       signal.throwIfAborted();
       call.print({ schema: 'muster.init/1', file, taken, text });
@@ -48,12 +53,12 @@ export async function init(
         call.say(`wrote ${file}; add what only you know; then: muster plan`);
       } else if (format === 'text') call.console.out(text);
       choice.forEach(call.say);
-      return 0;
+      return exitStatus.success;
     }),
   );
 }
 
-/** False for the untouched starter file of a package or of `muster install`, because nothing is lost with it. */
+/** True if the file exists and is not the untouched starter file of a package or of `muster install`. */
 async function isEdited({ host: { files } }: Call, file: string): Promise<boolean> {
   if ((await files.entry(file)) === undefined) return false;
   return file !== configPath || !isStarterFile((await files.read(file)) ?? '', example);
@@ -65,28 +70,33 @@ type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean; refresh?: boolean
 /** Makes muster start the cluster at boot. Starts and stops nothing. */
 export function install(call: InstallCall): Promise<number> {
   if (call.options.migrate) return migrateOffline(call);
-  if (call.options.refresh) return call.withPortsToLook(ports => refresh(call, ports).then(() => 0, throwInWords));
+  if (call.options.refresh)
+    return call.withPortsToLook(ports => refresh(call, ports).then(() => exitStatus.success, throwInWords));
+
   return changeInstallation(call, 'install', async (installing, ports) => {
     const config = await configToInstall(call);
     await putInPlace(config, installing);
-    if (call.options.dryRun) return { exitCode: 0 };
+    if (call.options.dryRun) return { exitCode: exitStatus.success };
+
     await keepFile(call);
     const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
     // An image is built without its storage, so the answer does not change the exit status.
-    return { exitCode: 0, nextBoot };
+    return { exitCode: exitStatus.success, nextBoot };
   });
 }
 
-function tellNextBoot(call: Call, nextBoot: NextBoot): void {
+function printNextBoot(call: Call, nextBoot: NextBoot): void {
   if (call.options.quiet && !isAlarming(nextBoot)) return;
   if (nextBoot.outcome === 'starts' || nextBoot.outcome === 'unknown')
     call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
-  call.console.err(renderNextBoot(nextBoot, call.styleOn(call.console.errIsTerminal)));
+  call.console.err(renderNextBoot(nextBoot, call.errStyle));
 }
 
 /** Restores the autostart from before muster. Starts and stops nothing. */
 export function uninstall(call: InstallCall): Promise<number> {
-  return changeInstallation(call, 'uninstall', async installing => ({ exitCode: (await putBack(installing)) ? 0 : 1 }));
+  return changeInstallation(call, 'uninstall', async installing => ({
+    exitCode: (await putBack(installing)) ? exitStatus.success : exitStatus.failure,
+  }));
 }
 
 /** Writes the drop-ins that follow from the file which the next boot would use. Throws InstallError. */
@@ -96,7 +106,7 @@ async function refresh(call: Call, ports: Ports): Promise<void> {
   if (config) await refreshDropIns(config, installContext(call, ports, inPastTense(call.say)));
 }
 
-/** Reads the file again, because it may have changed during a long wait. A failure does not change the outcome. */
+/** Updates the drop-ins from the file, which may have changed during a long wait. A failure only gives a notice. */
 export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
   const refreshing = refresh(call, ports).then(() => undefined, messageOf);
   const failure = await call.within(diskLimit, refreshing);
@@ -105,16 +115,17 @@ export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
   call.notice('drop-ins-unwritten', { reason });
 }
 
-/** Works without systemd and /proc, because a package may be upgraded in a chroot. */
+/** Migrates the installation without systemd and /proc, because a package may be upgraded in a chroot. */
 async function migrateOffline(call: Call): Promise<number> {
   const lock = await takeInstallLock(call);
+
   try {
     await migrate(await configToInstall(call), {
       ...call.host,
       say: inPastTense(line => call.console.out(`${line}\n`)),
     });
     await keepFile(call);
-    return 0;
+    return exitStatus.success;
   } catch (error) {
     return throwInWords(error);
   } finally {
@@ -122,9 +133,7 @@ async function migrateOffline(call: Call): Promise<number> {
   }
 }
 
-/**
- * Without a file, the starter file is used. An invalid file is refused, because the cluster could not start with it.
- */
+/** Reads the file, or the starter file if there is none. Refuses an invalid file, because no boot could use it. */
 async function configToInstall(call: Call): Promise<Config> {
   if ((await call.host.files.type(configPath)) !== undefined) return loadOrExplain(call);
   const { config } = readConfig([{ file: configPath, text: example }], undefined, await surroundings(call.host.files));
@@ -152,9 +161,11 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
   if (!call.usesBootFile)
     throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
   if (!dryRun) expectRoot(call, `${command} changes what systemd starts at boot`, `${command} --dry-run`);
+
   const lock = dryRun ? undefined : await takeInstallLock(call);
   const log = new ChangeLog(call, dryRun);
   let changed: Changed | undefined;
+
   try {
     changed = await call
       .withPorts(ports => work(installContext(call, ports, log.say, dryRun), ports))
@@ -165,7 +176,7 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
     // Print this even after a failure, because the listed steps have been done.
     log.end();
     if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
-    if (changed?.nextBoot) tellNextBoot(call, changed.nextBoot);
+    if (changed?.nextBoot) printNextBoot(call, changed.nextBoot);
     call.print({ schema: `muster.${verb}/1`, dryRun, steps: log.lines, nextBoot: changed?.nextBoot });
   }
 }
@@ -174,7 +185,7 @@ export function expectRoot({ system }: Call, what: string, look: string): void {
   if (system.userId !== 0) throw new UserError('needs-root', { what, look });
 }
 
-/** An error of the system becomes a message. A bug in muster keeps its stack trace. */
+/** Throws an error of the system as a message. A bug in muster keeps its stack trace. */
 export function throwInWords(error: unknown): never {
   const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
   if (!(error instanceof Error) || error instanceof UserError || isBug) throw error;
@@ -192,7 +203,7 @@ export function installContext(
   return { ...ports, program: system.program(), manPages: pages, dryRun, say };
 }
 
-/** Two installations at the same time could lose what the other one recorded. */
+/** Takes a lock, because each of two installations at the same time could lose what the other one recorded. */
 async function takeInstallLock(call: Call): Promise<{ release(): void }> {
   const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
   if (!lock.acquired) throw new UserError('install-in-progress');
@@ -202,5 +213,5 @@ async function takeInstallLock(call: Call): Promise<{ release(): void }> {
 /** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */
 export function schema({ console }: Call, [of = 'file']: readonly string[]): number {
   console.out(of === 'file' ? schemas.file : schemas.scenario);
-  return 0;
+  return exitStatus.success;
 }

@@ -2,7 +2,7 @@
  * The verbs and their options. The parser, `--help`, completion, the man page and docs/commands.md are made from this.
  */
 
-/** What an argument and an option have in common. */
+/** The fields that an argument and an option have in common. */
 export interface ValueDefinition {
   readonly description: string;
   readonly choices?: readonly string[];
@@ -10,11 +10,11 @@ export interface ValueDefinition {
 }
 
 export interface OptionDefinition extends ValueDefinition {
-  /** In commander's form: `-c, --config <file>`, `--without <name...>`. */
+  /** The flags in commander's form: `-c, --config <file>`, `--without <name...>`. */
   readonly flags: string;
-  /** May be given several times. */
+  /** True if the option may be given several times. */
   readonly each?: boolean;
-  /** Accepted, but not shown. */
+  /** True if the option is accepted but not shown. */
   readonly hidden?: boolean;
 }
 
@@ -23,18 +23,18 @@ export interface VerbDefinition {
   /** The heading in `--help`. */
   readonly group: string;
   readonly description: string;
-  /** `form` is like `<name...>` or `[of]`. */
+  /** The argument of the verb. Its `form` is like `<name...>` or `[of]`. */
   readonly argument?: ValueDefinition & { readonly form: string };
   readonly options: readonly OptionDefinition[];
   /** The formats of `--format`; text and json by default. */
   readonly formats?: readonly string[];
-  /** Hides `--config` and `--user`, because this verb cannot use them. */
+  /** True if the help hides `--config` and `--user`, because this verb cannot use them. */
   readonly hidesFile?: boolean;
-  /** Commands with their purpose. */
+  /** The example commands, each with its purpose. */
   readonly examples: Readonly<Record<string, string>>;
 }
 
-/** The description has at most twelve words. */
+/** Defines an option. Its description has at most twelve words. */
 function option(flags: string, description: string, more?: Partial<OptionDefinition>): OptionDefinition {
   return { flags, description, ...more };
 }
@@ -49,7 +49,7 @@ export const forTools = 'Help, editors and shells:';
 export const helpOption = option('-h, --help', 'show this help');
 const dryRun = option('--dry-run', 'show what would be done and change nothing; needs no root');
 
-/** `--help` shows them in this order within their group. */
+/** `--help` shows the verbs in this order within their group. */
 export const verbs = [
   {
     name: 'up',
@@ -280,15 +280,15 @@ export function commonOptions({ formats = ['text', 'json'], hidesFile = false }:
 }
 
 interface FlagParts {
-  /** `-c`. */
+  /** The short flag, such as `-c`. */
   readonly short: string | undefined;
-  /** `--config`. */
+  /** The long flag, such as `--config`. */
   readonly long: string;
-  /** The name of its value without brackets; undefined if it takes none. */
+  /** The name of the option's value without brackets, if it takes a value. */
   readonly placeholder: string | undefined;
-  /** Its value may be left out. */
+  /** True if the value may be left out. */
   readonly optional: boolean;
-  /** Takes several words as values. */
+  /** True if the option takes several words as values. */
   readonly several: boolean;
 }
 
@@ -300,7 +300,7 @@ export function flagParts(flags: string): FlagParts {
 
 export type VisibleOption = OptionDefinition & FlagParts;
 
-/** Includes `--help`. */
+/** Returns all options that the help of a verb shows, including `--help`. */
 export function visibleOptions(verb: VerbDefinition): VisibleOption[] {
   return [...verb.options, ...commonOptions(verb), helpOption]
     .filter(({ hidden }) => !hidden)

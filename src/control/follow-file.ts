@@ -7,33 +7,33 @@ import type { Orders } from '../engine/context.ts';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
-import { complain, type Call } from '../cli/context.ts';
-import { load } from './load.ts';
+import { load } from '../status/node-files.ts';
+import type { Operator } from './operator.ts';
 
-/** An editor or a copy may write the file in steps, and half of it may be valid too. */
-const settles: Milliseconds = 5000;
-const between: Milliseconds = 1000;
+/** How long a file must stay unchanged. An editor or a copy may write it in steps, and half of it may be valid too. */
+const settleTime: Milliseconds = 5000;
+const pollInterval: Milliseconds = 1000;
 
 export class FileFollower {
-  /** The valid file that the run was given last. Undefined until there is a new one. */
+  /** The valid file that the run was given last. It is undefined until the file has changed. */
   taken: readonly SourceText[] | undefined;
-  readonly #call: Call;
+  readonly #caller: Operator;
   #seen: string;
 
-  /** `read`: the texts that the run has begun with. */
-  constructor(call: Call, read: readonly SourceText[]) {
-    this.#call = call;
+  /** `read` holds the texts that the run has begun with. */
+  constructor(caller: Operator, read: readonly SourceText[]) {
+    this.#caller = caller;
     this.#seen = contentOf(read);
   }
 
   /** Returns the handler for SIGHUP, which reads the file at once. */
   rereader(orders: Orders): () => void {
-    return oneAtATime(async () => this.#give(await load(this.#call), orders, false));
+    return oneAtATime(async () => this.#give(await load(this.#caller), orders, false));
   }
 
-  /** Watches the file and its drop-ins until `over`. */
+  /** Watches the file and its drop-ins until `over` aborts. */
   follow(orders: Orders, over: AbortSignal): void {
-    const { givenFile, host } = this.#call;
+    const { givenFile, host } = this.#caller;
     const changed = oneAtATime(async () => {
       const loaded = await this.#whenSettled(over).catch(ignoreAbort(over));
       if (loaded && !over.aborted) this.#give(loaded, orders, true);
@@ -42,21 +42,25 @@ export class FileFollower {
     for (const path of paths) host.files.watch(path, changed, over, { mounts: false });
   }
 
-  /** Undefined if the file is as it was. The content decides, because a watch may report changes that are none. */
+  /**
+   * Waits until the file has stopped changing, and returns undefined if it is as it was. The content decides, because
+   * a watch may report changes that are none.
+   */
   async #whenSettled(over: AbortSignal): Promise<LoadResult | undefined> {
-    const { clock } = this.#call.host;
+    const { clock } = this.#caller.host;
     let latest = { content: this.#seen, since: clock.now() };
+
     for (;;) {
-      await clock.sleep(between, over);
-      const loaded = await load(this.#call);
+      await clock.sleep(pollInterval, over);
+      const loaded = await load(this.#caller);
       const content = contentOf(loaded.sources);
       if (content === this.#seen) return undefined;
       if (content !== latest.content) latest = { content, since: clock.now() };
-      else if (clock.now() - latest.since >= settles) return loaded;
+      else if (clock.now() - latest.since >= settleTime) return loaded;
     }
   }
 
-  /** If the file is invalid, muster shows all problems and keeps the current settings. */
+  /** Hands the file to the run. If it is invalid, muster shows all problems and keeps the current settings. */
   #give({ config, diagnostics, sources }: LoadResult, orders: Orders, mayRestart: boolean): void {
     this.#seen = contentOf(sources);
     if (config) {
@@ -64,7 +68,8 @@ export class FileFollower {
       orders.give({ is: 'reload', config, mayRestart });
       return;
     }
-    complain(this.#call, printDiagnostics(diagnostics, sources));
+
+    this.#caller.complain(printDiagnostics(diagnostics, sources));
     orders.give({
       is: 'keep',
       reason: `it has ${count(diagnostics.length, 'problem')}`,

@@ -14,7 +14,7 @@ import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
-import type { Call, Lock } from '../cli/context.ts';
+import type { Lock, Operator } from './operator.ts';
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -23,41 +23,44 @@ const holderSchema = z.object({
   verb: z.optional(z.string()),
 });
 
-/** `waited` is true if another run came first. */
+/** A lock that this process holds. `waited` is true if another run came first. */
 type Held = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
  * Allows only one run at a time. The lock disappears with its process. A waiting run of the boot unit gives way to a
- * command by hand, and continues afterwards; not after `muster down`.
+ * command by hand. It continues afterwards, unless that command is `muster down`.
  */
-export async function takeLock(call: Call, verb: Verb): Promise<Held> {
-  const lock = await tryRunLock(call, verb);
+export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
+  const lock = await tryRunLock(caller, verb);
   if (lock.acquired) return lock;
+
   const { holder, trigger } = readHolder(lock.holder);
-  const isOfBoot = trigger === 'boot' && call.bus === 'system';
-  const own = isOfBoot ? await call.withPorts(ports => takeOver(call, ports, verb)) : undefined;
+  const isOfBoot = trigger === 'boot' && caller.bus === 'system';
+  const own = isOfBoot ? await caller.withPorts(ports => takeOver(caller, ports, verb)) : undefined;
   if (!own?.acquired) throw new UserError('run-in-progress', { holder });
-  if (verb === 'down') call.notice('boot-run-ended');
-  else call.notice('boot-run-put-off', { holder });
+
+  if (verb === 'down') caller.notice('boot-run-ended');
+  else caller.notice('boot-run-put-off', { holder });
   return own;
 }
 
 /** Stops the boot unit and starts it again, because a stop calls none of the hooks that report trouble. */
-async function takeOver(call: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
+async function takeOver(caller: Operator, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
   // Behind a shut gate, the jobs of the daemons are those of the boot.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
   if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
+
   try {
-    return await tryRunLock(call, verb);
+    return await tryRunLock(caller, verb);
   } finally {
-    // It then waits for the lock. Start it even if another process was faster or the lock failed.
+    // The boot unit then waits for the lock. Start it even if another process was faster or the lock failed.
     if (verb !== 'down') await ports.systemd.start(bootUnit);
   }
 }
 
-/** The time between two attempts at boot. Each attempt runs a program. */
+/** The time between two attempts to take the lock at boot. Each attempt runs a program. */
 const pause: Milliseconds = 5000;
 /** How often a boot tries again if locking itself fails, for example without memory for a new process. */
 const mostFailures = 12;
@@ -66,36 +69,38 @@ const mostFailures = 12;
  * At boot, `up` waits for another `up` by hand, because that one may fail and nothing would start the boot run again.
  * It does not wait for `muster down`, because somebody wants the cluster down then.
  */
-export async function takeLockToStart(call: Call, ports: Ports): Promise<Held> {
-  if (!call.atBoot) return takeLock(call, 'up');
+export async function takeLockToStart(caller: Operator, ports: Ports): Promise<Held> {
+  if (!caller.atBoot) return takeLock(caller, 'up');
+
   let waited = false;
   using waiting = scope();
   for (let failures = 0; ;) {
-    const lock = await tryRunLock(call, 'up').catch((error: unknown) => {
+    const lock = await tryRunLock(caller, 'up').catch((error: unknown) => {
       if (++failures >= mostFailures) throw error;
     });
     if (lock?.acquired) return { ...lock, waited };
+
     const other = lock ? readHolder(lock.holder) : undefined;
     if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
-      call.notice('run-awaited', other);
-      void giveSignsOfLife(call.system.giveSign, ports, waiting.signal);
+      caller.notice('run-awaited', other);
+      void giveSignsOfLife(caller.system.giveSign, ports, waiting.signal);
       letBootEnd(ports);
-      await call.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
+      await caller.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
     await ports.clock.sleep(pause, new AbortController().signal);
   }
 }
 
-function tryRunLock(call: Call, verb: Verb): Promise<Lock> {
-  const { pid, trigger } = call.system.identity();
-  const since = call.host.clock.wallTime().toISOString();
-  return tryLock(call, `${call.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
+function tryRunLock(caller: Operator, verb: Verb): Promise<Lock> {
+  const { pid, trigger } = caller.system.identity();
+  const since = caller.host.clock.wallTime().toISOString();
+  return tryLock(caller, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
-/** Locking may fail because of a full disk or a missing `flock`, which is no bug in muster. */
-export async function tryLock({ system }: Call, path: string, holder: string): Promise<Lock> {
+/** Throws UserError if locking itself fails, because a full disk or a missing `flock` is no bug in muster. */
+export async function tryLock({ system }: Operator, path: string, holder: string): Promise<Lock> {
   try {
     return await system.lock(path, holder);
   } catch (error) {
@@ -105,16 +110,16 @@ export async function tryLock({ system }: Call, path: string, holder: string): P
 
 function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
   const { data } = holderSchema.safeParse(parseJson(text));
-  // The process has not written it yet, or is another version of muster.
+  // The holder has not written its description yet, or is another version of muster.
   if (!data) return { holder: 'an unknown process' };
   const how = data.trigger === 'boot' ? 'by the boot unit' : 'by hand';
   return { ...data, holder: `process ${data.pid}, started ${how} at ${formatMoment(printable(data.since))}` };
 }
 
-/** A waiting run ends at once. If its disk hangs, systemd kills it within two minutes. */
+/** How long to wait for a boot run to stop. If its disk hangs, systemd kills it within two minutes. */
 const stopLimit: Milliseconds = 150_000;
 
-/** Nothing of the boot waits for this run any longer, not even a unit with After=muster.service. */
+/** Makes the boot stop waiting for this run. That includes units with After=muster.service. */
 export function letBootEnd(ports: Ports): void {
   // If systemd does not answer, the run itself reports it.
   leaveQueue(ports).catch(() => undefined);
@@ -127,6 +132,7 @@ export function letBootEnd(ports: Ports): void {
 export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
   const [own] = await systemd.list([bootUnit]);
   if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;
+
   // A pending start job would conflict with the stop.
   if (own.job) await systemd.cancel(own.job.id);
   const stop = await systemd.stop(bootUnit);

@@ -1,31 +1,32 @@
 /** The status as JSON and as metrics. */
+import { checkStatus } from '../messages/exit-status.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
 import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
-import { healthOf, levels, type Level } from './health.ts';
+import { healthOf, type Level } from './health.ts';
 import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
 
-/** What `muster status --format json` prints: a contract as the report is. */
+/** The output of `muster status --format json`. Like the report, it is a contract with other programs. */
 export interface StatusDocument {
   readonly schema: 'muster.status/1';
   readonly inProgress: boolean;
-  /** Null: a run is in progress. */
+  /** The first line of the status with its reason and remedy. It is null while a run is in progress. */
   readonly headline: Readonly<Record<'word' | 'message' | 'why' | 'remedy', string>> | null;
-  /** Null: nothing that is wrong by the daemons alone. */
+  /** The problem if only one of corosync and pacemaker runs, and otherwise null. */
   readonly attention: Attention | null;
-  /** As `--check` has it. */
+  /** The level that `muster status --check` reports. */
   readonly health: Level;
   readonly obstacles: StatusView['obstacles'];
-  /** The current boot: the run may be of an earlier one. */
+  /** The id of the current boot. The run may belong to an earlier one. */
   readonly bootId: string;
   readonly run: Report | null;
   readonly daemons: readonly LiveDaemon[];
-  /** What the daemons say now. */
+  /** The state of the cluster, as the daemons report it now. */
   readonly cluster: ReportedCluster | null;
-  /** Null unless the cluster runs on this node. */
+  /** The forecast for the next boot. It is null unless the cluster runs on this node. */
   readonly nextBoot: NextBoot | null;
 }
 
@@ -35,24 +36,25 @@ export function statusDocument(view: StatusView): StatusDocument {
   const head = headlineOf(view);
   const { message, reason, remedy } = head;
   const headline = inProgress ? null : { word: firstWordOf(head), message, why: reason, remedy };
-  // Its remedy would start the cluster.
+
+  // The remedy in `attention` would start the cluster, which would reset a node that needs a reboot.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
   return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot };
 }
 
-/** The same text for two views between which only time has passed. */
+/** Returns a text that is equal for two views if only time has passed between them. */
 export function withoutTime(view: StatusView): string {
   return JSON.stringify(statusDocument(view), (key, value: unknown) => (times.has(key) ? undefined : value));
 }
 
 const times: ReadonlySet<string> = new Set<keyof Report | keyof ReportedPrerequisite>(['durationMs', 'waitedMs']);
 
-/** No name is one of the report, because the collector refuses a metric that two files have. */
+/** Renders metrics whose names differ from the report's, because the collector refuses a metric in two files. */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
   return exposition([
-    ['node_health', levels.indexOf(level)],
+    ['node_health', checkStatus[level]],
     ['node_state', 1, { state }],
     ...view.obstacles.map(({ code }): Sample => ['node_obstacle', 1, { code }]),
     ...view.obstacles.flatMap(resourceSamples),

@@ -32,21 +32,21 @@ import {
 
 export interface Headline {
   readonly state: NodeState;
-  /** Only the last run says so, because muster cannot see the daemons now. */
+  /** True if the state comes only from the last run, because muster cannot see the daemons now. */
   readonly isOutOfDate?: boolean;
   readonly tone: Tone;
-  /** `on n1`, `in this boot on n1`; empty: here. */
+  /** The place that follows the first word, such as `on n1` or `in this boot on n1`. It may be empty. */
   readonly where: string;
   readonly message: string;
-  /** Empty: the message says it. */
+  /** The reason for the state. It is empty if the message already gives it. */
   readonly reason: string;
-  /** Empty: nothing has to be done. */
+  /** The steps to take. It is empty if nothing has to be done. */
   readonly remedy: string;
-  /** It is what the last run found, which is so still. */
+  /** True if the last run's result still applies. */
   readonly isOfRun: boolean;
-  /** It reports a problem in the file. */
+  /** True if the headline reports a problem in the file. */
   readonly isOfFile?: boolean;
-  /** The message limits the word: `READY, but`. */
+  /** True if the message restricts the first word, as in `READY, but`. */
   readonly isImpeded?: boolean;
 }
 
@@ -54,7 +54,7 @@ function headline({ host }: StatusView, state: NodeState, tone: Tone, message: s
   return { state, tone, where: `on ${host}`, message, reason: '', remedy: '', isOfRun: false };
 }
 
-/** Capitals mean that it is so now. */
+/** Returns the first word: in capitals if the state is current, and in lower case if it may be out of date. */
 export function firstWordOf({ state, isOutOfDate }: Headline): string {
   return isOutOfDate ? wordOf(state).toLowerCase() : wordOf(state);
 }
@@ -64,7 +64,7 @@ const outOfDate = '; that was at the end of the last run, and the current state 
 const keepsTrying = 'muster.service keeps trying by itself until it works';
 const asRoot = 'as root: muster status';
 
-/** Of a node on which no run is in progress. */
+/** Returns the headline of a node. While a run is in progress, callers mostly show that run instead. */
 export function headlineOf(view: StatusView): Headline {
   const { daemons, running, obstacles, optional } = view;
   const lockspace = needsReboot(view);
@@ -75,14 +75,17 @@ export function headlineOf(view: StatusView): Headline {
       reason: withCode(lockspace),
       remedy: lockspace.remedy,
     };
+
   const attention = attentionOf(daemons, running !== undefined);
   if (attention) {
     const { is, message, remedy } = attention;
     const head = headline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message);
     return { ...head, where: '', remedy, ...(is !== 'gap' && knownCause(view, remedy)) };
   }
+
   const head = byLastRun(view);
   if (obstacles.length === 0 || running) return head;
+
   const { effect, reason, remedy } = obstacleWords(obstacles);
   const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
   return {
@@ -95,7 +98,7 @@ export function headlineOf(view: StatusView): Headline {
   };
 }
 
-/** Why a daemon is down, if it has fallen since a good run, or if the last run of this boot has found a cause. */
+/** Returns why a daemon is down, if it has failed since a good run or if the last run of this boot found a cause. */
 function knownCause(
   { report, bootId, fall }: StatusView,
   then: string,
@@ -106,15 +109,12 @@ function knownCause(
   return { reason: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
 }
 
-/** The words of the last run, corrected by what muster has just checked. */
+/** Returns the headline of the last run, corrected by what muster has just checked. */
 function byLastRun(view: StatusView): Headline {
-  const { report, bootId, bootUnit, writtenAtMs = Infinity } = view;
-  const failure = bootUnit?.failure;
+  const { report, bootId, bootUnit } = view;
   if (report?.bootId !== bootId) return withoutRun(view, 'in this boot');
-  // muster.service may have failed later without a run, as with an invalid file. Exit status and monotonic clock
-  // decide that, because a boot may correct the wall clock.
-  const isItsOwn = report.trigger === 'boot' && (report.exitCode === null || report.exitCode === failure?.exitStatus);
-  if (failure && !isItsOwn && failure.at >= writtenAtMs) return withoutRun(view, 'at the last start');
+  if (hasFailedSince(view, report)) return withoutRun(view, 'at the last start');
+
   const { outcome, reason, advice, diagnosis } = report;
   if (!outcome) {
     const message = `muster was killed or the machine went down${prefixed('; last state: ', reason)}`;
@@ -124,54 +124,67 @@ function byLastRun(view: StatusView): Headline {
       : 'continue from the current state: muster up';
     return { ...headline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
   }
+
   const withCause = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
   const head = headline(view, outcome, toneOf(outcome), meaningOf(outcome, report));
   const correct = endedWell(report) ? afterGoodRun : afterBadRun;
   return correct(view, report, { ...head, reason: withCause, remedy: advice, isOfRun: true });
 }
 
-/** A daemon may have failed since, the obstacles of that time may be gone, and something optional may have come. */
+/**
+ * True if muster.service has failed after this run without a run of its own, as with an invalid file. The exit status
+ * and the monotonic clock decide that, because a boot may correct the wall clock.
+ */
+function hasFailedSince({ bootUnit, writtenAtMs = Infinity }: StatusView, report: Report): boolean {
+  const failure = bootUnit?.failure;
+  if (!failure) return false;
+
+  const isItsOwn = report.trigger === 'boot' && (report.exitCode === null || report.exitCode === failure.exitStatus);
+  return !isItsOwn && failure.at >= writtenAtMs;
+}
+
+/**
+ * Corrects the headline of a run that ended well. A daemon may have failed since, the obstacles of that time may be
+ * gone, and something optional may have come.
+ */
 function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, rechecks } = view;
   if (daemons.length === 0) return { ...head, isOutOfDate: true, message: head.message + outOfDate };
+
   // A degraded run has already reported what is missing, and a oneshot may have finished.
   const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
   const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
   if (bad.length > 0) return byDaemons(view, bad);
+
   const { effect, reason } = obstacleWords(report.findings);
   if (daemons.some(isUnchecked))
     return effect ? { ...head, isImpeded: true, message: effect + outOfDate, reason, remedy: asRoot } : head;
+
   const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
   const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
   const left = rechecks.filter(({ isResolved }) => !isResolved);
   if (effect === '' && lacking.length === lacked.length && left.length === rechecks.length) return head;
+
   const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
   if (missing.length === 0)
     return { ...headline(view, 'ready', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
+
   const message = `every required service works; missing: ${joinNames(missing, 5)}`;
   const facts = [...factsOf(left, report), ...lacking.map(unit => `${unit} does not work`)];
   return { ...head, message, reason: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
 }
 
+/** Corrects the headline of a run that did not end well. Its cause may be gone, or the services may work now. */
 function afterBadRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, rechecks, bootUnit } = view;
   const working = headline(view, 'working', 'good', 'every service works now');
   const isProved = daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
   if (isProved && daemons.length > finished.length) return working;
+
   if (report.outcome === 'interrupted') return head;
+  if (rechecks.length === 0) return byCulprit(view, report, head);
+
   const bad = notWorking(view);
-  if (rechecks.length === 0) {
-    const culprit = daemons.find(({ unit }) => unit === report.diagnosis?.culprit);
-    if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
-    if (culprit?.ready === false) {
-      const cause = report.diagnosis?.cause && `in the last run, ${withCode(report.diagnosis.cause)}`;
-      return {
-        ...head,
-        reason: present(cause ?? '', `${culprit.unit} is still not ready: ${culprit.detail}`).join('; '),
-      };
-    }
-    return { ...head, reason: `in the last run, ${head.reason}` };
-  }
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
   const facts = present(...rechecks.map(({ fact }) => fact));
   const left = rechecks.filter(({ isResolved }) => !isResolved);
@@ -179,31 +192,46 @@ function afterBadRun(view: StatusView, report: Report, head: Headline): Headline
     const reason = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
     return bad.length > 0 ? { ...byDaemons(view, bad), reason, remedy: then } : working;
   }
+
   const remedy = `${left[0]?.hint ?? toCheck(left)}; then: ${then}`;
   return facts.length === 0 ? head : { ...head, reason: shortList(factsOf(left, report), 5, '; '), remedy };
 }
 
-function factsOf(looks: readonly Recheck[], { prerequisites }: Report): string[] {
-  const details = new Map(prerequisites.map(({ name, detail }) => [name, detail]));
-  return looks.map(({ name = '', fact }) => fact || `${name} is not met: ${details.get(name) ?? ''}`);
+/** Corrects the headline by the present state of the service that ended the run, if nothing else was checked again. */
+function byCulprit(view: StatusView, { diagnosis }: Report, head: Headline): Headline {
+  const culprit = view.daemons.find(({ unit }) => unit === diagnosis?.culprit);
+  const bad = notWorking(view);
+  if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
+  if (culprit?.ready !== false) return { ...head, reason: `in the last run, ${head.reason}` };
+
+  const cause = diagnosis?.cause ? `in the last run, ${withCode(diagnosis.cause)}` : '';
+  return { ...head, reason: present(cause, `${culprit.unit} is still not ready: ${culprit.detail}`).join('; ') };
 }
 
-function toCheck(looks: readonly Recheck[]): string {
-  const names = looks.slice(0, 5).map(({ name }) => name);
+function factsOf(rechecks: readonly Recheck[], { prerequisites }: Report): string[] {
+  const details = new Map(prerequisites.map(({ name, detail }) => [name, detail]));
+  return rechecks.map(({ name = '', fact }) => fact || `${name} is not met: ${details.get(name) ?? ''}`);
+}
+
+function toCheck(rechecks: readonly Recheck[]): string {
+  const names = rechecks.slice(0, 5).map(({ name }) => name);
   return `see what is missing: muster check ${names.join(' ')}`;
 }
 
 function withoutRun(view: StatusView, when: string): Headline {
-  const { host, bootUnit, file, daemons } = view;
+  const { host, bootUnit, file } = view;
   const unseen = 'only root can see whether there was a run in this boot';
   if (view.isUnseen && !bootUnit?.failure) return { ...headline(view, 'unknown', 'doubtful', unseen), remedy: asRoot };
-  const isIdle = bootUnit?.isEnabled && !bootUnit.failure && !bootUnit.isStarting && bootUnit.active !== 'active';
-  const message =
-    isIdle && allWork(daemons)
-      ? 'muster starts the cluster from the next boot on; every service works now'
-      : present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
+
+  const message = describeWithoutRun(view);
   const tone = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
-  return { ...headline(view, 'no-run', tone, message), where: `${when} on ${host}`, ...whyWithoutRun(view) };
+  return { ...headline(view, 'no-run', tone, message), where: `${when} on ${host}`, ...adviceWithoutRun(view) };
+}
+
+function describeWithoutRun({ bootUnit, daemons }: StatusView): string {
+  const isIdle = bootUnit?.isEnabled && !bootUnit.failure && !bootUnit.isStarting && bootUnit.active !== 'active';
+  if (isIdle && allWork(daemons)) return 'muster starts the cluster from the next boot on; every service works now';
+  return present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
 }
 
 function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
@@ -214,14 +242,16 @@ function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: Boot
   return isEnabled ? 'muster.service was not started' : 'muster.service is not enabled';
 }
 
-function whyWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
+function adviceWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
   const failure = bootUnit?.failure;
-  if (failure && failure.exitStatus !== exitStatus.invalidFile) return { remedy: 'see its messages: journalctl -b -u muster' };
+  if (failure && failure.exitStatus !== exitStatus.invalidFile)
+    return { remedy: 'see its messages: journalctl -b -u muster' };
   if (file.is === 'missing') return { reason: `there is no file yet (${file.path})`, remedy: 'muster init' };
   if (file.is === 'invalid') return { reason: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
   if (failure)
     return { reason: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
   if (bootUnit?.isStarting || !sawSystemd) return {};
+
   const up = allWork(daemons) ? '' : 'muster up';
   const enable = `to start at each boot: systemctl enable pacemaker corosync${prefixed('; now: ', up)}`;
   if (isDisabled) return { reason: 'the cluster is disabled on this node', remedy: enable };
@@ -229,15 +259,17 @@ function whyWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: Stat
   return { remedy: `to start at each boot: muster install${prefixed('; only now: ', up)}` };
 }
 
-/** `corosync and pacemaker are inactive; pcsd: it does not answer`. */
+/** Makes a headline from the daemons that do not work, such as `corosync and pacemaker are inactive`. */
 function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
   const { daemons, fall } = view;
   const stack = daemons.filter(({ unit }) => [corosync, pacemaker, pacemakerRemote].includes(unit));
   const isDown = stack.length > 0 && stack.every(({ active }) => active === 'inactive');
+
   const facts = [...Map.groupBy(bad, ({ active }) => active)].flatMap(([active, group]) => {
     if (active === 'active') return group.map(({ unit, detail }) => `${daemonName(unit)}: ${detail}`);
     return `${joinNames(group.map(({ unit }) => daemonName(unit)))} ${group.length === 1 ? 'is' : 'are'} ${active}`;
   });
+
   const head = headline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
   return { ...head, reason: fall?.reason ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
 }
@@ -254,7 +286,10 @@ function allWork(daemons: readonly LiveDaemon[]): boolean {
   return daemons.length > 0 && daemons.every(works);
 }
 
-/** systemd's state counts for a service that has no check now, unless the last run checked it and it did not work. */
+/**
+ * True if the service is known to work now. systemd's state counts for a service that has no check now, unless the
+ * last run checked it and it did not work.
+ */
 function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
   const then = services.find(service => service.unit === unit)?.state;
   const isBelieved = ready === undefined && detail === '' && then !== 'active' && then !== 'failed';

@@ -1,4 +1,5 @@
 /** The level and the line of `muster status --check`. */
+import type { checkStatus } from '../messages/exit-status.ts';
 import { isAlarming } from '../reboot/next-boot.ts';
 import { prefixed, present, safeLine } from '../report/text/layout.ts';
 import { cut } from '../report/text/wrap.ts';
@@ -7,15 +8,14 @@ import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { wordOf, type NodeState } from './node-state.ts';
 import { isUnchecked, notWorking, type StatusView } from './view.ts';
 
-/** The four levels of Nagios plugins. The place of each is its exit status. */
-export const levels = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const;
-export type Level = (typeof levels)[number];
+/** The four levels of Nagios plugins. */
+export type Level = keyof typeof checkStatus;
 
 export interface Health {
   readonly level: Level;
   readonly state: NodeState;
   readonly text: string;
-  /** What repairs the first obstacle. */
+  /** The command that repairs the first obstacle. */
   readonly command?: string | undefined;
 }
 
@@ -28,7 +28,7 @@ export function healthOf(view: StatusView): Health {
     return { level: 'UNKNOWN', state: 'unknown', text: `${unchecked.unit}: ${unchecked.detail}` };
 
   if (running && report) {
-    // A node may start for one deadline before anybody has to get up.
+    // A first attempt is only a warning, so a node has one deadline to start before monitoring wakes anybody.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
     const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeAttempt(report.attempt))}`;
     return { level, state: 'in-progress', text };
@@ -56,7 +56,7 @@ function isRequiredServiceDown(view: StatusView): boolean {
   return notWorking(view).some(({ unit }) => !view.optional.includes(unit));
 }
 
-/** The prerequisites that the last run went without, and that have not come since. */
+/** Returns the prerequisites that the last run went without, and that have not come since. */
 function stillMissing({ rechecks }: StatusView): string[] {
   return rechecks.filter(({ isResolved }) => !isResolved).flatMap(({ name }) => name ?? []);
 }
@@ -67,6 +67,7 @@ function describe(view: StatusView, head: Headline, level: Level): string {
   // After a run that failed, the message only explains the outcome.
   const summary = level === 'CRITICAL' && head.isOfRun && head.reason ? head.reason : head.message;
   const down = notWorking(view).map(({ unit }) => unit);
+
   const parts = present(
     head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,
     head.isImpeded && view.obstacles[0]?.resources && view.obstacles[0].message,

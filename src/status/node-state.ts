@@ -1,6 +1,9 @@
 import type { Outcome } from '../engine/event.ts';
 
-/** The state of a node. An outcome is that of the last run, as long as it still holds. Each name is a label of a metric. */
+/**
+ * The state of a node. An outcome is that of the last run, as long as it still holds. Each name is also the label of a
+ * metric.
+ */
 export type NodeState =
   | Outcome
   | 'in-progress'
@@ -14,12 +17,12 @@ export type NodeState =
   | 'not-working'
   /** corosync runs without pacemaker. */
   | 'stranded'
-  /** The same, while a run is about to start pacemaker. */
+  /** corosync runs without pacemaker, but a run is about to start pacemaker. */
   | 'in-between'
   | 'no-corosync'
   | 'unknown';
 
-/** `NO RUN`. Nothing may be decided by this word. */
+/** Returns the state as people read it, such as `NO RUN`. Code must decide by the state, never by this word. */
 export function wordOf(state: NodeState): string {
   return state.toUpperCase().replaceAll('-', ' ');
 }

@@ -1,4 +1,4 @@
-/** What is known of a node when somebody asks how it is. */
+/** The facts about a node from which `muster status` makes its answer. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
@@ -7,84 +7,84 @@ import type { Report, ReportedCluster } from '../report/report.ts';
 export interface StatusView {
   readonly host: string;
   readonly bootId: string;
-  /** The run in progress, else the last one, of whichever boot; undefined when none is known. */
+  /** The report of the run in progress, or else of the last known run. That run may belong to an earlier boot. */
   readonly report: Report | undefined;
-  /** Whether there was a run in this boot cannot be read. */
+  /** True if the state file cannot be read, so that muster does not know whether this boot had a run. */
   readonly isUnseen: boolean;
-  /** When the report was written, on the monotonic clock; undefined when only its copy on disk is left. */
+  /** The monotonic time at which the report was written. It is unknown for a report from the history. */
   readonly writtenAtMs: Milliseconds | undefined;
-  /** Of a run in progress. */
+  /** The process of the run in progress and the age of its report, if there is such a run. */
   readonly running: { readonly pid: number; readonly sinceWritten: Milliseconds } | undefined;
-  /** Undefined when systemd cannot be asked, or when it is a user's. */
+  /** The state of muster.service. It is undefined if systemd cannot be asked, or for a user's own manager. */
   readonly bootUnit: BootUnit | undefined;
   readonly file: FileView;
-  /** Whether systemd could be asked; if not, nothing is known of daemons and of the boot unit. */
+  /** True if systemd could be asked. Otherwise nothing is known about the daemons and the boot unit. */
   readonly sawSystemd: boolean;
   readonly daemons: readonly LiveDaemon[];
-  /** Those that end once they have done their work, and have ended well. */
+  /** The oneshot services that have done their work and ended well. */
   readonly finished: readonly string[];
-  /** What the daemons say of the cluster now; undefined when none of them says anything. */
+  /** The state of the cluster as the daemons report it now, if any of them answers. */
   readonly cluster: ReportedCluster | undefined;
   /** The services that the file does not require. */
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
-  /** Why a service has failed since a run that went well. */
+  /** The cause and the remedy, if a service has failed since a run that went well. */
   readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
-  /** Only of a running cluster. */
+  /** The forecast for the next boot, which muster makes only while the cluster runs on this node. */
   readonly nextBoot?: NextBoot | undefined;
-  /** After `pcs cluster disable`. */
+  /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */
   readonly isDisabled?: boolean;
-  /** What the last run of this boot missed or ended for, as it is now. Empty if muster cannot check that. */
+  /** The present state of each thing that this boot's last run missed or ended for, if muster can check it. */
   readonly rechecks: readonly Recheck[];
 }
 
 export interface Recheck {
-  /** The prerequisite, if it is one. */
+  /** The name of the prerequisite, if a prerequisite was checked. */
   readonly name?: string;
   readonly isResolved: boolean;
-  /** One sentence with its subject. Empty if the words of the run are still true. */
+  /** The result as one sentence. It is empty if the reason that the run gave is still true. */
   readonly fact: string;
   readonly hint?: string | undefined;
 }
 
-/** muster.service as systemd has it now. */
+/** The state of muster.service, as systemd reports it now. */
 export interface BootUnit {
   readonly isInstalled: boolean;
   readonly isEnabled: boolean;
   /** systemd's ActiveState. */
   readonly active: string;
-  /** A start of it runs, is queued, or follows by itself. */
+  /** True if a start of the unit runs, is queued, or will follow by itself. */
   readonly isStarting: boolean;
-  /** Of one that failed. */
+  /** The details of the failure, if the unit has failed. */
   readonly failure: BootFailure | undefined;
 }
 
 export interface BootFailure {
-  /** Undefined unless its main process exited with an error. */
+  /** The exit status of the main process, if that exited with an error. */
   readonly exitStatus: number | undefined;
-  /** Goes after its name: `failed (exit status 78)`. */
+  /** The words that follow the name of the unit, such as `failed (exit status 78)`. */
   readonly how: string;
-  /** On the monotonic clock. */
+  /** The time of the failure, on the monotonic clock. */
   readonly at: Milliseconds;
 }
 
 export type FileView =
   | { readonly is: 'valid' }
   | { readonly is: 'missing'; readonly path: string }
-  /** `problem`: how many there are, and the first with its place. */
+  /** `problem` says how many problems the file has, and names the first with its place. */
   | { readonly is: 'invalid'; readonly problem: string };
 
-/** A daemon as systemd has it now. */
+/** The state of a daemon, as systemd reports it now. */
 export interface LiveDaemon {
   readonly unit: string;
   /** systemd's ActiveState: `active`, `inactive`, `failed`, ... */
   readonly active: string;
   /** systemd's UnitFileState: `enabled`, `disabled`, `masked`, ... */
   readonly enabled: string;
-  /** Undefined when it could not be checked, or when it is not active. */
+  /** The result of the readiness check. It is undefined if the daemon is not active or could not be checked. */
   readonly ready: boolean | undefined;
   readonly detail: string;
-  /** What a unit that has failed has logged last. */
+  /** The last thing that the unit logged, if it has failed. */
   readonly lastWords?: string;
 }
 
@@ -96,12 +96,12 @@ export function notWorking({ daemons, finished }: StatusView): LiveDaemon[] {
   return daemons.filter(daemon => !works(daemon) && !finished.includes(daemon.unit));
 }
 
-/** If muster could not check it, for example without root, systemd's state counts. */
+/** True if the daemon works. If muster could not check it, for example without root, systemd's state counts. */
 export function works({ active, ready }: LiveDaemon): boolean {
   return active === 'active' && ready !== false;
 }
 
-/** True if it runs, but muster could not ask it, for example without root. */
+/** True if the daemon runs, but muster could not ask it, for example without root. */
 export function isUnchecked({ ready, detail }: LiveDaemon): boolean {
   return ready === undefined && detail !== '';
 }

@@ -1,0 +1,41 @@
+/** `muster completion`: prints the script of a shell, or the names that such a script asks for. */
+import { timedOut } from '../lib/async.ts';
+import { UserError } from '../messages/catalogue.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import { readBoots } from '../report/history.ts';
+import { numberBoots } from '../report/kept-runs.ts';
+import { load } from '../status/node-files.ts';
+import { bashCompletion, fishCompletion, zshCompletion } from './completion-scripts.ts';
+import type { Call } from './context.ts';
+
+/** How long to wait for the disk. The limit is short, because somebody has just pressed Tab. */
+const patience = 2000;
+
+export async function completion(call: Call<{ names?: string }>, [shell = '']: readonly string[]): Promise<number> {
+  const { names } = call.options;
+  const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
+  if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));
+  else if (script) call.console.out(script());
+  else throw new UserError('no-shell');
+  return exitStatus.success;
+}
+
+/** A file that is missing, invalid or does not answer gives no names, because completion cannot report errors. */
+async function namesOf(kind: string, call: Call): Promise<readonly string[]> {
+  if (kind === 'codes') {
+    // The catalogues are loaded only here, because completion must be quick.
+    const { codeGroups } = await import('./explain.ts');
+    return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
+  }
+
+  if (kind === 'comparisons') return ['all', ...(await namesOf('boots', call))];
+  if (kind === 'boots') {
+    const kept = await call.within(patience, readBoots({ ...call.history, notice: () => undefined }));
+    return kept === timedOut ? [] : numberBoots(kept, call.system.identity().bootId).map(boot => String(boot.offset));
+  }
+
+  const loaded = await call.within(patience, load(call, { trusting: true }));
+  if (loaded === timedOut || !loaded.config) return [];
+  if (kind === 'services') return loaded.config.services.map(({ unit }) => unit.replace(/\.service$/, ''));
+  return loaded.config.prerequisites.map(({ name }) => name);
+}

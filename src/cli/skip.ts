@@ -1,0 +1,33 @@
+import { chooseSkips, describeRun, findCurrentRun, requestSkips } from '../control/skip.ts';
+import { printableLines } from '../lib/terminal-text.ts';
+import { joinNames } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import type { ReportedPrerequisite } from '../report/report.ts';
+import type { Call } from './context.ts';
+import { expectNames } from './did-you-mean.ts';
+
+/** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
+export async function skip(call: Call, names: readonly string[]): Promise<number> {
+  const what = 'muster skip changes what the current run waits for';
+  if (!call.isPrivileged) throw new UserError('needs-root', { what, look: 'muster status' });
+
+  const { report: before, key } = await findCurrentRun(call);
+  expectNames(names, before.prerequisites, 'the current run');
+  const asked = chooseSkips(call, before, names);
+
+  return call.interruptible(async signal => {
+    const after = asked.length > 0 ? await requestSkips(call, asked, key, signal) : before;
+    const skipped = after.prerequisites.filter(({ name, state }) => asked.includes(name) && state === 'skipped');
+    const now = describeRun(after);
+    const text = () => printableLines([...skipped.map(skippedText), now, ''].join('\n'));
+    call.print({ schema: 'muster.skip/1', skipped: skipped.map(({ name }) => name), now }, { text });
+    return exitStatus.success;
+  });
+}
+
+function skippedText({ name, required, requiredBy }: ReportedPrerequisite): string {
+  if (!required) return `skipped ${name}, which is optional`;
+  const whoStarts = requiredBy.length > 0 ? joinNames(requiredBy) : 'corosync and pacemaker';
+  return `skipped ${name}, although it is required; ${whoStarts} will start without it, and whatever needs it may fail on this node`;
+}

@@ -1,0 +1,79 @@
+/** `muster status --watch`. */
+import { withSteps } from '../lib/advice.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
+import { openScreen } from '../report/live/screen.ts';
+import { statusDocument, withoutTime } from '../status/for-programs.ts';
+import { inspectNode, patienceOfPeople } from '../status/inspect.ts';
+import { statePath } from '../status/live-run.ts';
+import { renderStatus } from '../status/text.ts';
+import type { StatusView } from '../status/view.ts';
+import { Call, withConsole } from './context.ts';
+
+/** The usual time between two inspections. A terminal shows the elapsed time, and services do not report changes. */
+const usualInterval: Milliseconds = 2000;
+/** The shortest time between two inspections, because each one also asks the services. */
+const shortestInterval: Milliseconds = 500;
+/** How long a forecast of the next boot is reused, because it checks every required prerequisite. */
+const forecastLasts: Milliseconds = 60_000;
+
+/**
+ * Shows the status whenever a run has written its state, and every two seconds. A terminal is redrawn in place.
+ * Otherwise it prints a new text or JSON line if anything but the time has changed. It continues with the next run,
+ * until `signal` aborts or nobody reads.
+ */
+export async function watchStatus(call: Call, signal: AbortSignal): Promise<number> {
+  const { clock, files } = call.host;
+  const show = await createShow(call);
+  let changed = new AbortController();
+  files.watch(statePath(call), () => changed.abort(new Error('the state has changed')), signal);
+
+  let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBoot | undefined } | undefined;
+  while (call.console.outIsOpen()) {
+    changed = new AbortController();
+    let notices = '';
+    const noting = new Call(withConsole(call, { err: text => (notices += text) }), call.options);
+    const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
+    const view = await inspectNode(noting, signal, patienceOfPeople, known);
+    if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
+
+    signal.throwIfAborted();
+    show(view, notices);
+
+    await clock.sleep(shortestInterval, signal);
+    if (changed.signal.aborted) continue;
+    await clock
+      .sleep(usualInterval - shortestInterval, AbortSignal.any([signal, changed.signal]))
+      .catch(() => undefined);
+    signal.throwIfAborted();
+  }
+  return exitStatus.success;
+}
+
+/** Returns the function that shows each new view, together with the notices of its inspection. */
+async function createShow(call: Call): Promise<(view: StatusView, notices: string) => void> {
+  const { console, options, style } = call;
+  if (options.format === 'text' && call.canRedraw(console.outIsTerminal)) {
+    const screen = await openScreen(console.out);
+    return (view, notices) => {
+      const columns = console.columns() - 1;
+      const lines = (renderStatus(view, { ...style, columns }) + notices).trimEnd().split('\n');
+      const rows = Math.max(1, console.rows() - 1);
+      screen.draw([], lines.slice(0, rows), console.columns());
+    };
+  }
+
+  let shown: string | undefined;
+  let shownNotices = '';
+  return (view, notices) => {
+    if (notices !== shownNotices) console.err(notices);
+    shownNotices = notices;
+
+    const now = withoutTime(view);
+    if (now === shown) return;
+    if (options.format === 'json') console.out(`${JSON.stringify(withSteps(statusDocument(view)))}\n`);
+    else console.out((shown === undefined ? '' : '\n') + renderStatus(view, style));
+    shown = now;
+  };
+}

@@ -1,0 +1,47 @@
+/** The steps of `muster up` after the run has ended. */
+import { clusterDaemons } from '../cluster/units.ts';
+import { keepValid } from '../config/last-valid.ts';
+import type { Outcome } from '../engine/event.ts';
+import type { RunResult } from '../engine/run.ts';
+import { timedOut } from '../lib/async.ts';
+import { formatDuration } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { addRun } from '../report/history.ts';
+import type { Report } from '../report/report.ts';
+import { logSteps } from '../report/text/steps.ts';
+import { diskLimit, type FileToRun } from './load.ts';
+import type { Operator } from './operator.ts';
+import { endBootRun } from './take-lock.ts';
+
+/** After these outcomes an administrator has to act. */
+const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
+
+/** Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. */
+export async function alertConsole(
+  { atBoot, system }: Operator,
+  { outcome, reason, advice }: RunResult,
+): Promise<void> {
+  if (!atBoot || !needsSomebody.has(outcome)) return;
+  for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
+}
+
+/** Keeps the report, and the file for a boot that finds a mistake in the current one. A full disk is reported once. */
+export async function keepRecords(caller: Operator, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
+  const adding = caller.within(diskLimit, addRun(caller.history, report));
+  const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(() => undefined);
+  const [added] = await Promise.all([adding, keeping && caller.within(diskLimit, keeping)]);
+  if (added === timedOut)
+    caller.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
+}
+
+/** Keeps muster.service from trying again after a run by hand has started the cluster and failed. */
+export async function leaveToAdministrator(
+  caller: Operator,
+  outcome: Outcome,
+  report: Report,
+  ports: Ports,
+): Promise<void> {
+  if (caller.atBoot || !needsSomebody.has(outcome)) return;
+  const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
+  if (hasStarted) await endBootRun(ports).catch(() => false);
+}

@@ -1,0 +1,53 @@
+/** The interfaces through which a command changes this node. */
+import type { Sign } from '../boot/signs-of-life.ts';
+import type { Stop } from '../engine/context.ts';
+import type { timedOut } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Message } from '../messages/catalogue.ts';
+import type { Ports } from '../ports.ts';
+import type { Style } from '../report/text/layout.ts';
+import type { Observer } from '../status/observer.ts';
+
+/** The process that changes this node, with the means to report what it does. `Call` in src/cli is one. */
+export interface Operator extends Observer {
+  readonly system: Observer['system'] & SystemControl;
+  readonly console: OperatorConsole;
+  /** True if this process is a run of muster.service. */
+  readonly atBoot: boolean;
+  /** The style of text on stderr. */
+  readonly errStyle: Style;
+  /** Prints a line of progress. */
+  readonly say: (line: string) => void;
+  /** Prints a message under its code, to the journal as an error. */
+  error(...message: Message): void;
+  /** Prints a text without a code, to the journal as an error. */
+  complain(text: string): void;
+  /** Runs `work` with all ports, and then closes the connection to systemd. */
+  withPorts<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
+  /** Waits for `work` under a time limit that no signal cuts short. */
+  within<T>(limit: Milliseconds, work: Promise<T>): Promise<T | typeof timedOut>;
+}
+
+export interface OperatorConsole {
+  /** Writes to stderr, which takes everything except results. */
+  readonly err: (text: string) => void;
+  /** Asks a question that is answered with yes or no. It is missing if there is no terminal to ask on. */
+  readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+export interface SystemControl {
+  lock(path: string, holder: string): Promise<Lock>;
+  /** Writes one line on the machine's console. It never fails and never waits, even if the line is lost. */
+  tellConsole(line: string): Promise<void>;
+  /** Calls sd_notify(3), and never rejects. It exists only in a service that systemd listens to. */
+  readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
+  /** Informs the fallback about a start of muster.service, by default that of this process. Never waits or throws. */
+  readonly giveSign: (sign: Sign, invocationId?: string) => void;
+  /** From now on SIGINT and SIGTERM go to `stop`. So does SIGHUP, a lost terminal, unless there is an `onHangup`. */
+  stopOnSignals(stop: Stop, onHangup?: () => void): void;
+  /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
+  refuseSuspend(refused: () => void): () => void;
+}
+
+export type Lock = { readonly acquired: true; release(): void } | { readonly acquired: false; readonly holder: string };

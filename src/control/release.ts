@@ -1,0 +1,84 @@
+/** The steps of `muster release`, which lets a held node join its cluster again. */
+import { bootUnit } from '../boot/units.ts';
+import { corosync, pacemaker } from '../cluster/units.ts';
+import { guardFolder } from '../engine/guard.ts';
+import { timedOut, within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { messageOf } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
+import type { Ports } from '../ports.ts';
+import { guardOf } from '../status/node-files.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
+import { loadOrExplain } from './load.ts';
+import type { Operator } from './operator.ts';
+import { takeLock } from './take-lock.ts';
+
+/** How long systemd may take to stop muster.service, which has no process then. */
+const stopLimit: Milliseconds = 10_000;
+const logLimit: Milliseconds = 5_000;
+
+export type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+
+/** Lifts the hold of the rejoin guard, unless the node is not held or its cluster is running. */
+export async function releaseGuard(caller: Operator, once: boolean): Promise<ReleaseResult> {
+  await refuseWithAbandonedLockspace(caller);
+  const guard = guardOf(caller, await loadOrExplain(caller));
+  // Take the lock, so that a run that is deciding right now does not miss the release.
+  const lock = await takeLock(caller, 'release');
+
+  const releasing = caller.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
+    const daemons = await systemd.list([corosync, pacemaker]);
+    if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
+
+    const state = await guard?.look();
+    if (state?.held === undefined)
+      return { is: 'needless', reason: 'this node is not held; to start the cluster: muster up' };
+
+    await guard?.release(once).catch((error: unknown) => {
+      throw new UserError('release-unwritable', { folder: guardFolder, reason: messageOf(error) });
+    });
+    return { is: 'released' };
+  });
+  return releasing.finally(() => lock.release());
+}
+
+/** Logs the release and starts the boot unit without waiting for it. Returns the sentence for the user. */
+export async function startReleased(
+  caller: Operator,
+  once: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<string> {
+  await audit(caller, once ? 'muster release --once' : 'muster release', signal);
+
+  const reason = await startUnit(ports, signal);
+  const released = once ? 'released for this start' : 'released';
+  if (reason !== undefined) throw new UserError('released-not-started', { released, unit: bootUnit, reason });
+  return `${released}; ${bootUnit} is starting; see: muster status`;
+}
+
+/** Records in the journal who released the node. */
+async function audit({ console, system, host, notice }: Operator, command: string, signal: AbortSignal): Promise<void> {
+  const { SUDO_USER: sudo, LOGNAME: name = 'root' } = console.environment;
+  const text = `${sudo ?? name} released ${system.identity().host} (${command}), so it may rejoin the cluster`;
+  const argv = ['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text];
+  const { exitCode } = await host.commands.run(argv, { timeout: logLimit, signal });
+  if (exitCode !== 0) notice('release-untold');
+}
+
+/** Starts the boot unit. Returns the reason if it does not start. */
+async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promise<string | undefined> {
+  const unit = await systemd.unit(bootUnit);
+  if (unit.loadState !== 'loaded') return `it is ${unit.loadState} (to install it: muster install)`;
+
+  // The unit stays active after a run, so a start would do nothing. Stopping it does not stop the cluster.
+  if (isUp(unit)) {
+    const stop = await systemd.stop(bootUnit);
+    if ('refused' in stop) return stop.refused.message;
+    if ((await within(stop.job.ended, stopLimit, clock, signal)) === timedOut) return 'its last run is still stopping';
+  }
+
+  const start = await systemd.start(bootUnit);
+  return 'refused' in start ? start.refused.message : undefined;
+}

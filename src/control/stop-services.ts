@@ -1,0 +1,67 @@
+/** The steps of a stop that `muster down` and `muster up --recover` share. None leaves corosync without pacemaker. */
+import { Stop, Stopped } from '../engine/context.ts';
+import { exitCodeOf } from '../engine/ending.ts';
+import { stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
+import { formatDuration } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { wrapSteps } from '../report/text/steps.ts';
+import type { Objection } from '../services/stop-objections.ts';
+import type { Operator } from './operator.ts';
+import { holdSuspend } from './suspend.ts';
+
+/** Returns a signal that SIGINT and SIGTERM abort. SIGHUP is ignored, or corosync could stay without pacemaker. */
+export function stopSignal({ system }: Operator): AbortSignal {
+  const stop = new Stop();
+  system.stopOnSignals(stop, () => undefined);
+  return stop.signal;
+}
+
+/** Returns the exit status if a signal has ended the stop, and throws any other error. */
+export function endInterrupted(caller: Operator, error: unknown, command: string): number {
+  if (!(error instanceof Stopped)) throw error;
+  caller.error('stop-interrupted', { command });
+  return exitCodeOf('interrupted', error.cause);
+}
+
+/** Prints each objection with its remedy, between the line `first` and the lines `last`. */
+export function printObjections(
+  caller: Operator,
+  first: string,
+  objections: readonly Objection[],
+  ...last: string[]
+): void {
+  const { columns } = caller.errStyle;
+  const lines = objections.flatMap(({ code, message, remedy }) => [
+    `  ${code}: ${message}`,
+    ...wrapSteps('    -> ', remedy, columns),
+  ]);
+  caller.complain([`muster: ${first}`, ...lines, ...last].join('\n'));
+}
+
+/** Stops the units in reverse order, and prints each step. */
+export function stopServices(
+  caller: Operator,
+  units: readonly string[],
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<readonly StoppedService[]> {
+  const allowSuspend = holdSuspend(caller, 'the stop has ended');
+  return stopInOrder(units, ports, step => printStep(caller, step), signal).finally(allowSuspend);
+}
+
+function printStep({ say }: Operator, step: StopStep): void {
+  switch (step.is) {
+    case 'stopping': {
+      const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';
+      say(`stopping ${step.unit}, ${time}`);
+      return;
+    }
+    case 'waiting':
+      say(`${step.unit} is waiting for resources: ${step.reason}`);
+      return;
+    case 'ended':
+      if (step.result === 'was down') say(`${step.unit} is ${step.detail}`);
+      if (step.result === 'stopped')
+        say(`${step.unit} stopped after ${formatDuration(step.tookMs ?? 0)}${step.detail && `; ${step.detail}`}`);
+  }
+}

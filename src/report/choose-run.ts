@@ -1,0 +1,114 @@
+/** Chooses the kept runs that `muster report` shows or compares. */
+import { isoTime, millisecondsOf } from '../lib/iso-time.ts';
+import { count, joinNames } from '../lib/text.ts';
+import { UserError } from '../messages/catalogue.ts';
+import type { Ports } from '../ports.ts';
+import { compare, isLike, standsFor, type Comparison } from './compare.ts';
+import { mostRuns, type BootRecord } from './history.ts';
+import { describeBoot, findBoots, readBootName, runsOf, type KeptBoot, type KeptRun } from './kept-runs.ts';
+import { startedSomething } from './key-times.ts';
+import { describeTrigger, endedWell } from './phrases/outcome.ts';
+import type { Report } from './report.ts';
+
+/** The kept boots, the newest first. */
+export type Boots = readonly KeptBoot[];
+
+/** Returns the run that started the cluster if the later ones found it running and have no news, or else `last`. */
+export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
+  const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report);
+  const start = runsOf(boot).findLast(run => !isIdle(run));
+  if (!start || !endedWell(start.report)) return last;
+
+  const { outcome, findings } = last.report;
+  const isWorse = outcome === 'degraded' && start.report.outcome === 'ready';
+  return isWorse || findings.some(({ effect }) => effect !== undefined) ? last : start;
+}
+
+/** Counts the start of a run of this boot back from now, if the wall clock was set after the run began. */
+export function startedByToday(report: Report, clock: Ports['clock']): Report {
+  const now = clock.wallTime().getTime();
+  const [earliest, latest] = [now - clock.now(), now - report.durationMs];
+  const started = millisecondsOf(report.startedAt);
+  return started < earliest || started > latest ? { ...report, startedAt: isoTime(latest) } : report;
+}
+
+/** Returns the boot that `which` names. Throws if it names no boot, or one that is not kept. */
+export function chooseBoot(boots: Boots, which: string): KeptBoot {
+  const name = readBootName(which);
+  if (!name) {
+    const back = /^\+?\d+$/.test(which) ? '; boots are counted back, -1 is the one before this one' : '';
+    const takes = '0, -1, -2 and so on, or at least 4 characters of a boot id';
+    throw new UserError('boot-name', { name: which, what: `${takes}${back}` });
+  }
+
+  const [boot, ...more] = findBoots(boots, name);
+  if (more.length > 0) throw new UserError('boot-ambiguous', { name: which, count: String(more.length + 1) });
+  if (boot) return boot;
+  if ('prefix' in name)
+    throw new UserError('boot-not-kept', { what: `no boot is kept whose id begins with ${name.prefix}` });
+
+  const missing = name.offset === 0 ? 'no run of this boot has ended yet' : `boot ${name.offset} is not kept`;
+  const offsets = boots.map(({ offset }) => String(offset));
+  const kept = offsets.length > 4 ? `${offsets[0]} to ${offsets.at(-1)}` : joinNames(offsets);
+  throw new UserError('boot-not-kept', { what: `${missing}; kept ${offsets.length === 1 ? 'is' : 'are'} ${kept}` });
+}
+
+/** Returns the run with the number `which`, counted from 1, or the last run if no number is given. */
+export function chooseRun(boot: KeptBoot, which: string | undefined): KeptRun {
+  const runs = runsOf(boot);
+  if (which === undefined) return runs.at(-1) as KeptRun;
+  if (!/^[1-9]\d{0,3}$/.test(which)) throw new UserError('run-name', { name: which, most: String(mostRuns) });
+  const run = runs[Number(which) - 1];
+  if (run) return run;
+  throw new UserError('run-not-kept', { name: which, boot: describeBoot(boot), has: count(runs.length, 'run') });
+}
+
+/**
+ * Adds the report from the state file, unless the history has it or a later one. If /var is full or read-only, only
+ * the state file has the report. If /run is full, the state file has an older one.
+ */
+export function addIfNotKept(records: readonly BootRecord[], report: Report): readonly BootRecord[] {
+  const record = records.find(({ bootId }) => bootId === report.bootId);
+  if (record?.runs.some(run => run.startedAt >= report.startedAt)) return records;
+
+  const { bootId } = report;
+  const longer: BootRecord = { schema: 'muster.boot/1', bootId, runs: [...(record?.runs ?? []), report] };
+  return [longer, ...records.filter(one => one !== record)];
+}
+
+/** Compares the chosen run with the boot before it (`against` is true), with another boot, or with all kept boots. */
+export function comparisonOf(
+  boots: Boots,
+  boot: KeptBoot,
+  which: string | undefined,
+  against: string | true,
+): Comparison {
+  const run = which === undefined ? standsFor(boot, 'boot') : chooseRun(boot, which);
+  const others = boots.filter(other => other !== boot).map(other => standsFor(other, run.report.trigger));
+  const alike = others.filter(one => isLike(one, run));
+
+  if (against === 'all') {
+    const [newest, ...more] = alike;
+    if (!newest) throw new UserError('nothing-to-compare', { why: explainNoneAlike(run, others) });
+    return compare(run, [newest, ...more], { leftOut: others.filter(one => !isLike(one, run)) });
+  }
+
+  const chosen = against === true ? boots[boots.indexOf(boot) + 1] : chooseBoot(boots, against);
+  const name = describeBoot(boot);
+  if (chosen === boot) throw new UserError('compared-with-itself', { boot: name });
+
+  const other = others.find(one => one.boot.bootId === chosen?.bootId);
+  if (other) return compare(run, [other], { spreadFrom: alike });
+  const reason = boots.length === 1 ? `only ${name} is kept` : `${name} is the oldest one that is kept`;
+  throw new UserError('nothing-to-compare', { why: reason });
+}
+
+function explainNoneAlike({ boot, number, report }: KeptRun, others: readonly KeptRun[]): string {
+  if (others.length === 0) return 'no other boot is kept';
+  const name = `run ${number} of ${describeBoot(boot)}`;
+  if (others.every(other => other.report.trigger !== report.trigger))
+    return `${name} was begun ${describeTrigger(report)}, and none of another boot was`;
+  return startedSomething(report)
+    ? `${name} started services, and none of another boot that was begun the same way did`
+    : `${name} started nothing, and those of all other boots that were begun the same way did`;
+}

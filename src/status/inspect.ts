@@ -1,0 +1,96 @@
+/** Gathers everything that `muster status` shows about this node. */
+import { isClusterDisabled } from '../boot/enabled.ts';
+import { lastOfTheCluster } from '../cluster/units.ts';
+import type { Config } from '../config/config.ts';
+import { summarise } from '../config/diagnostic.ts';
+import { readLastValid } from '../config/last-valid.ts';
+import { defaultFile, type LoadResult } from '../config/load-config.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { NextBoot } from '../reboot/next-boot.ts';
+import { readLastRun } from '../report/history.ts';
+import type { Report } from '../report/report.ts';
+import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { inspectUnits, readFallbackNote } from './inspect-units.ts';
+import type { Inspection } from './inspection.ts';
+import { readLiveRun, statePath } from './live-run.ts';
+import { askNextBoot } from './next-boot.ts';
+import { load } from './node-files.ts';
+import type { Observer } from './observer.ts';
+import { diagnoseLaterFailure, recheck } from './recheck.ts';
+import type { FileView, StatusView } from './view.ts';
+
+/** How long a daemon may take to answer a person, who waits at a console. */
+export const patienceOfPeople: Milliseconds = 2000;
+/** Monitoring waits longer, because a node that is only busy must not wake anybody. */
+export const patienceOfMonitoring: Milliseconds = 5000;
+
+/** Inspects the node once, and reports on stderr what it cannot see. `forecast` is a recent one for the next boot. */
+export async function inspectNode(
+  caller: Observer,
+  signal: AbortSignal,
+  patience: Milliseconds,
+  forecast?: NextBoot,
+): Promise<StatusView> {
+  const { host, bootId } = caller.system.identity();
+  const [lastRun, loaded] = await Promise.all([readRun(caller), load(caller)]);
+  const config = loaded.config ?? (caller.usesBootFile ? await readLastValid(caller.host.files) : undefined);
+  // Only root checks a run again, because to others a prerequisite may only seem to be missing.
+  const ended = caller.isPrivileged ? endedInBoot(lastRun.report, bootId) : undefined;
+
+  const asking = caller.withPortsToLook(async ports => {
+    const inspection = { caller, ports, signal, patience };
+    const [units, rechecks, nextBoot] = await Promise.all([
+      inspectUnits(config, inspection),
+      ended && config ? recheck(ended, config, inspection) : [],
+      config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
+    ]);
+    const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
+    const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
+    return { ...units, rechecks, fall, nextBoot, isDisabled: disabled === true, sawSystemd: true };
+  });
+
+  const live = await asking.catch(async (error: unknown) => {
+    if (!(error instanceof SystemdError)) throw error;
+    caller.notice('daemons-unseen', { reason: error.message });
+    const obstacles = await readFallbackNote(caller.host.files);
+    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles, rechecks: [] };
+  });
+
+  const optional = config?.services.filter(({ required }) => !required).map(({ unit }) => unit) ?? [];
+  return { host, bootId, file: await fileViewOf(caller, loaded), optional, sawSystemd: false, ...lastRun, ...live };
+}
+
+/** Returns the report if its run belongs to this boot and has an outcome. */
+function endedInBoot(report: Report | undefined, bootId: string): Report | undefined {
+  return report?.bootId === bootId && report.outcome ? report : undefined;
+}
+
+/** Forecasts the next boot only if the cluster runs here. Otherwise the rest of the status says why it is down. */
+async function forecastIfRunning(
+  config: Config,
+  { caller, ports, signal }: Inspection,
+  recent?: NextBoot,
+): Promise<NextBoot | undefined> {
+  const last = lastOfTheCluster(config.services.map(({ unit }) => unit));
+  if (last === undefined || !caller.isPrivileged) return undefined;
+
+  const [state] = await ports.systemd.list([last]);
+  if (!isUp(state)) return undefined;
+  return recent ?? askNextBoot(caller, config, { ports, signal, isThorough: false });
+}
+
+async function readRun(caller: Observer): Promise<Pick<StatusView, 'report' | 'running' | 'writtenAtMs' | 'isUnseen'>> {
+  const live = await readLiveRun(caller);
+  if (live) return { ...live, isUnseen: false };
+
+  const report = await readLastRun(caller.history);
+  const [reading] = await Promise.allSettled([caller.host.files.read(statePath(caller), Infinity)]);
+  return { report, running: undefined, writtenAtMs: undefined, isUnseen: reading.status === 'rejected' };
+}
+
+async function fileViewOf(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
+  if (!diagnostics) return { is: 'valid' };
+  const path = caller.givenFile ?? defaultFile;
+  const isMissing = (await caller.host.files.type(path).catch(() => 'unreadable')) === undefined;
+  return isMissing ? { is: 'missing', path } : { is: 'invalid', problem: summarise(diagnostics) };
+}

@@ -1,0 +1,40 @@
+/** Reads the state file, through which other processes see the latest run of this boot. */
+import type { Milliseconds } from '../lib/duration.ts';
+import { messageOf } from '../lib/text.ts';
+import type { Report } from '../report/report.ts';
+import { parseState, stateFileName, type StateDocument } from '../report/state-file.ts';
+import type { Observer } from './observer.ts';
+import type { StatusView } from './view.ts';
+
+export interface LiveRun {
+  readonly report: Report;
+  /** The process of the run, if it still exists. A run without a process and without an outcome was killed. */
+  readonly running: StatusView['running'];
+  readonly writtenAtMs: Milliseconds;
+}
+
+export const statePath = ({ runtime }: Observer): string => `${runtime}/${stateFileName}`;
+
+/** Returns the content of the state file, or undefined if there is none or it cannot be read. */
+export async function readState(caller: Observer, notice = caller.notice): Promise<StateDocument | undefined> {
+  const file = statePath(caller);
+  const unseen = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
+  const text = await caller.host.files.read(file, Infinity).catch(unseen);
+  if (text === undefined) return undefined;
+
+  const state = parseState(text);
+  if (!state) notice('record-skipped', { file, reason: 'it is damaged, or of another version of muster' });
+  return state;
+}
+
+/** Returns the latest run of this boot, whether it has ended or not. */
+export async function readLiveRun(caller: Observer): Promise<LiveRun | undefined> {
+  const { files, clock } = caller.host;
+  const state = await readState(caller);
+  if (!state) return undefined;
+
+  const { report, pid, writtenAtMs } = state;
+  const command = report.outcome === null ? await files.read(`/proc/${pid}/cmdline`).catch(() => '') : '';
+  const sinceWritten = Math.max(0, clock.now() - writtenAtMs);
+  return { report, running: command?.includes('muster') ? { pid, sinceWritten } : undefined, writtenAtMs };
+}

@@ -1,0 +1,116 @@
+/** Checks whether the result of the last run still holds, before `muster status` repeats it. */
+import { isClusterDisabled } from '../boot/enabled.ts';
+import type { Config } from '../config/config.ts';
+import { defaults } from '../config/fields.ts';
+import { diagnose } from '../diagnose/diagnosis.ts';
+import { heldByDisable } from '../engine/gate.ts';
+import { guardUnit } from '../engine/guard.ts';
+import { isFull } from '../findings/space.ts';
+import { conditionOf } from '../kinds/spec.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { dateOf } from '../lib/iso-time.ts';
+import { missedPrerequisites } from '../report/phrases/outcome.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
+import { inTime, type Inspection } from './inspection.ts';
+import { guardOf } from './node-files.ts';
+import type { Recheck, StatusView } from './view.ts';
+
+const patience: Milliseconds = 3000;
+
+/** Checks again what the last run missed or ended for. Returns an empty list if only another start can show that. */
+export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
+  const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
+    inTime({ ...inspection, patience }, perform).catch(() => undefined);
+
+  const checks = missedPrerequisites(report).map(async missed => {
+    const seen = await attempt(bounded => recheckPrerequisite(missed, config, bounded));
+    const fact = `${missed.name} gave no answer now, and was not met in the last run: ${missed.detail}`;
+    return { name: missed.name, ...(seen ?? { isResolved: false, fact }) };
+  });
+  if (checks.length > 0) return Promise.all(checks);
+
+  const cause = await attempt(bounded =>
+    report.outcome === 'held' ? recheckHold(report, config, bounded) : recheckFailure(report, config, bounded),
+  );
+  return cause ? [cause] : [];
+}
+
+async function recheckPrerequisite(
+  missed: ReportedPrerequisite,
+  config: Config,
+  { ports, signal }: Inspection,
+): Promise<Recheck> {
+  const { name } = missed;
+  const current = config.prerequisites.find(one => one.name === name);
+  if (!current) return { isResolved: true, fact: `${name} is no longer in the file` };
+
+  const { status, reason, hint } = await conditionOf(current.spec, current.polling, ports).look(signal);
+  if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
+  return { isResolved: false, fact: reason === missed.detail ? '' : `${name} is not met: ${reason}`, hint };
+}
+
+async function recheckHold({ events }: Report, config: Config, { caller, ports }: Inspection): Promise<Recheck> {
+  const heldBy = events.findLast(event => event.type === 'run-ended')?.heldBy;
+  if (heldBy === guardUnit) {
+    const guard = await guardOf(caller, config)?.look();
+    return resolvedIf(guard?.held === undefined, 'the rejoin guard no longer holds this node');
+  }
+
+  if (heldBy === heldByDisable)
+    return resolvedIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
+
+  // The kernel command line and a request to stop last for the whole boot.
+  return { isResolved: false, fact: '' };
+}
+
+/** The folders that need free space, by the code of the cause that reports a lack of it. */
+const foldersByCause: Readonly<Record<string, readonly string[]>> = {
+  'disk-full': ['/var/lib/corosync', '/var/lib/pacemaker', '/var/log'],
+  'shared-memory-full': ['/dev/shm'],
+};
+
+async function recheckFailure(
+  { diagnosis }: Report,
+  config: Config,
+  { ports, signal }: Inspection,
+): Promise<Recheck | undefined> {
+  const culprit = diagnosis?.units.find(({ unit }) => unit === diagnosis.culprit);
+  if (culprit && ['masked', 'not-found', 'bad-setting', 'error'].includes(culprit.loadState)) {
+    const { loadState } = await ports.systemd.unit(culprit.unit);
+    return resolvedIf(loadState === 'loaded', `systemd can load ${culprit.unit} now`);
+  }
+
+  const ready = config.services.find(service => service.unit === culprit?.unit)?.ready;
+  if (ready && culprit?.activeState === 'active') {
+    const { status } = await conditionOf(ready, defaults.polling, ports).look(signal);
+    return resolvedIf(status === 'met', `${culprit.unit} is ready now`);
+  }
+
+  const folders = foldersByCause[diagnosis?.cause?.code ?? ''];
+  if (folders === undefined) return undefined;
+  const full = await Promise.all(folders.map(folder => isFull(folder, ports.files)));
+  return resolvedIf(!full.includes(true), 'there is free space now');
+}
+
+function resolvedIf(isResolved: boolean, fact: string): Recheck {
+  return { isResolved, fact: isResolved ? fact : '' };
+}
+
+/**
+ * Finds out why a service has failed since a good run. That may happen seconds after the run, as when the confirmation
+ * of this node's fencing comes late.
+ */
+export async function diagnoseLaterFailure(
+  report: Report,
+  daemons: StatusView['daemons'],
+  { ports, signal }: Inspection,
+): Promise<StatusView['fall']> {
+  const worked = report.services.filter(({ state }) => state === 'ready').map(({ unit }) => unit);
+  const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
+  if (culprit === undefined || report.exitCode !== 0) return undefined;
+
+  const question = { reason: '', culprit, services: worked, since: dateOf(report.startedAt) };
+  const { diagnosis, repair } = await diagnose(ports, question, signal);
+  const { cause } = diagnosis;
+  return cause && repair ? { reason: `${cause.message} [${cause.code}]`, remedy: repair.remedy } : undefined;
+}
