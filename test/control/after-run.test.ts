@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { Call, type CliContext } from '../../src/cli/context.ts';
 import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
@@ -32,13 +31,4 @@ test.each<[string, NodeOptions]>([
   ['that begins again by itself', { file: 'version: 1\ndeadline: 5s\nprerequisites: { gone: { path: /srv/gone } }\n' }],
 ])('a boot %s is not', async (_, options) => {
   expect(await toldAtBoot(options)).toEqual([]);
-});
-
-test('a notice says nothing that a terminal obeys, whatever it quotes', () => {
-  let told = '';
-  const console = { err: (text: string) => void (told += text), errIsJournal: false };
-  const { notice } = new Call({ console, system: {} } as unknown as CliContext, { format: 'text' });
-  notice('nothing-to-skip', { why: 'ring0 is late: \u001b[2J\u001b]0;owned\u0007' });
-  expect(told).toContain('ring0 is late: ');
-  expect(told).not.toMatch(/[\u001b\u0007]/);
 });

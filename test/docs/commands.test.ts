@@ -1,14 +1,13 @@
 import type { Option } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { withTables } from '../../scripts/command-tables.ts';
-import type { CliContext } from '../../src/cli/context.ts';
-import { createProgram } from '../../src/cli/program.ts';
 import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { renderRuns } from '../../src/report/runs.ts';
 import { renderComparison } from '../../src/report/render-comparison.ts';
 import { renderCluster } from '../../src/status/cluster-table.ts';
 import { node } from '../cli/support/node.ts';
+import { parser } from '../cli/support/parser.ts';
 import { boot, bootId, held, inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';
 import { reportOf } from '../report/support/stream.ts';
@@ -16,8 +15,7 @@ import { blocks, read, section } from './support/pages.ts';
 import { sampleOutputs } from './support/sample-node.ts';
 
 const page = read('docs/commands.md');
-const console = { out: () => undefined, err: () => undefined };
-const program = createProgram({ console } as unknown as CliContext, '1', () => undefined);
+const program = parser();
 const verbs = program.commands.map(command => command.name());
 
 /** Those that not every verb has. */

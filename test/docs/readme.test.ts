@@ -1,15 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { CliContext } from '../../src/cli/context.ts';
-import { createProgram } from '../../src/cli/program.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { kinds } from '../../src/kinds/spec.ts';
+import { parser } from '../cli/support/parser.ts';
 import { blocks, pages, read, root, section } from './support/pages.ts';
 
 const readme = read('README.md');
-const console = { out: () => undefined, err: () => undefined };
-const program = createProgram({ console } as unknown as CliContext, '1', () => undefined);
+const program = parser();
 const verbs = program.commands.map(command => command.name());
 
 describe('README.md', () => {

@@ -11,7 +11,7 @@ const defaults = yaml(`${role}/defaults/main.yml`);
 
 describe('the variables of the Ansible role', () => {
   it('are the same ones with the same defaults in its code, in its specification and in its README', () => {
-    const { argument_specs: specs } = yaml(`${role}/meta/argument_specs.yml`) as unknown as {
+    const { argument_specs: specs } = parse(read(`${role}/meta/argument_specs.yml`)) as {
       argument_specs: { main: { options: Record<string, { default: unknown; type: string }> } };
     };
     const { options } = specs.main;

@@ -1,11 +1,9 @@
 /** Every form in which a verb, its arguments and its options can be written: `up --without VALUE`. */
 import type { Argument, Command, Option } from 'commander';
-import type { CliContext } from '../../src/cli/context.ts';
-import { createProgram } from '../../src/cli/program.ts';
+import { parser } from '../cli/support/parser.ts';
 
 export function commandLines(): string[] {
-  const silent = { console: { out: () => undefined, err: () => undefined, columns: () => 80 } };
-  const program = createProgram(silent as unknown as CliContext, '1', () => undefined);
+  const program = parser();
   return [...optionLines('muster', program), 'muster help', 'muster help VERB', ...program.commands.flatMap(verbLines)];
 }
 

@@ -75,5 +75,6 @@ function schemaOf(value: Json): string | undefined {
 }
 
 function typeOf(value: Json): string {
-  return value === null ? 'null' : isList(value) ? 'list' : typeof value;
+  if (value === null) return 'null';
+  return isList(value) ? 'list' : typeof value;
 }

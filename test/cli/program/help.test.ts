@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { CliContext } from '../../../src/cli/context.ts';
-import { createProgram } from '../../../src/cli/program.ts';
 import { verbs as allVerbs, commonOptions, type VerbDefinition } from '../../../src/cli/verbs.ts';
 import { exitStatusMeanings } from '../../../src/messages/exit-status.ts';
 import { node } from '../support/node.ts';
+import { parser } from '../support/parser.ts';
 
 const verbs = allVerbs.map(({ name }) => name);
 
@@ -37,11 +36,7 @@ describe('--help', () => {
     expect([code, err]).toEqual([0, '']);
     const examples = (out.split('\nExamples:\n')[1] ?? '').trimEnd().split('\n');
     expect(examples.length).toBeGreaterThan(0);
-    const program = createProgram(
-      { console: { out: () => undefined, err: () => undefined } } as unknown as CliContext,
-      '1',
-      () => undefined,
-    );
+    const program = parser();
     for (const example of examples) {
       const words = /muster ((?:[\w.-]+ ?)+)/.exec(example)?.[1]?.trim().split(' ') ?? [];
       const command = program.commands.find(one => one.name() === words[0]);

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { CliContext, System } from '../../../src/cli/context.ts';
 import { runCli } from '../../../src/cli/program.ts';
-import type { Ports } from '../../../src/ports.ts';
-import type { Systemd } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { stopOrder } from '../../setup/support/lines.ts';
 import { distribution, installed as withMuster, machine } from '../../setup/support/machine.ts';
+import { node as virtualNode } from '../support/node.ts';
 
 /** The command line on a machine in memory. */
 function commandLine(changes: Partial<System> = {}, node = machine()) {
@@ -15,16 +15,21 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
   const unexpected = () => {
     throw new Error('not expected here');
   };
-  const trusted = { owner: 0, mode: 0o644, target: undefined, modifiedAt: 0 };
-  const host = {
+  const trusted = { owner: 0, mode: 0o644, target: undefined, modifiedAt: 0, changedAt: 0 };
+  const clock = createVirtualClock();
+  const virtual = virtualNode().system.host;
+  const succeeded = { exitCode: 0, signal: undefined, timedOut: false, spawnError: undefined, stdout: '', stderr: '' };
+  const host: System['host'] = {
+    ...virtual,
     files: {
+      ...virtual.files,
       ...node.tree,
       entry: (path: string) =>
         Promise.resolve({ ...trusted, type: node.tree.content.has(path) ? ('file' as const) : ('directory' as const) }),
     },
-    commands: { run: () => Promise.resolve({ exitCode: 0, stdout: '' }) },
-    clock: createVirtualClock(),
-  } as unknown as Ports;
+    commands: { ...virtual.commands, run: () => Promise.resolve(succeeded) },
+    clock,
+  };
   const context: CliContext = {
     console: {
       out: text => void (out += text),
@@ -39,7 +44,7 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
     },
     system: {
       host,
-      connect: () => Promise.resolve({ ...node.systemd, close: () => undefined } as unknown as Systemd),
+      connect: () => Promise.resolve({ ...createVirtualSystemd(clock), ...node.systemd, close: () => undefined }),
       identity: () => ({ host: 'n1', bootId: '', trigger: 'manual', pid: 1, version: '1.2.3' }),
       userId: 0,
       absolute: path => path,

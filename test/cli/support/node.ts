@@ -46,6 +46,8 @@ export interface CliNode {
   readonly bootId: string;
   readonly world: World;
   readonly stores: MemoryStores;
+  /** The machine as a process on this node sees it. */
+  readonly system: System;
   /** What was asked of systemd that changes something, as `start corosync`. */
   requests(): string[];
   /** Connections to systemd: how many were made, how many are open. */
@@ -146,6 +148,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     bootId,
     world,
     stores,
+    system: systemFor(pids),
     locks,
     connections,
     requests: () => world.systemd.requests.map(requestLine),
