@@ -10,36 +10,39 @@ import { present } from './text/layout.ts';
 
 export interface Comparison {
   readonly run: KeptRun;
-  /** The newest first. */
+  /** The runs that `run` is compared with, the newest first. */
   readonly against: readonly [KeptRun, ...KeptRun[]];
-  /** Of other boots, not like the run: of another trigger, or one that found all running. */
+  /** The runs of other boots that are not comparable. They had another trigger, or found all services running. */
   readonly leftOut: readonly KeptRun[];
   readonly measures: readonly Compared[];
-  /** Against the newest of them. */
+  /** The differences from the newest run in `against`. */
   readonly differences: readonly Difference[];
-  /** How many of them ended so. */
+  /** The number of runs in `against` that had each outcome. */
   readonly outcomes: Readonly<Partial<Record<Outcome, number>>>;
-  /** Whether the time to ready is beyond what is usual; null when that is not known. */
+  /** True if the time until ready is outside the usual range. It is null if that range is unknown. */
   readonly outlier: boolean | null;
 }
 
 export interface Compared extends Measure {
-  /** That of the other run, or the median of the others; null: none has it. */
+  /** The time of the other run, or the median of the other runs. It is null if none of them has this time. */
   readonly usual: Milliseconds | null;
-  /** Where half of the others lie; null: too few of them have it. */
+  /** The range that holds half of the other runs' times. It is null if too few of them have this time. */
   readonly quartiles: Quartiles | null;
-  /** How many of the others have it. */
+  /** The number of other runs that have this time. */
   readonly samples: number;
-  /** Null when this run or all others have no such time. */
+  /** The trend of this time. It is null if this run or all other runs lack the time. */
   readonly change: 'slower' | 'faster' | 'same' | null;
 }
 
 /** A difference counts if it is at least this long, and at least this part of the shorter time. */
 const noise = { duration: 1000, part: 0.2 };
-/** With fewer values nothing is known of what is usual. */
+/** muster needs at least this many values to know what is usual. */
 export const fewest = 5;
 
-/** `spreadFrom`: the runs that define the usual range. Other boots can supply it when only two runs are compared. */
+/**
+ * Compares `run` with the runs in `against`. The runs in `spreadFrom` define the usual range, so other boots can supply
+ * it when only two runs are compared.
+ */
 export function compare(
   run: KeptRun,
   against: readonly [KeptRun, ...KeptRun[]],
@@ -53,15 +56,18 @@ export function compare(
     const change = measure.took === null || usual === null ? null : trendOf(measure.took, usual, quartiles);
     return { ...measure, usual, quartiles, samples: values.length, change };
   });
+
   const [ready] = measures;
   const outlier = against.length > 1 && ready?.change && ready.quartiles ? ready.change !== 'same' : null;
+
   const outcomes: Partial<Record<Outcome, number>> = {};
   for (const { report } of against) if (report.outcome) outcomes[report.outcome] = (outcomes[report.outcome] ?? 0) + 1;
+
   const differences = differencesOf(run.report, against[0].report);
   return { run, against, leftOut, measures, differences, outcomes, outlier };
 }
 
-/** The run that a boot is known by: the last one of this trigger that started something. */
+/** Returns the run that represents a boot. That is preferably its last run with this trigger that started a service. */
 export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
   const runs = runsOf(boot).toReversed();
   const isAlike = ({ report }: KeptRun) => report.trigger === trigger;
@@ -70,36 +76,45 @@ export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
   return found;
 }
 
-/** The same way to start, and both or neither of them started something: only then their times mean the same. */
+/**
+ * True if the times of two runs are comparable. They need the same trigger, and both or neither must have started a
+ * service.
+ */
 export function isLike(one: KeptRun, other: KeptRun): boolean {
   return one.report.trigger === other.report.trigger && startedSomething(one.report) === startedSomething(other.report);
 }
 
-/** Both may be within what is usual, however far apart they are: a device that is there at once or with the next poll. */
+/**
+ * Two times count as the same if both are usual, however far apart they are. For example, a device may appear at once
+ * or at the next poll.
+ */
 function trendOf(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
   const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
   if (isSmall || (quartiles && isUsual(now, quartiles) && isUsual(before, quartiles))) return 'same';
   return now > before ? 'slower' : 'faster';
 }
 
-/** Looks up how long the same thing took in those of the runs that have it. */
+/** Returns a function that lists how long the same step took in each of the runs that have it. */
 function timesIn(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[] {
   const keyOf = ({ phase, name }: Measure) => `${phase} ${name}`;
   const tables = runs.map(({ report }) => new Map(measuresOf(report).map(each => [keyOf(each), each.took])));
   return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
 }
 
-/** Anything but a time that differs between two runs. */
+/** A difference between two runs, other than in a time. */
 export interface Difference {
   readonly change: 'new' | 'gone' | 'changed';
   readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
-  /** Of the prerequisite or unit, or the code of the finding; of a run what differs: `outcome`, `trigger`, `version`, `host`. */
+  /**
+   * The name of the prerequisite or unit, or the code of the finding. For a run it is the key that differs: `outcome`,
+   * `trigger`, `version` or `host`.
+   */
   readonly name: string;
   readonly detail: string;
 }
 
 function differencesOf(now: Report, before: Report): Difference[] {
-  /** `changes` compares an item that both runs have. */
+  /** Lists the items that are new, changed or gone. `changes` compares an item that both runs have. */
   function among<Item>(
     what: Difference['what'],
     itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
@@ -108,6 +123,7 @@ function differencesOf(now: Report, before: Report): Difference[] {
     const earlier = new Map(itemsOf(before).map(([name, , item]) => [name, item]));
     const names = new Set(itemsOf(now).map(([name]) => name));
     const gone = itemsOf(before).filter(([name]) => !names.has(name));
+
     const others = itemsOf(now).flatMap(([name, detail, item]): Difference[] => {
       const old = earlier.get(name);
       if (old === undefined) return [{ change: 'new', what, name, detail }];
@@ -115,6 +131,7 @@ function differencesOf(now: Report, before: Report): Difference[] {
     });
     return [...others, ...gone.map(([name, detail]): Difference => ({ change: 'gone', what, name, detail }))];
   }
+
   const keys = ['outcome', 'trigger', 'version', 'host'] as const;
   return [
     ...among('run', run => keys.map(key => [key, '', run[key] ?? '']), changed),
@@ -148,17 +165,21 @@ function changed(now: string, before: string): string[] {
 /** A time of a run that can be compared with that of another run. */
 interface Measure {
   /**
-   * `ready`: the last service was proved to work. `gate`: all prerequisites held at once. `wait`: for a prerequisite.
-   * `start`: from requested to active. `verify`: from active to proved to work.
+   * `ready` lasts until the last service works, and `gate` until all prerequisites are met together. `wait` is the wait
+   * for one prerequisite. `start` lasts from a service's request until it is active, and `verify` from then until it
+   * works.
    */
   readonly phase: 'ready' | 'gate' | 'wait' | 'start' | 'verify';
-  /** The prerequisite or the unit; empty for the whole run. */
+  /** The name of the prerequisite or unit. It is empty for a time of the whole run. */
   readonly name: string;
-  /** Null: there is no such time in this run. */
+  /** The duration, or null if this run has no such time. */
   readonly took: Milliseconds | null;
 }
 
-/** `ready` first, then in the order of a run. What was found running has no times of its own. */
+/**
+ * Lists the times of a run, `ready` first and the others in the order of a run. A service that was found running has no
+ * times.
+ */
 function measuresOf(report: Report): Measure[] {
   return [
     { phase: 'ready', name: '', took: readyAfter(report) },

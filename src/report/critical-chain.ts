@@ -1,11 +1,14 @@
-/** What the run really waited for, from its start to its end: of everything that went on at once, what decided. */
+/**
+ * Finds the critical chain of a run. Of all that happened at each moment, the chain holds the one thing that the run
+ * waited for.
+ */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
 import { hasFailed, spansOf, spanWords, type Span, type Spans } from './spans.ts';
 import type { Moment, RecordedEvent, RecordedPrerequisite } from './recorded-events.ts';
 import { isForCorosync, queueWords, phases, type Phase } from './phrases/phase.ts';
 
-/** Times since the start of the run. */
+/** A stretch of time, counted from the start of the run. */
 export interface Stretch {
   readonly from: Milliseconds;
   readonly to: Milliseconds;
@@ -13,11 +16,11 @@ export interface Stretch {
 
 export interface ChainSegment extends Stretch {
   readonly kind: Phase;
-  /** The prerequisite or the unit; empty when it is neither. */
+  /** The name of the prerequisite or unit. It is empty if the run waited for something else. */
   readonly name: string;
-  /** What was waited for, in words that stand after the name: `not met: connection refused`. */
+  /** The description of the wait, which is printed after the name, such as `not met: connection refused`. */
   readonly words: string;
-  /** A start that failed, a service that did not work, a prerequisite that was late or broken. */
+  /** True if a start failed, a service did not work, or a prerequisite was late or broken. */
   readonly failed: boolean;
 }
 
@@ -25,7 +28,7 @@ export function lengthOf({ from, to }: Stretch): Milliseconds {
   return to - from;
 }
 
-/** The segments in order of time, without a gap from 0 to the end of the run. */
+/** Returns the segments in order of time. They cover the whole run without a gap. */
 export function criticalChain(report: Report, spans = spansOf(report)): ChainSegment[] {
   const isGatePassed = spans.events.some(({ type }) => type === 'gate-passed');
   const walk: Walk = { ...spans, isGatePassed, segments: [], cursor: spans.end };
@@ -34,7 +37,10 @@ export function criticalChain(report: Report, spans = spansOf(report)): ChainSeg
   return walk.segments.reverse();
 }
 
-/** The parts of the chain, longest first. Those of one name and kind are added up, with the words of the longest. */
+/**
+ * Returns the parts of the chain, longest first. Segments of the same name and kind are added up, and keep the words of
+ * the longest.
+ */
 export function longestOf(chain: readonly ChainSegment[]): (ChainSegment & { readonly took: Milliseconds })[] {
   return Array.from(Map.groupBy(chain, ({ kind, name }) => `${kind} ${name}`).values(), segments => ({
     ...segments.reduce((longest, each) => (lengthOf(longest) > lengthOf(each) ? longest : each)),
@@ -44,10 +50,10 @@ export function longestOf(chain: readonly ChainSegment[]): (ChainSegment & { rea
 
 const begin: Moment = { at: 0, index: -1 };
 
-/** The way from the end of the run back to its start. */
+/** The state of the walk that builds the chain, from the end of the run back to its start. */
 interface Walk extends Spans {
   readonly isGatePassed: boolean;
-  /** The latest first. They cover the time from the cursor to the end. */
+  /** The segments so far, the latest first. They cover the time from the cursor to the end. */
   readonly segments: ChainSegment[];
   cursor: Moment;
 }
@@ -68,20 +74,33 @@ function causeOf(span: Span, required = true): Cause {
   return { kind: span.kind, name: span.name, words: spanWords(span, required), failed: hasFailed(span) };
 }
 
-/** Takes and returns the span that begins at the cursor. There is none at the end of the run or of a stack attempt. */
+/**
+ * Moves the cursor back one step. `next` is the span that begins at the cursor before the step, and the result is the
+ * one after it. No span begins at the end of the run or of an attempt to start the cluster.
+ */
 function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
   const floor = lastBefore(walk, 'stack-retry', walk.cursor) ?? begin;
   const settling = next ? undefined : lastBefore(walk, 'stack-settling', walk.cursor);
   const span = next ? predecessor(walk, next, floor) : lastOf(walk.services, walk.cursor, floor);
-  if (settling && settling.index > (span?.to ?? floor).index) backTo(walk, settling, { kind: 'settle' });
-  else if (!span) backThroughWait(walk, floor, isForCorosync, to => backThroughGate(walk, to));
-  else {
-    const isDiagnosed = !next && walk.events.some(({ type, index }) => index > span.to.index && type === 'diagnosis');
-    backTo(walk, span.to, isDiagnosed ? { kind: 'finish', words: 'diagnosis' } : { kind: next ? 'muster' : 'finish' });
-    backThroughService(walk, span);
-    if (span.kind !== 'lost') return span;
+
+  if (settling && settling.index > (span?.to ?? floor).index) {
+    backTo(walk, settling, { kind: 'settle' });
+    return undefined;
   }
-  return undefined;
+  if (!span) {
+    backThroughWait(walk, floor, isForCorosync, to => backThroughGate(walk, to));
+    return undefined;
+  }
+
+  backTo(walk, span.to, next ? { kind: 'muster' } : finishAfter(walk, span));
+  backThroughService(walk, span);
+  return span.kind === 'lost' ? undefined : span;
+}
+
+/** Returns the cause of the time after the last span of a service. */
+function finishAfter({ events }: Walk, { to }: Span): Cause {
+  const isDiagnosed = events.some(({ type, index }) => index > to.index && type === 'diagnosis');
+  return isDiagnosed ? { kind: 'finish', words: 'diagnosis' } : { kind: 'finish' };
 }
 
 function backThroughService(walk: Walk, span: Span): void {
@@ -91,7 +110,8 @@ function backThroughService(walk: Walk, span: Span): void {
     const ends = walk.services.flatMap(each => (each.to.index < to.index ? each.to : []));
     backTo(walk, ends.reduce(laterOf, from), causeOf(span));
   } else if (kind === 'requires') {
-    // It may wait for more than it requires: before another attempt of corosync, all of the gate must hold again.
+    // A service may wait for more than it requires. Before corosync's next attempt, all its prerequisites must be met
+    // again.
     const waits = walk.events.slice(from.index, to.index).filter(event => event.type === 'service-waiting');
     const named = new Set(waits.flatMap(({ unit, prerequisites }) => (unit === name ? prerequisites : [])));
     const isAwaited: Awaits = each => named.has(each.name) || each.requiredBy.includes(name);
@@ -99,24 +119,27 @@ function backThroughService(walk: Walk, span: Span): void {
   } else backTo(walk, from, causeOf(span));
 }
 
-/** What had to end before this span could begin. */
+/** Returns the span that had to end before this span could begin. */
 function predecessor({ services }: Walk, { name, kind, from, attempt }: Span, floor: Moment): Span | undefined {
   const last = (fits: (each: Span) => boolean, after = floor) => lastOf(services.filter(fits), from, after);
   // A service that was found running has no start: muster checked it in its turn, after those before it.
   if (kind === 'readiness' && attempt > 0) return last(each => each.name === name && each.kind === 'start', begin);
   if (kind === 'stop') return last(() => true);
   if (kind === 'backoff') return last(each => each.name === name);
-  // A service that works delays no later one: they wait only for its start.
+  // A service that works delays no later service, because later services wait only for its start.
   return last(each => (each.kind !== 'readiness' && each.kind !== 'lost') || each.end === 'failed');
 }
 
-/** The span that ended last between the two moments. A tie goes to one that is not lost, then failed, then longest. */
+/**
+ * Returns the span that ended last between the two moments. In a tie it prefers a span that is not `lost`, then a
+ * failed one, then the longest.
+ */
 function lastOf(spans: readonly Span[], { index }: Moment, floor: Moment): Span | undefined {
   const ended = spans.filter(({ from, to }) => from.index < index && to.index <= index && to.index > floor.index);
   return latest(ended, span => [span.to.at, (span.kind === 'lost' ? 0 : 2) + Number(hasFailed(span))]);
 }
 
-/** The span with the highest time, then the highest rank, then the earliest start. */
+/** Returns the span with the latest time. A tie goes to the highest rank, and then to the earliest start. */
 function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank: number]): Span | undefined {
   let best: { span: Span; at: number; rank: number } | undefined;
   for (const span of spans) {
@@ -130,23 +153,26 @@ function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank
 type Awaits = (prerequisite: RecordedPrerequisite) => boolean;
 
 /**
- * Goes back to `floor` through a wait for prerequisites: the one that came last, then what the run waited for before
- * that one was checked or lost. `backWhileMet` covers the times in which none was unmet.
+ * Goes back to `floor` through a wait for prerequisites. It begins with the one that was met last. It continues with
+ * what the run waited for before that one was checked or lost. `backWhileMet` covers the times in which none was unmet.
  */
 function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhileMet: (to: Moment) => void): void {
   const names = new Set([...walk.planned.values()].filter(isAwaited).map(({ name }) => name));
   const awaited = walk.prerequisites.filter(({ name, to }) => names.has(name) && to.index > floor.index);
   const byName = [...Map.groupBy(awaited, ({ name }) => name).values()];
+
   const isRequired = ({ name }: Span) => walk.planned.get(name)?.required !== false;
-  // It ended the wait, even if others were still unmet or unchecked when the run ended.
+  // A required prerequisite that failed ended the wait, even if others were still unmet or unchecked.
   const decided = (span: Span) => hasFailed(span) && isRequired(span) && !walk.isGatePassed;
   const endOf = (span: Span) => (decided(span) || span.to.index > walk.cursor.index ? walk.cursor : span.to);
+
   let mayPrecede: (each: Span) => boolean = () => true;
   while (walk.cursor.index > floor.index) {
     // The walk only goes back, so it never needs the spans after the cursor again.
     for (const spans of byName) while ((spans.at(-1)?.from.index ?? -1) >= walk.cursor.index) spans.pop();
     const candidates = byName.flatMap(spans => spans.at(-1) ?? []).filter(mayPrecede);
     const span = latest(candidates, each => [endOf(each).at, (hasFailed(each) ? 2 : 0) + Number(isRequired(each))]);
+
     backWhileMet(span ? endOf(span) : floor);
     if (!span) return;
     backTo(walk, laterOf(span.from, floor), causeOf(span, isRequired(span)));
@@ -154,10 +180,12 @@ function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhile
   }
 }
 
-/** What may have delayed its first check, or its loss. */
-function enabledBy(walk: Walk, { name, kind, again, from }: Span): (each: Span) => boolean {
+/**
+ * Returns a test for the spans that may have come before this one. They delayed its first check or preceded its loss.
+ */
+function enabledBy(walk: Walk, { name, kind, wasLost, from }: Span): (each: Span) => boolean {
   if (kind === 'stable') return each => each.name === name;
-  if (again || lastBefore(walk, 'config-reloaded', from)) return () => true;
+  if (wasLost || lastBefore(walk, 'config-reloaded', from)) return () => true;
   const after = walk.planned.get(name)?.after ?? [];
   return each => after.includes(each.name);
 }

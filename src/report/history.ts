@@ -1,18 +1,20 @@
-/** The runs of this boot and of earlier ones: one file a boot, `<boot id>.json`, in a folder of muster's own. */
+/**
+ * Stores the runs of this boot and of earlier ones. Each boot has one file, `<boot id>.json`, in muster's own folder.
+ */
 import * as z from 'zod/mini';
 import { messageOf } from '../lib/text.ts';
 import type { Message } from '../messages/catalogue.ts';
 import type { Files } from '../ports.ts';
 import { parseJson, reportSchema, type Report } from './report.ts';
 
-/** The newest runs of a boot, and the newest boots, that are kept. */
+/** muster keeps this many of the newest runs of a boot, and this many of the newest boots. */
 export const mostRuns = 20;
 const mostBoots = 50;
 
 export interface BootRecord {
   readonly schema: 'muster.boot/1';
   readonly bootId: string;
-  /** In the order they ran; never empty. */
+  /** The runs in the order in which they ran. There is always at least one. */
   readonly runs: readonly Report[];
 }
 
@@ -22,20 +24,26 @@ const schema = z.looseObject({
   runs: z.array(z.unknown()).check(z.minLength(1)),
 });
 
-/** A boot id as the kernel writes it. Nothing else becomes a file name, and files of other names are not ours. */
+/**
+ * Matches a boot id as the kernel writes it. Nothing else becomes a file name, and files of other names are not
+ * muster's.
+ */
 const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 
-/** Left behind by a run that was killed while it wrote. */
+/** Matches the temporary file that a run leaves behind if it is killed while it writes. */
 const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
 
 export interface History {
   readonly files: Pick<Files, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
   readonly folder: string;
-  /** Takes a line on whatever is skipped because it cannot be read or written. */
-  readonly notice: (...said: Message) => void;
+  /** Reports a file or run that is skipped because it cannot be read or written. */
+  readonly notice: (...message: Message) => void;
 }
 
-/** Adds a finished run to its boot and forgets the oldest. False when it could not be kept; the notice says why. */
+/**
+ * Adds a finished run to its boot and removes the oldest ones. If the run cannot be stored, it reports why and returns
+ * false.
+ */
 export async function addRun(history: History, report: Report): Promise<boolean> {
   const { files, folder, notice } = history;
   const { bootId } = report;
@@ -43,22 +51,25 @@ export async function addRun(history: History, report: Report): Promise<boolean>
     notice('report-not-kept', { reason: `${JSON.stringify(bootId)} is not a boot id` });
     return false;
   }
+
   const name = `${bootId}.json`;
-  // Earlier runs stay: a late first run is started again, and a run by hand must not replace that of the boot.
-  // Only readers validate them, because validating twenty large ones took 100 MB.
+  // Earlier runs stay, because systemd starts a late run again and a manual run must not replace the boot's run. Only
+  // readers validate the runs, because validating twenty large ones takes 100 MB.
   const earlier = (await readFile(history, name))?.runs ?? [];
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
+
   try {
     await files.write(`${folder}/${name}`, `${JSON.stringify(record)}\n`);
   } catch (error) {
     notice('report-not-kept', { reason: `${name} cannot be written: ${messageOf(error)}` });
     return false;
   }
+
   await forgetOldBoots(history, name);
   return true;
 }
 
-/** The last run of all that are kept. */
+/** Returns the newest of all stored runs. */
 export async function readLastRun(history: History): Promise<Report | undefined> {
   for (const name of (await list(history)).filter(isRecordName)) {
     const record = await readRecord(history, name);
@@ -67,7 +78,7 @@ export async function readLastRun(history: History): Promise<Report | undefined>
   return undefined;
 }
 
-/** Of the last boot in which muster.service ran: the run that started the cluster, or else the last one. */
+/** Reads the last boot in which muster.service ran. Returns its run that started the cluster, or else its last run. */
 export async function readLastBootRun(history: History): Promise<Report | undefined> {
   for (const name of (await list(history)).filter(isRecordName)) {
     const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
@@ -77,7 +88,7 @@ export async function readLastBootRun(history: History): Promise<Report | undefi
   return undefined;
 }
 
-/** All boots of which something is kept, the newest first. */
+/** Returns all stored boots, the newest first. */
 export async function readBoots(history: History): Promise<BootRecord[]> {
   const names = (await list(history)).filter(isRecordName);
   const records = await Promise.all(names.map(name => readRecord(history, name)));
@@ -87,6 +98,7 @@ export async function readBoots(history: History): Promise<BootRecord[]> {
 async function readRecord(history: History, name: string): Promise<BootRecord | undefined> {
   const file = await readFile(history, name);
   if (!file) return undefined;
+
   const runs = file.runs.flatMap(run => reportSchema.safeParse(run).data ?? []);
   const lost = file.runs.length - runs.length;
   if (runs.length === 0) history.notice('record-skipped', { file: name, reason: notOurs });
@@ -94,12 +106,13 @@ async function readRecord(history: History, name: string): Promise<BootRecord | 
   return runs.length === 0 ? undefined : { schema: 'muster.boot/1', bootId: file.bootId, runs };
 }
 
-/** Its runs as they are written there: any may be damaged. */
+/** Reads the file of a boot without validating its runs, so any of them may be damaged. */
 async function readFile(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
   const skip = (reason: string) => history.notice('record-skipped', { file: name, reason });
   const reading = history.files.read(`${history.folder}/${name}`, Infinity);
   const text = await reading.catch((error: unknown) => skip(messageOf(error)));
   if (text === undefined) return undefined;
+
   const file = schema.safeParse(parseJson(text));
   if (!file.success) skip(notOurs);
   return file.data;
@@ -120,7 +133,7 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
   }
 }
 
-/** The names of the files, the newest first. */
+/** Lists the names of the files in the folder, the newest first. */
 async function list({ files, folder, notice }: History): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {

@@ -1,6 +1,7 @@
 /**
- * The report as a JUnit file, which CI systems show: one suite each for the run with its services, the prerequisites and the findings. It is
- * valid by Jenkins' schema, and by Ant's but for the type of what was skipped. So a case has no `system-out`, and `testsuites` no attributes.
+ * Prints the report as a JUnit file, which CI systems show. The run, the prerequisites, the services and the findings
+ * get one suite each. The file is valid by Jenkins' schema, and by Ant's except for the type of skipped cases. To stay
+ * valid, a case has no `system-out`, and `testsuites` has no attributes.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { between } from './key-times.ts';
@@ -13,12 +14,12 @@ import { isUnseen, toneOfPrerequisite } from './phrases/phase.ts';
 interface Case {
   readonly name: string;
   readonly tookMs: Milliseconds;
-  /** Undefined if it passed. Otherwise the element with the type, the message and the body. */
-  readonly as: 'failure' | 'skipped' | undefined;
+  /** The element that holds the type, the message and the body. A case that passed has none. */
+  readonly element: 'failure' | 'skipped' | undefined;
   readonly type: string;
   readonly message: string;
   readonly body: readonly string[];
-  /** For the output of its suite, which is all that shows of a case that passed. */
+  /** A line for the suite's output, because nothing else is shown of a case that passed. */
   readonly note: string;
 }
 
@@ -40,20 +41,23 @@ function runCase(report: Report): Case {
   const { outcome, reason, advice, durationMs, diagnosis } = report;
   const cause = diagnosis?.cause;
   const body = present(reason, cause && `${cause.message}; ${cause.why}`, logSteps(advice).join('\n'));
-  const as = endedWell(report) ? undefined : 'failure';
+  const element = endedWell(report) ? undefined : 'failure';
   const note = outcome ? `${outcome}: ${meaningOf(outcome, report)}` : '';
-  return { name: 'muster up', tookMs: durationMs, as, type: outcome ?? 'unknown', message: reason, body, note };
+  return { name: 'muster up', tookMs: durationMs, element, type: outcome ?? 'unknown', message: reason, body, note };
 }
 
-/** One that is optional and missing, or was never checked, does not fail a build: it is skipped, with the reason. */
+const elementByTone = { good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const;
+
+/**
+ * A prerequisite that is optional and missing, or was never checked, does not fail a build. Its case is skipped, with
+ * the reason.
+ */
 function prerequisiteCase(one: ReportedPrerequisite): Case {
   const { name, description, text, state, waitedMs, detail, hint } = one;
-  const as = ({ good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const)[
-    toneOfPrerequisite(one)
-  ];
+  const element = elementByTone[toneOfPrerequisite(one)];
   const message = isUnseen(one) ? `not checked: ${text}` : detail || text;
   const body = [description, text, detail, ...logSteps(hint)];
-  return { name, tookMs: waitedMs, as, type: state, message, body, note: `${state}: ${message}` };
+  return { name, tookMs: waitedMs, element, type: state, message, body, note: `${state}: ${message}` };
 }
 
 function serviceCase(service: ReportedService, report: Report): Case {
@@ -61,10 +65,18 @@ function serviceCase(service: ReportedService, report: Report): Case {
   const failed = attempts.flatMap((one, i) => (one.detail ? [`attempt ${i + 1}: ${one.detail}`, ...one.log] : []));
   // A service that is missing after a run that ended well is not required.
   const missing = state === 'skipped' || endedWell(report) ? 'skipped' : 'failure';
-  const as = state === 'ready' ? undefined : missing;
+  const element = state === 'ready' ? undefined : missing;
   const tookMs = between(requestedMs, readyMs) ?? 0;
   const note = [`${state}: ${detail}`, ...failed].join('\n');
-  return { name: unit, tookMs, as, type: state, message: detail || state, body: [detail, ...failed, ...log], note };
+  return {
+    name: unit,
+    tookMs,
+    element,
+    type: state,
+    message: detail || state,
+    body: [detail, ...failed, ...log],
+    note,
+  };
 }
 
 function findingCases(findings: Report['findings']): Case[] {
@@ -72,8 +84,8 @@ function findingCases(findings: Report['findings']): Case[] {
     // GitLab merges cases with the same name.
     const before = findings.slice(0, index).filter(other => other.code === code).length;
     const name = before === 0 ? code : `${code} (${before + 1})`;
-    const as = severity === 'error' ? 'failure' : 'skipped';
-    return { name, tookMs: 0, as, type: severity, message, body: [message, ...logSteps(remedy)], note: '' };
+    const element = severity === 'error' ? 'failure' : 'skipped';
+    return { name, tookMs: 0, element, type: severity, message, body: [message, ...logSteps(remedy)], note: '' };
   });
 }
 
@@ -82,13 +94,16 @@ function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report):
   // Ant's schema wants the wall clock of the node without a zone. The property `startedAt` has the whole time.
   const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(startedAt)?.[0] ?? '1970-01-01T00:00:00';
   const hostname = token(report.host) || 'localhost';
-  const counted = (as: Case['as']) => cases.filter(one => one.as === as).length;
+
+  const counted = (element: Case['element']) => cases.filter(one => one.element === element).length;
   const counts = { tests: cases.length, failures: counted('failure'), errors: 0, skipped: counted('skipped') };
+  const attributes = { name, package: 'muster', id, timestamp, hostname, ...counts, time: seconds(tookMs) };
   const properties = Object.entries({ version, trigger, outcome, exitCode, bootId, startedAt });
+
   return [
-    `  <testsuite${written({ name, package: 'muster', id, timestamp, hostname, ...counts, time: seconds(tookMs) })}>`,
+    `  <testsuite${xmlAttributes(attributes)}>`,
     '    <properties>',
-    ...properties.map(([name, value]) => `      <property${written({ name, value: value ?? '' })}/>`),
+    ...properties.map(([name, value]) => `      <property${xmlAttributes({ name, value: value ?? '' })}/>`),
     '    </properties>',
     ...cases.map(one => caseElement(one, name)),
     `    <system-out>${content(cases.map(one => prefixed(`${one.name}: `, one.note)))}</system-out>`,
@@ -96,25 +111,25 @@ function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report):
   ].join('\n');
 }
 
-function caseElement({ name, tookMs, as, type, message, body }: Case, classname: string): string {
-  const start = `    <testcase${written({ name: token(name) || '-', classname, time: seconds(tookMs) })}`;
-  if (!as) return `${start}/>`;
-  return `${start}>\n      <${as}${written({ type, message })}>${content(body)}</${as}>\n    </testcase>`;
+function caseElement({ name, tookMs, element, type, message, body }: Case, classname: string): string {
+  const start = `    <testcase${xmlAttributes({ name: token(name) || '-', classname, time: seconds(tookMs) })}`;
+  if (!element) return `${start}/>`;
+  return `${start}>\n      <${element}${xmlAttributes({ type, message })}>${content(body)}</${element}>\n    </testcase>`;
 }
 
-function written(attributes: Readonly<Record<string, string | number>>): string {
+function xmlAttributes(attributes: Readonly<Record<string, string | number>>): string {
   return Object.entries(attributes)
     .map(([name, value]) => ` ${name}="${escapeXml(String(value))}"`)
     .join('');
 }
 
-/** Lines, each once: a detail is often the reason as well. */
+/** Joins the lines and drops repeated ones, because a detail is often the reason as well. */
 function content(lines: readonly string[]): string {
   const all = lines.flatMap(line => line.split('\n')).filter(line => line !== '');
   return Array.from(new Set(all), escapeXml).join('\n');
 }
 
-/** As the schemas want a name: no blanks around it, and none twice. */
+/** Trims a name and collapses its blanks, as the schemas demand. */
 function token(text: string): string {
   return safeLine(text).trim().replace(/ +/g, ' ');
 }

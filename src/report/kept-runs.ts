@@ -3,21 +3,21 @@ import type { BootRecord } from './history.ts';
 import type { Report } from './report.ts';
 
 export interface KeptBoot extends Omit<BootRecord, 'schema'> {
-  /** As journalctl counts, over the boots of which a run is kept: 0 is the current one, -1 the one before. */
+  /** The boot's place among the stored boots. As in journalctl, 0 is the current boot and -1 the one before. */
   readonly offset: number;
 }
 
 export interface KeptRun {
   readonly boot: Pick<KeptBoot, 'offset' | 'bootId'>;
-  /** 1 is the first of its boot. */
+  /** The run's place in its boot, counted from 1. */
   readonly number: number;
   readonly report: Report;
 }
 
-/** How a boot is named: by its place, or by how its id begins. */
+/** A user names a boot by its offset, or by the beginning of its id. */
 export type BootName = { readonly offset: number } | { readonly prefix: string };
 
-/** `records`: the newest first. */
+/** Gives each boot its offset. `records` must have the newest boot first. */
 export function numberBoots(records: readonly BootRecord[], currentBootId: string): KeptBoot[] {
   const isCurrent = ({ bootId }: BootRecord) => plain(bootId) === plain(currentBootId);
   const earlier = records.filter(record => !isCurrent(record));
@@ -27,16 +27,16 @@ export function numberBoots(records: readonly BootRecord[], currentBootId: strin
   ];
 }
 
-/** Undefined when it is neither a place nor the beginning of an id. */
+/** Parses the name of a boot. Returns undefined if the text is neither an offset nor the beginning of an id. */
 export function readBootName(text: string): BootName | undefined {
   if (/^(-\d{1,9}|[-+]?0)$/.test(text)) return { offset: Number(text) };
   const prefix = plain(text);
   return /^[0-9a-f]{4,32}$/.test(prefix) ? { prefix } : undefined;
 }
 
-/** None when it is not kept, several when the beginning of an id fits more than one. */
+/** Returns the stored boots that fit the name. The beginning of an id may fit several. */
 export function findBoots(boots: readonly KeptBoot[], name: BootName): KeptBoot[] {
-  // -0 is 0.
+  // The offset -0 means the same as 0.
   if ('offset' in name) return boots.filter(({ offset }) => offset - name.offset === 0);
   return boots.filter(({ bootId }) => plain(bootId).startsWith(name.prefix));
 }
@@ -45,17 +45,17 @@ export function runsOf({ offset, bootId, runs }: KeptBoot): KeptRun[] {
   return runs.map((report, index) => ({ boot: { offset, bootId }, number: index + 1, report }));
 }
 
-/** `this boot`, `boot -2`. */
+/** Names a boot for a message, as in `this boot` or `boot -2`. */
 export function describeBoot({ offset }: Pick<KeptBoot, 'offset'>): string {
   return offset === 0 ? 'this boot' : `boot ${offset}`;
 }
 
-/** As much of an id as tells it from others in practice, and fits a line. */
+/** Shortens a boot id so that it fits on a line. In practice it is still unique. */
 export function shortId(bootId: string): string {
   return bootId.slice(0, 8);
 }
 
-/** Boot ids are written with dashes and without. */
+/** Normalises a boot id, because ids are written both with and without dashes. */
 function plain(bootId: string): string {
   return bootId.replaceAll('-', '').toLowerCase();
 }

@@ -1,4 +1,4 @@
-/** The first things to know about a run: how long it took, and what it waited for. */
+/** Computes the key times of a run: how long it took, and what it waited for. */
 import type { RunEvent } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { criticalChain, longestOf } from './critical-chain.ts';
@@ -6,7 +6,7 @@ import type { Report, ReportedPrerequisite } from './report.ts';
 import { endedWell } from './phrases/outcome.ts';
 import { isForCorosync } from './phrases/phase.ts';
 
-/** When the last working service was proved to work; null when the run did not end well. */
+/** Returns the time at which the last service became ready, or null if the run did not end well. */
 export function readyAfter(report: Report): Milliseconds | null {
   const times = report.services.flatMap(({ readyMs }) => readyMs ?? []);
   return endedWell(report) && times.length > 0 ? Math.max(...times) : null;
@@ -19,9 +19,12 @@ export function between(from: Milliseconds | null, to: Milliseconds | null): Mil
 /** Less than a tenth of a second is no wait. */
 const shortest: Milliseconds = 100;
 
-/** The prerequisite with the longest wait. Undefined if none kept the run waiting, or systemd's jobs took longer. */
+/**
+ * Returns the prerequisite with the longest wait. Returns undefined if none kept the run waiting, or if systemd's jobs
+ * took longer.
+ */
 export function longestWait(report: Report): ReportedPrerequisite | undefined {
-  // If some ended the run, only they count: the other unmet ones might still have come.
+  // If some prerequisites ended the run, only they count, because the other unmet ones might still have been met.
   const decisive = report.prerequisites.filter(one => one.required && (one.state === 'late' || one.state === 'broken'));
   const least = (decisive.length > 0 ? undefined : queueWait(report)) ?? shortest;
   return (decisive.length > 0 ? decisive : report.prerequisites)
@@ -29,12 +32,12 @@ export function longestWait(report: Report): ReportedPrerequisite | undefined {
     .sort((one, other) => other.waitedMs - one.waitedMs)[0];
 }
 
-/** How long only systemd's jobs kept the run waiting. */
+/** Returns how long the run waited for systemd's jobs alone. */
 export function queueWait(report: Report): Milliseconds | undefined {
   return longestOf(criticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= shortest)?.took;
 }
 
-/** Something was asked of systemd; false when all was found as it should be. */
+/** True if muster asked systemd to start a service, and false if it found everything running. */
 export function startedSomething({ services }: Report): boolean {
   return services.some(({ requestedMs }) => requestedMs !== null);
 }
@@ -44,24 +47,25 @@ export interface Settled {
   readonly name: string;
   readonly required: boolean;
   readonly met: boolean;
-  /** The run continues without it, on request or because it was removed from the file. */
+  /** True if the run continues without the prerequisite, on request or because it was removed from the file. */
   readonly skipped: boolean;
-  /** When it was met for good or given up, since the start of the run. */
+  /** The time since the start of the run at which the prerequisite was finally met or given up. */
   readonly at: Milliseconds;
 }
 
-/** When everything that corosync requires was met. */
+/** Describes the wait for corosync's prerequisites. `requiredAt` is the time at which all required ones were met. */
 interface GateWait {
   readonly requiredAt: Milliseconds;
-  /** The optional ones that took longer, and how much longer. */
+  /** The optional prerequisites that took longer than the required ones. `more` says how much longer. */
   readonly optional: readonly string[];
   readonly more: Milliseconds;
   readonly missing: readonly string[];
 }
 
-/** Undefined when something that is required is not met. */
+/** Sums up the wait for these prerequisites. Returns undefined if a required one is neither met nor skipped. */
 export function gateWait(all: readonly Settled[]): GateWait | undefined {
   if (all.some(({ required, met, skipped }) => required && !met && !skipped)) return undefined;
+
   const requiredAt = Math.max(0, ...all.flatMap(({ required, at }) => (required ? at : [])));
   const optional = all.filter(({ required, skipped, at }) => !required && !skipped && at - requiredAt >= shortest);
   return {
@@ -72,15 +76,19 @@ export function gateWait(all: readonly Settled[]): GateWait | undefined {
   };
 }
 
-/** Of a run that passed the gate. */
+/** Sums up a run's wait for corosync's prerequisites. Returns undefined if the run never passed the gate. */
 export function gateWaitOf(report: Report): GateWait | undefined {
   const settled = settledAtGate(report);
   return settled && gateWait(settled);
 }
 
-/** The prerequisites of corosync when the gate was passed, if it was. They may be lost and met again while it fails. */
+/**
+ * Returns the state of corosync's prerequisites when the run last passed the gate, if it did. They may be lost and met
+ * again while corosync fails to start.
+ */
 export function settledAtGate({ prerequisites, gateMs, events }: Report): Settled[] | undefined {
   if (gateMs === null) return undefined;
+
   const gate = events.findLastIndex(({ type }) => type === 'gate-passed');
   const settledBy = new Map<string, RunEvent>();
   for (const event of events.slice(0, gate)) {
@@ -88,8 +96,11 @@ export function settledAtGate({ prerequisites, gateMs, events }: Report): Settle
     else if ('name' in event && /^prerequisite-(met|late|broken|skipped)$/.test(event.type))
       settledBy.set(event.name, event);
   }
+
   return prerequisites.filter(isForCorosync).map(({ name, required, watchedMs, waitedMs }) => {
-    const { type, at = (watchedMs ?? 0) + waitedMs } = settledBy.get(name) ?? {};
+    const event = settledBy.get(name);
+    const type = event?.type;
+    const at = event?.at ?? (watchedMs ?? 0) + waitedMs;
     return { name, required, met: type === 'prerequisite-met', skipped: type === 'prerequisite-skipped', at };
   });
 }

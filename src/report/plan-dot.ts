@@ -9,7 +9,10 @@ import { wrapWhole } from './text/wrap.ts';
 import { bySeverity } from './phrases/outcome.ts';
 import { isForCorosync } from './phrases/phase.ts';
 
-/** An arrow goes from what is waited for to what waits. Nodes are named `prerequisite NAME`, `gate` and `service UNIT`. */
+/**
+ * Returns the graph, in which each arrow points to the thing that waits. Nodes are named `prerequisite NAME`, `gate`
+ * and `service UNIT`.
+ */
 export function planDot({ prerequisites, services, deadline, longest }: Plan, findings: readonly Finding[]): string {
   const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
   const service = (unit: string) => quoted(`service ${unit}`);
@@ -17,11 +20,13 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
     const text = label(one.name, textOf(one), ...present(flagsOf(one).join(', ')), timed('at most ', one.latest));
     return `${prerequisite(one.name)} [label=${text}${one.required ? '' : ', style=dashed'}];`;
   };
+
   const atTheGate = prerequisites.filter(isForCorosync);
   const waitedFor = new Set(atTheGate.flatMap(({ after }) => after));
   const order = services.map(({ unit }) => service(unit));
   const counts = bySeverity(findings).flatMap(([severity, { length }]) => (length > 0 ? count(length, severity) : []));
   const found = counts.length === 0 ? 'No findings' : `Findings: ${counts.join(', ')} (muster plan)`;
+
   const lines = [
     'rankdir=LR;',
     `label=${label(`Longest attempt: ${formatDuration(longest.prerequisites + longest.services)}`, found)};`,
@@ -43,17 +48,19 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
   return `digraph muster {\n${lines.map(line => `  ${line}\n`).join('')}}\n`;
 }
 
-/** As long as a name can be. */
+/** A label is as wide as the longest allowed name. */
 const widest = 64;
 
-/** Lines of a label, in which `&` begins an entity and a backslash an escape. */
+/** Wraps and escapes the lines of a label. In a label, `&` begins an entity and a backslash begins an escape. */
 function label(...lines: readonly string[]): string {
   const wrapped = lines.flatMap(line => wrapWhole(safeLine(line), widest, { utf8: true }));
   const safe = wrapped.map(line => line.replaceAll(/[\\"]/g, '\\$&').replaceAll('&', '&amp;'));
   return `"${safe.join(String.raw`\n`)}"`;
 }
 
-/** A name between quotes stands for itself: only they are escaped there. */
+/**
+ * Quotes the name of a node. Graphviz takes a quoted name literally, so only quotes and a final backslash are escaped.
+ */
 function quoted(name: string): string {
   return `"${safeLine(name).replaceAll(/"|\\$/g, '\\$&')}"`;
 }

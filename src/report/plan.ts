@@ -1,4 +1,4 @@
-/** What `muster plan` prints: text, JSON and a graph. */
+/** Prints the result of `muster plan` as text or as JSON. */
 import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
@@ -9,30 +9,37 @@ import { addFindings } from './text/report.ts';
 import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
 import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
 
-/** `findings` are those besides the reasons of `nextBoot`. */
+/** Returns the plan as text. `findings` must not repeat the reasons of `nextBoot`. */
 export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
   const page = new Page(style);
   if (nextBoot) addNextBoot(page, nextBoot);
-  const { pause, deadline, prerequisites, services, stopAfterPacemaker } = plan;
+
+  const { pause, deadline, prerequisites, stopAfterPacemaker } = plan;
   if (pause > 0) page.section('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
   page.section('Wait', ` for all of these, at most ${formatDuration(deadline)} together`);
   if (prerequisites.some(isForCorosync)) addTable(page, treeOf(prerequisites.filter(isForCorosync), style));
   else page.add('  nothing');
-  page.section('Start', ' these in order, once all prerequisites are met');
-  const units = Math.min(30, Math.max(18, ...services.map(({ unit }) => widthOf(unit))));
-  for (const [index, service] of services.entries()) {
-    const [start, ...rest] = startPhrases(service);
-    const steps = `${start}${service.ownStartTimeout ? ' (TimeoutStartSec)' : ''}, then ${rest.join('; ')}`;
-    page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, requiredText(service, plan) + steps);
-  }
+
+  addServices(page, plan);
   if (stopAfterPacemaker.length > 0) {
     page.section('Stop', ' these after pacemaker, like the units and mounts above');
     page.add(...wrap('  ', stopAfterPacemaker.join(', '), style.columns));
   }
+
   addLongest(page, plan);
   addFindings(page, findings);
   if (findings.length === 0) page.add('', nextBoot?.reasons.length ? 'No other findings' : 'No findings');
   return String(page);
+}
+
+function addServices(page: Page, plan: Plan): void {
+  page.section('Start', ' these in order, once all prerequisites are met');
+  const units = Math.min(30, Math.max(18, ...plan.services.map(({ unit }) => widthOf(unit))));
+  for (const [index, service] of plan.services.entries()) {
+    const [start, ...rest] = startPhrases(service);
+    const steps = `${start}${service.ownStartTimeout ? ' (TimeoutStartSec)' : ''}, then ${rest.join('; ')}`;
+    page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, requiredText(service, plan) + steps);
+  }
 }
 
 export function startPhrases({
@@ -47,7 +54,10 @@ export function startPhrases({
   return [start, verify, ...present(evenIfHeld && 'starts even if the cluster does not')];
 }
 
-/** What a service waits for by itself. What the gate waits for as well has been described there. */
+/**
+ * Describes the prerequisites that a service itself waits for. It only names those that corosync waits for too, because
+ * the table describes them.
+ */
 function requiredText({ requires, longestRequired }: PlannedService, { prerequisites }: Plan): string {
   if (requires.length === 0) return '';
   const required = prerequisites.filter(({ name }) => requires.includes(name));
@@ -61,12 +71,18 @@ function requiredText({ requires, longestRequired }: PlannedService, { prerequis
 function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void {
   const { prerequisites, services, queued, again } = longest;
   const stack = again === 0 ? '' : `; up to ${formatDuration(again)} more to stop the cluster and start it again`;
-  const text = `${formatDuration(prerequisites + services)}: ${formatDuration(prerequisites)} for the prerequisites, ${formatDuration(services)} to start and verify; up to ${formatDuration(queued)} more if other jobs of systemd delay the services${stack}. At boot, muster then tries again while a required prerequisite is unmet`;
+  const text =
+    `${formatDuration(prerequisites + services)}: ${formatDuration(prerequisites)} for the prerequisites, ` +
+    `${formatDuration(services)} to start and verify; ` +
+    `up to ${formatDuration(queued)} more if other jobs of systemd delay the services${stack}. ` +
+    'At boot, muster then tries again while a required prerequisite is unmet';
   page.section();
   page.say('Longest attempt  ', text, 'Longest attempt');
-  // Where only the deadline ends the wait, no chain of timeouts does.
+
+  // If only the deadline ends the wait, no chain of timeouts is critical.
   const last = plan.prerequisites.find(({ name }) => name === criticalPath.at(-1));
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
+
   const title = 'Critical path    ';
   const fits = criticalPath.every(name => title.length + widthOf(name) + 2 <= page.style.columns);
   if (!fits) page.add(page.paint('Critical path', 'bold'));
@@ -76,10 +92,10 @@ function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void 
 /** A prerequisite in the tree. `under` stands in place of the label on its further lines. */
 type Row = Readonly<Record<'label' | 'under' | 'text' | 'flags' | 'limit', string>>;
 
-/** In columns. Deeper prerequisites are not indented further, and name all that they come after. */
+/** The deepest indent, in columns. Deeper prerequisites are not indented further, and name all their predecessors. */
 const deepestIndent = 17;
 
-/** Puts each one below the predecessor that it waits for longest, and names the others. */
+/** Puts each prerequisite below the predecessor that it waits for longest, and names its other predecessors. */
 function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Row[] {
   const [fork, corner, trunk] = style.utf8 ? ['├─ ', '└─ ', '│  '] : ['|- ', '`- ', '|  '];
   const latest = new Map(prerequisites.map(one => [one.name, one.latest]));
@@ -87,8 +103,9 @@ function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Ro
   const below = Map.groupBy(prerequisites, ({ after }) => after.toSorted(latestFirst)[0]);
   const childrenOf = (parent: string | undefined, indent: string, isFlat = false) =>
     (below.get(parent) ?? []).toReversed().map((one, index) => ({ one, parent, indent, isFlat, isLast: index === 0 }));
+
   const rows: Row[] = [];
-  // No recursion: a chain may be as long as the file.
+  // This loop avoids recursion, because a chain may be as long as the file.
   const stack = childrenOf(undefined, '  ');
   for (let next = stack.pop(); next; next = stack.pop()) {
     const { one, parent, indent, isFlat, isLast } = next;
@@ -112,7 +129,7 @@ export function textOf({ implicit, description, text }: PlannedPrerequisite): st
   return implicit ? text : described(description, text);
 }
 
-/** Its own timeout, and when that is over at the latest since the run began. */
+/** Describes a prerequisite's own timeout, and the latest time since the start of the run at which it passes. */
 function limitOf({ timeout, latest }: PlannedPrerequisite): string {
   const by = formatDuration(latest);
   if (timeout === undefined || timeout >= latest) return `at most ${by}`;
@@ -126,16 +143,20 @@ export function flagsOf({ required, implicit, stable }: PlannedPrerequisite): st
 const widestLabel = 32;
 const leastText = 12;
 
-/** A name is never cut, because people type it. One that is too long for its column has a line of its own. */
+/**
+ * Adds the tree as a table. A name is never cut, because people type it. A name that is too long for its column gets
+ * its own line.
+ */
 function addTable(page: Page, rows: readonly Row[]): void {
   const { style } = page;
-  // Of a name with a line of its own only the trunk of the tree stands beside the rest.
+  // If a name has its own line, only the trunk of the tree stands beside its description.
   const labelWidth = Math.max(
     ...rows.map(({ label, under }) => widthOf(widthOf(label) <= widestLabel ? label : under)),
   );
   const wholeWidth = style.columns - labelWidth - 2;
   const textWidth = wholeWidth - Math.max(...rows.map(({ limit }) => limit.length)) - 2;
   const fit = (text: string, width: number) => padEnd(cut(text, width, style), width);
+
   for (const { label, under, text, flags, limit } of rows) {
     const whole = page.clean(`${text} ${flags}`);
     if (textWidth < leastText) {
@@ -144,9 +165,11 @@ function addTable(page: Page, rows: readonly Row[]): void {
       page.add(label, ...[whole, limit].flatMap(fact => wrapWhole(fact, room, style)).map(line => `${under}  ${line}`));
       continue;
     }
+
     const below = fit(style.utf8 ? under.trimEnd() : under, labelWidth);
     const [first = '', ...more] = widthOf(whole) <= textWidth ? [whole] : textLines(text, textWidth, wholeWidth, style);
     if (whole !== first && flags !== '') more.push(...wrap('', page.clean(flags), wholeWidth));
+
     const isLong = widthOf(label) > labelWidth;
     if (isLong) page.add(cut(label, style.columns, style));
     page.add(`${isLong ? below : fit(label, labelWidth)}  ${fit(first, textWidth)}  ${limit}`);
@@ -154,7 +177,7 @@ function addTable(page: Page, rows: readonly Row[]): void {
   }
 }
 
-/** Only beside the first line stands the limit: the others are wider. */
+/** Wraps the description of a prerequisite. The first line is narrower, because the limit stands beside it. */
 function textLines(text: string, firstWidth: number, width: number, style: Style): string[] {
   const words = clean(text, style).replaceAll(/ +/g, ' ');
   const [first = ''] = wrapWhole(words, firstWidth, style);
@@ -162,7 +185,10 @@ function textLines(text: string, firstWidth: number, width: number, style: Style
   return rest === '' ? [first] : [first, ...wrapWhole(rest, width, style)];
 }
 
-/** `muster plan --format json`. Keys may be added, never renamed or removed; durations are milliseconds. `ok`: the exit status is 0. */
+/**
+ * Builds the JSON of `muster plan`. Keys may be added, but never renamed or removed. Durations are milliseconds. `ok`
+ * is true if the exit status is 0.
+ */
 export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean, nextBoot?: NextBoot) {
   const { deadline, prerequisites, services, longest, criticalPath } = plan;
   return {

@@ -1,6 +1,7 @@
 /**
- * Metrics in Prometheus' text exposition format (0.0.4), for the textfile collector of node_exporter. All are gauges in
- * base units without timestamps. Labels come from the configuration and from closed sets only, so that their number stays bounded.
+ * Prints metrics in Prometheus' text exposition format (0.0.4), for the textfile collector of node_exporter. All are
+ * gauges in base units without timestamps. Labels come only from the configuration and from closed sets, so that their
+ * number stays bounded.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
@@ -38,7 +39,7 @@ const helps = {
   node_next_boot: 'What this node would do after a reboot: 1 for that outcome, 0 for all others.',
 };
 
-/** A value of null or NaN is not known, and left out. */
+/** One value of a metric. Null and NaN mean that the value is unknown, and such a sample is left out. */
 export type Sample = readonly [
   name: keyof typeof helps,
   value: number | boolean | null,
@@ -52,6 +53,7 @@ export function renderPrometheus(report: Report): string {
 function* samplesOf(report: Report): Iterable<Sample> {
   const seconds = (duration: Milliseconds | null) => (duration === null ? null : Number((duration / 1000).toFixed(6)));
   const started = millisecondsOf(report.startedAt);
+
   yield ['run_info', 1, { version: report.version, trigger: report.trigger }];
   for (const outcome of Object.keys(outcomeMeaning)) yield ['run_outcome', outcome === report.outcome, { outcome }];
   yield ['run_exit_code', report.exitCode];
@@ -61,18 +63,21 @@ function* samplesOf(report: Report): Iterable<Sample> {
   yield ['run_required_seconds', seconds(gateWaitOf(report)?.requiredAt ?? null)];
   yield ['run_gate_seconds', seconds(report.gateMs)];
   yield ['run_ready_seconds', seconds(readyAfter(report))];
+
   for (const one of report.prerequisites) {
     const labels = { name: one.name, kind: one.kind, required: String(one.required) };
     if (!isUnseen(one)) yield ['prerequisite_met', one.state === 'met', labels];
     if (one.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(one.waitedMs), labels];
     yield ['prerequisite_losses', one.lost, labels];
   }
+
   for (const { unit, state, attempts, requestedMs, activeMs, readyMs } of report.services) {
     yield ['service_ready', state === 'ready', { unit }];
     yield ['service_start_attempts', attempts.length, { unit }];
     yield ['service_start_seconds', seconds(between(requestedMs, activeMs)), { unit }];
     yield ['service_verify_seconds', seconds(between(activeMs, readyMs)), { unit }];
   }
+
   for (const [severity, found] of bySeverity(report.findings)) yield ['findings', found.length, { severity }];
   yield ['cluster_quorate', report.cluster?.quorate ?? null];
 }

@@ -1,13 +1,13 @@
 /** Computes the quartiles of a list of times, and finds outliers. */
 
-/** Half of the values lie between `lower` and `upper`, half of them below `median`. */
+/** Half of the values lie between `lower` and `upper`, and half of them lie below `median`. */
 export interface Quartiles {
   readonly lower: number;
   readonly median: number;
   readonly upper: number;
 }
 
-/** Interpolates between values. Undefined if there are none. */
+/** Computes the quartiles by interpolating between values. Returns undefined if there are no values. */
 export function quartilesOf(values: readonly number[]): Quartiles | undefined {
   const sorted = values.toSorted((one, other) => one - other);
   const at = (part: number) => {
@@ -19,7 +19,7 @@ export function quartilesOf(values: readonly number[]): Quartiles | undefined {
   return sorted.length === 0 ? undefined : { lower: at(0.25), median: at(0.5), upper: at(0.75) };
 }
 
-/** No outlier by Tukey's rule: within 1.5 interquartile ranges of the quartiles. */
+/** True if the value is no outlier by Tukey's rule, so it lies within 1.5 interquartile ranges of the quartiles. */
 export function isUsual(value: number, { lower, upper }: Quartiles): boolean {
   const margin = 1.5 * (upper - lower);
   return value >= lower - margin && value <= upper + margin;

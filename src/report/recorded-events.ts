@@ -3,7 +3,7 @@ import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
 
-/** A moment of the run. Of two at the same time the order of the events decides. */
+/** A moment of the run. If two moments have the same time, the order of their events decides. */
 export interface Moment {
   readonly at: Milliseconds;
   /** The number of the event. */
@@ -33,7 +33,7 @@ const planned = z.object({
   requiredBy: z._default(names, []),
 });
 
-const told = z.discriminatedUnion('type', [
+const eventSchema = z.discriminatedUnion('type', [
   event('run-started', { prerequisites: z.array(planned) }),
   event('config-reloaded', { prerequisites: z.array(planned) }),
   event('prerequisite-watched', { name: text }),
@@ -76,12 +76,12 @@ const told = z.discriminatedUnion('type', [
 
 export type RecordedPrerequisite = z.infer<typeof planned>;
 export type RecordedCluster = z.infer<typeof cluster>;
-export type RecordedEvent = z.infer<typeof told> & Moment;
+export type RecordedEvent = z.infer<typeof eventSchema> & Moment;
 
 /** Leaves out unknown and damaged events. Their order stays, and their times never go back or beyond the end. */
 export function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
   let at: Milliseconds = 0;
-  const known = events.flatMap(each => told.safeParse(each).data ?? []);
+  const known = events.flatMap(each => eventSchema.safeParse(each).data ?? []);
   return known.map((each, index) => {
     at = Math.min(Math.max(at, each.at), durationMs);
     return { ...each, at, index };

@@ -1,4 +1,4 @@
-/** Prints `muster report --compare`: first whether the run is unusual, then what took longer, then what has changed. */
+/** Prints `muster report --compare`: whether the run is unusual, what took longer, and what has changed. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { fewest, type Compared, type Comparison } from './compare.ts';
@@ -9,7 +9,7 @@ import type { TextOptions } from './text/report.ts';
 import { cut, padEnd, widthOf } from './text/wrap.ts';
 import { describeStart, paintOutcome } from './phrases/outcome.ts';
 
-/** `--format json`. Keys may be added, never renamed or removed; times are milliseconds. */
+/** Builds the JSON of a comparison. Keys may be added, but never renamed or removed. Times are milliseconds. */
 export function comparisonDocument({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
   return {
     schema: 'muster.comparison/1',
@@ -33,12 +33,14 @@ export function renderComparison(comparison: Comparison, options: TextOptions): 
   const of = (...changes: Compared['change'][]) => rows.filter(({ change }) => changes.includes(change));
   const size = ({ took, usual }: Compared) => Math.abs((took ?? 0) - (usual ?? 0));
   const biggestFirst = (one: Compared, other: Compared) => size(other) - size(one);
+
   addHead(page, comparison);
   addTable(page, 'Slower', of('slower').sort(biggestFirst), many);
   addTable(page, 'Faster', of('faster').sort(biggestFirst), many);
   const same = of('same').length;
   if (options.all) addTable(page, 'As usual', of('same', null), many);
   else if (same > 0) page.add('', `No notable difference: ${count(same, 'time')} (-v lists them)`);
+
   for (const title of ['New', 'Gone', 'Changed']) {
     const differences = comparison.differences.filter(({ change }) => change === title.toLowerCase());
     if (differences.length > 0) page.section(title);
@@ -61,6 +63,7 @@ function addHead(page: Page, comparison: Comparison): void {
     word,
     paintOutcome(run.report.outcome),
   );
+
   page.say('  against: ', againstWords(comparison));
   if (leftOut.length > 0)
     page.say('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`);
@@ -81,11 +84,13 @@ function againstWords({ against: [newest, ...older], outcomes }: Comparison): st
 }
 
 function readyWords({ measures, against, outlier }: Comparison): string {
-  const { took = null, usual = null, quartiles, change } = measures.find(({ phase }) => phase === 'ready') ?? {};
+  const ready = measures.find(({ phase }) => phase === 'ready');
+  const { took = null, usual = null, quartiles, change } = ready ?? {};
   const many = against.length > 1;
   const when = (time: Milliseconds | null) => timed('after ', time) || 'never';
   const half = many && quartiles ? ` (half of them ${timeCell(quartiles.lower)} to ${timeCell(quartiles.upper)})` : '';
   const both = `${when(took)}, ${many ? 'usually' : 'before'} ${when(usual)}${half}`;
+
   if (took === null || usual === null || !change) return both;
   if (change === 'same') return `${both}: no notable difference`;
   return `${both}: ${formatDuration(Math.abs(took - usual))} ${change}${outlier ? ' than usual' : ''}`;
@@ -99,6 +104,7 @@ function addTable(page: Page, title: string, rows: readonly Compared[], many: bo
   const names = Math.max(...rows.map(({ name }) => widthOf(label(name))));
   const columns = (cells: readonly string[]) => cells.map(cell => cell.padStart(10)).join('');
   const head = many ? ['usual', 'half from', 'to', 'now'] : ['before', 'now', 'change'];
+
   page.section(title, ' '.repeat(names + 12 - title.length) + columns(head));
   for (const { name, phase, took, usual, quartiles } of rows) {
     const cells = (many ? [usual, quartiles?.lower, quartiles?.upper, took] : [usual, took]).map(timeCell);

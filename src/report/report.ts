@@ -1,19 +1,19 @@
 /**
- * The report: a stable contract with programs that read it. Keys may be added, never renamed or removed. The schema
- * rejects a damaged or foreign file before a renderer can stumble over it.
+ * Defines the report, which is a stable contract with the programs that read it. Keys may be added, but never renamed
+ * or removed. The schema rejects a damaged or foreign file before a renderer can fail on it.
  */
 import * as z from 'zod/mini';
 import type { RunEvent } from '../engine/event.ts';
 import { withSteps } from '../lib/advice.ts';
 
-/** All times are since the start of the run. */
+/** The report of one run. All its times count from the start of the run. */
 export type Report = Known<z.infer<typeof reportSchema>>;
 export type ReportedPrerequisite = Report['prerequisites'][number];
 export type ReportedService = Report['services'][number];
 export type ReportedAttempt = ReportedService['attempts'][number];
 export type ReportedCluster = NonNullable<Report['cluster']>;
 
-/** Read-only, and without the unknown keys that a file may have. */
+/** Makes a parsed type read-only, and drops the unknown keys that a file may have. */
 export type Known<Value> = Value extends readonly (infer Item)[]
   ? readonly Known<Item>[]
   : { readonly [Key in keyof Value as string extends Key ? never : Key]: Known<Value[Key]> };
@@ -27,27 +27,30 @@ const lines = z.array(text);
 const prerequisite = z.looseObject({
   name: text,
   kind: text,
-  /** As the file has it; empty without one. */
+  /** The description from the prerequisites file. It is empty if the file gives none. */
   description: z._default(text, ''),
   text,
   required: z.boolean(),
   state: z.enum(['met', 'unmet', 'broken', 'late', 'skipped']),
-  /** From its first check until it was met for good, or until the run stopped waiting. */
+  /** The time from the first check until the prerequisite was finally met, or until the run stopped waiting. */
   waitedMs: number,
-  /** The only services that wait for it. Empty: corosync waits for it. */
+  /** The services that alone wait for this prerequisite. If the list is empty, corosync waits for it. */
   requiredBy: z._default(lines, []),
-  /** Its own timeout, counted from its first check. */
+  /** The prerequisite's own timeout, counted from its first check. */
   timeoutMs: numberOrNull,
-  /** When it was first checked; null when its turn never came. */
+  /** The time of the first check, or null if the prerequisite's turn never came. */
   watchedMs: numberOrNull,
-  /** When it was met for good; null when it is not met. */
+  /** The time at which the prerequisite was finally met, or null if it is not met. */
   metMs: numberOrNull,
-  /** The result of the last check; null: there was none. `met` on an unmet one means that it is not stable yet. */
+  /**
+   * The result of the last check, or null if there was none. An unmet prerequisite has `met` here while it is not
+   * stable yet.
+   */
   seen: z._default(z.nullable(z.enum(['met', 'unmet', 'broken', 'unknown'])), null),
   /** The last observation. */
   detail: text,
   hint: text,
-  /** How often it was lost again after it had been met. */
+  /** The number of times that the prerequisite was lost after it had been met. */
   lost: number,
 });
 
@@ -62,10 +65,10 @@ const attempt = z.looseObject({
 const service = z.looseObject({
   unit: text,
   state: z.enum(['ready', 'active', 'failed', 'skipped', 'pending']),
-  /** It was running before this run began: nothing was requested. */
+  /** True if the service was running before this run began, so muster requested no start. */
   foundActive: z.boolean(),
   attempts: z.array(attempt),
-  /** Of the first attempt. */
+  /** The time at which muster requested the first start. */
   requestedMs: numberOrNull,
   activeMs: numberOrNull,
   readyMs: numberOrNull,
@@ -74,7 +77,7 @@ const service = z.looseObject({
   log: lines,
 });
 
-/** Null: not known. */
+/** The state of the cluster. A value is null if it is not known. */
 const cluster = z.looseObject({
   quorate: yesNoOrNull,
   waitForAll: yesNoOrNull,
@@ -112,11 +115,11 @@ const diagnosis = z.looseObject({
   outputs: z.array(z.looseObject({ command: text, exitCode: numberOrNull, problem: text, lines, cut: number })),
 });
 
-/** Events are kept as they are, and only their time and type are checked here. */
+/** The report keeps events as they are, and this schema checks only their time and type. */
 const event = z.custom<RunEvent>(value => eventHead.safeParse(value).success);
 const eventHead = z.looseObject({ at: number, type: text });
 
-/** The keys of version 1 in their order; more may be there. Defaults are for keys that earlier releases lacked. */
+/** The keys of version 1 in their order. A file may have more. Keys that earlier releases lacked have defaults. */
 export const reportSchema = z.looseObject({
   schema: z.literal('muster.report/1'),
   /** The version of muster. */
@@ -125,42 +128,46 @@ export const reportSchema = z.looseObject({
   bootId: text,
   trigger: z.enum(['boot', 'manual', 'rehearsal']),
   dryRun: z.boolean(),
-  /** Of a run that muster.service began again by itself; null: it was the first. */
+  /** The earlier attempts, if muster.service began this run again by itself. It is null for the first run. */
   attempt: z._default(z.nullable(z.looseObject({ number, triedMs: number, last: text })), null),
-  /** ISO 8601. */
+  /** The time at which the run began, in ISO 8601. */
   startedAt: text,
-  /** Of a run in progress: so far. */
+  /** The duration of the run, or the time so far if it is in progress. */
   durationMs: number,
-  /** Null while the run is in progress. */
+  /** The outcome is null while the run is in progress. */
   outcome: z.nullable(z.enum(['ready', 'degraded', 'held', 'failed', 'broken', 'late', 'interrupted'])),
   exitCode: numberOrNull,
-  /** Of a run in progress: what it waits for. */
+  /** The reason for the outcome. For a run in progress, it says what the run waits for. */
   reason: text,
   advice: text,
   /** The limit for all prerequisites together. */
   deadlineMs: number,
-  /** When corosync could start, if ever: all required ones held, and no optional one or queued job was waited for. */
+  /**
+   * The time at which corosync was allowed to start, if ever. All required prerequisites were met then, and muster
+   * waited for no optional one or queued job.
+   */
   gateMs: numberOrNull,
   prerequisites: z.array(prerequisite),
   cluster: z.nullable(cluster),
   services: z.array(service),
   findings: z.array(finding),
-  /** What muster found when the stack did not come up; null when no diagnosis was needed. */
+  /** The diagnosis that muster made when the cluster did not come up, or null if none was needed. */
   diagnosis: z._default(z.nullable(diagnosis), null),
-  /** Always empty, except in stored reports of older versions, which list the events that came out of order. */
+  /** This list is empty, except in stored reports of older versions. Those list the events that came out of order. */
   defects: lines,
   events: z.array(event),
 });
 
-// The report as JSON.
-
-/** Ends with a line feed. Keys follow the schema, whatever order a file had; those of a newer version come last. */
+/**
+ * Returns the report as JSON with a final line feed. Keys are in the schema's order, and those of a newer version come
+ * last.
+ */
 export function renderJson(report: Report): string {
   const inOrder = Object.fromEntries(Object.keys(reportSchema.shape).map(key => [key, undefined]));
   return `${JSON.stringify(withSteps({ ...inOrder, ...report }), null, 2)}\n`;
 }
 
-/** The JSON value of a text; undefined when it is not JSON. */
+/** Parses JSON, and returns undefined if the text is not JSON. */
 export function parseJson(json: string): unknown {
   try {
     return JSON.parse(json) as unknown;

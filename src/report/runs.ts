@@ -1,4 +1,4 @@
-/** Several runs: their list for `muster report --list`, and their comparison. */
+/** Prints the list of runs for `muster report --list`. */
 import { formatDuration } from '../lib/duration.ts';
 import { shortId, type KeptRun } from './kept-runs.ts';
 import { longestWait, queueWait, readyAfter } from './key-times.ts';
@@ -7,7 +7,10 @@ import { Page, prefixed, timeCell, timed, type Style } from './text/layout.ts';
 import { cut, padEnd, padStart, widthOf } from './text/wrap.ts';
 import { describeTrigger, paintOutcome } from './phrases/outcome.ts';
 
-/** `muster report --list --format json`. Keys may be added, never renamed or removed; times are milliseconds since the run began. */
+/**
+ * Builds the JSON of `muster report --list`. Keys may be added, but never renamed or removed. Times are milliseconds
+ * since the run began.
+ */
 export function runsDocument(kept: readonly KeptRun[]) {
   const runs = kept.map(run => {
     const { exitCode, reason, durationMs, gateMs } = run.report;
@@ -19,7 +22,7 @@ export function runsDocument(kept: readonly KeptRun[]) {
   return { schema: 'muster.runs/1', runs };
 }
 
-/** What 80 columns leave to the longest wait at least, whatever the other cells hold: there a run has one line. */
+/** A terminal of 80 columns always leaves this much room for the longest wait, so each run fits on one line there. */
 const leastWait = 11;
 /** These columns are aligned to the right. */
 const numberColumns = [0, 2, 6];
@@ -35,11 +38,13 @@ export function renderRuns(runs: readonly KeptRun[], style: Style): string {
     const word = report.outcome ?? '-';
     return { report, names, started, word, cells: [...names, started, how, word, timeCell(readyAfter(report))] };
   });
+
   const widths = head.map((title, i) => Math.max(title.length, ...rows.map(({ cells }) => widthOf(cells[i] ?? ''))));
   const line = (cells: readonly string[]) =>
     cells.map((cell, i) => (numberColumns.includes(i) ? padStart : padEnd)(cell, widths[i] ?? 0)).join('  ');
   const room = style.columns - widthOf(line(head)) - 2;
   const isTable = room >= leastWait;
+
   if (isTable) page.section(`${line(head)}  ${room < 'Longest wait'.length ? 'Waited for' : 'Longest wait'}`);
   for (const { report, names, started, word, cells } of rows) {
     const colour = paintOutcome(report.outcome);
@@ -59,12 +64,13 @@ function describeWait(page: Page, report: Report, columns: number): string {
   if (waitedMs === undefined) return '';
   const whole = `${page.clean(name)} ${formatDuration(waitedMs)}`;
   if (widthOf(whole) <= columns) return whole;
+
   // The name says more than the seconds do.
   const time = formatDuration(waitedMs < 60_000 ? waitedMs : Math.round(waitedMs / 60_000) * 60_000);
   return `${cut(page.clean(name), columns - time.length - 1, page.style)} ${time}`;
 }
 
-/** Of the times when all have the same: `+01:00`, `UTC`. */
+/** Returns the time zone that all runs share, such as `+01:00` or `UTC`. Returns undefined if they differ. */
 function commonZone(runs: readonly KeptRun[]): string | undefined {
   const zones = new Set(runs.map(({ report }) => /(Z|[+-]\d\d:?\d\d)$/.exec(report.startedAt)?.[0] ?? ''));
   const [zone = ''] = zones;

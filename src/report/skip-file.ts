@@ -7,7 +7,7 @@ import { parseJson, type Known } from './report.ts';
 
 export const skipFileName = 'skip.json';
 
-/** What tells one run from all others of this boot: an older request never acts on a later run. */
+/** Identifies a run within this boot, so that an old request never acts on a later run. */
 export interface RunKey {
   readonly pid: number;
   readonly startedAt: string;
@@ -26,7 +26,7 @@ export function writeSkips({ pid, startedAt }: RunKey, requests: readonly SkipRe
   return `${JSON.stringify({ schema: 'muster.skip/1', pid, startedAt, requests })}\n`;
 }
 
-/** What is asked of this run: nothing in a request for another one, or one that cannot be read. */
+/** Returns the requests for this run. There are none if the file is for another run or cannot be parsed. */
 export function parseSkips(text: string | undefined, { pid, startedAt }: RunKey): readonly SkipRequest[] {
   const found = text === undefined ? undefined : skipSchema.safeParse(parseJson(text)).data;
   return found?.pid === pid && found.startedAt === startedAt ? found.requests : [];

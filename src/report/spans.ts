@@ -1,4 +1,4 @@
-/** The events of a run as stretches of time. The critical chain and the timeline are made of them. */
+/** Turns the events of a run into spans of time, from which the critical chain and the timeline are made. */
 import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { recordedEvents, type Moment, type RecordedEvent, type RecordedPrerequisite } from './recorded-events.ts';
@@ -6,30 +6,36 @@ import type { Report } from './report.ts';
 import { prefixed } from './text/layout.ts';
 import { isForCorosync, phases, type Phase } from './phrases/phase.ts';
 
-/** The time that a prerequisite or a service spent in one stage. */
+/** The time that a prerequisite or a service spent in one phase. */
 export interface Span {
   readonly kind: Phase;
-  /** A prerequisite or a unit. */
+  /** The name of the prerequisite or unit. */
   readonly name: string;
   readonly from: Moment;
   readonly to: Moment;
-  /** `skipped`: something else made it pointless. `open`: it ended with the run, or has not ended. */
+  /**
+   * The way the span ended. `skipped` means that something else made it pointless. `open` means that it ended with the
+   * run, or has not ended.
+   */
   readonly end: 'done' | 'failed' | 'late' | 'broken' | 'skipped' | 'open';
-  /** What was seen last in it, or how it ended. Of a prerequisite that came: what was seen longest. */
+  /**
+   * The last observation in the span, or the reason for its end. If a prerequisite was met in the end, this is the
+   * observation that lasted longest.
+   */
   readonly words: string;
-  /** Of a prerequisite: it was met before, and then lost. */
-  readonly again: boolean;
-  /** Of a service: the number of the start; 0 when it was found running. */
+  /** True if the prerequisite was met earlier and then lost. */
+  readonly wasLost: boolean;
+  /** The number of the service's start, or 0 if the service was found running. */
   readonly attempt: number;
 }
 
 export interface Spans {
-  /** By name, as they were last; those that are no longer in the file included. */
+  /** The latest settings of each prerequisite, by name. Prerequisites that were removed from the file are included. */
   readonly planned: ReadonlyMap<string, RecordedPrerequisite>;
   readonly prerequisites: readonly Span[];
   readonly services: readonly Span[];
   readonly events: readonly RecordedEvent[];
-  /** The end of the run, or now. */
+  /** The end of the run, or the present moment if the run is in progress. */
   readonly end: Moment;
 }
 
@@ -45,27 +51,33 @@ export function hasFailed({ end }: Span): boolean {
   return end === 'failed' || end === 'late' || end === 'broken';
 }
 
-/** The stage of a span, with what was seen last in it. */
-export function spanWords({ kind, end, again, attempt, words }: Span, required = true): string {
+/** Describes the phase of a span, with its last observation. */
+export function spanWords(span: Span, required = true): string {
+  const { kind, end, attempt, words } = span;
+  if (kind === 'prerequisite') return unmetWords(span, required);
+
   const seen = prefixed(': ', words);
-  if (kind === 'prerequisite') {
-    if (end === 'done') return again ? `lost${seen}` : words || phases.prerequisite;
-    const rest = `${required ? '' : ' (optional)'}${seen}`;
-    if (end === 'open') return `${again ? 'lost' : phases.prerequisite}${rest}`;
-    return `${end === 'late' ? 'not met in time' : end}${rest}`;
-  }
   if (kind === 'start' && end === 'failed') return `start failed, attempt ${attempt}${seen}`;
   if (kind === 'start') return `${phases.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
   if ((kind === 'readiness' || kind === 'lost') && end === 'failed') return `does not work${seen}`;
   return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : phases[kind]}${seen}`;
 }
 
+function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
+  const seen = prefixed(': ', words);
+  if (end === 'done') return wasLost ? `lost${seen}` : words || phases.prerequisite;
+
+  const rest = `${required ? '' : ' (optional)'}${seen}`;
+  if (end === 'open') return `${wasLost ? 'lost' : phases.prerequisite}${rest}`;
+  return `${end === 'late' ? 'not met in time' : end}${rest}`;
+}
+
 /** A prerequisite counts as met this soon after a check finds it met, unless it has to be stable. */
 const metAtOnce: Milliseconds = 100;
-/** A job that is not held up leaves systemd's queue sooner. */
+/** A start counts as queued only after this time, because an unblocked job leaves systemd's queue sooner. */
 const atOnce: Milliseconds = 50;
 
-/** `metFrom`: since when checks find the prerequisite met. Undefined if the last check did not. */
+/** A span that has not ended yet. If the last check found the prerequisite met, `metFrom` says since when. */
 type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefined };
 
 /** Collects spans in the order in which they end. Two spans of one name never overlap. */
@@ -75,7 +87,7 @@ class Recorder {
 
   begin(name: string, kind: Phase, from: Moment, more?: Partial<OpenSpan>): void {
     this.close(name, from, 'done');
-    this.open.set(name, { kind, name, from, words: '', again: false, attempt: 0, ...more });
+    this.open.set(name, { kind, name, from, words: '', wasLost: false, attempt: 0, ...more });
   }
 
   change(name: string, change: Partial<OpenSpan>): void {
@@ -98,11 +110,14 @@ class Recorder {
   }
 }
 
-/** Finds the reason that filled most of a wait. The last one is often a mere step of the repair, such as `is starting`. */
+/**
+ * Finds the reason that lasted longest in a wait. The last reason is often a mere step of the repair, such as `is
+ * starting`.
+ */
 class ReasonTimes {
   readonly #waits = new Map<string, { until: Milliseconds; readonly took: Map<string, Milliseconds> }>();
 
-  /** Gives the time since the last call to the present words of the span. */
+  /** Adds the time since the last call to the span's present reason. */
   count(span: OpenSpan | undefined, until: Milliseconds): void {
     if (!span) return;
     const wait = this.#waits.get(keyOf(span)) ?? { until: span.from.at, took: new Map<string, Milliseconds>() };
@@ -121,37 +136,63 @@ function keyOf({ from, name }: OpenSpan): string {
   return `${from.index} ${name}`;
 }
 
-/** When each prerequisite was not met while the run waited. */
+/** Returns the spans in which each prerequisite was unmet while the run waited for it. */
 function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
-  const spans = new Recorder();
-  const met = new Set<string>();
-  const reasons = new ReasonTimes();
-  let behindTheGate = new Set<string>();
+  const waits: Waits = { spans: new Recorder(), met: new Set(), reasons: new ReasonTimes() };
+  const { spans, met } = waits;
+  let forLaterServices = new Set<string>();
+
   for (const event of events) {
     if (event.type === 'run-started' || event.type === 'config-reloaded')
-      behindTheGate = new Set(event.prerequisites.flatMap(each => (isForCorosync(each) ? [] : each.name)));
+      forLaterServices = new Set(event.prerequisites.flatMap(each => (isForCorosync(each) ? [] : each.name)));
     if (event.type === 'stack-retry') met.clear();
-    // From now on the run waits only for what later services require.
+    // From now on the run waits only for the prerequisites of later services.
     if (event.type === 'gate-passed' || event.type === 'service-requested')
-      for (const name of spans.open.keys()) if (!behindTheGate.has(name)) spans.close(name, event, 'open');
-    if (!('name' in event)) continue;
-
-    const { name, type } = event;
-    if (type === 'prerequisite-met') met.add(name);
-    if (type === 'prerequisite-lost') met.delete(name);
-    if (!spans.open.has(name)) {
-      if (type === 'prerequisite-watched' && !met.has(name)) spans.begin(name, 'prerequisite', event);
-      if (type === 'prerequisite-lost') spans.begin(name, 'prerequisite', event, { words: event.reason, again: true });
-    }
-    if (type === 'prerequisite-observed' || type === 'prerequisite-met') reasons.count(spans.open.get(name), event.at);
-    if (type === 'prerequisite-observed')
-      spans.change(name, event.status === 'met' ? { metFrom: event } : { metFrom: undefined, words: event.reason });
-    if (type === 'prerequisite-met') spans.close(name, event, 'done', reasons.longest(spans.open.get(name)));
-    if (type === 'prerequisite-late') spans.close(name, event, 'late');
-    if (type === 'prerequisite-broken') spans.close(name, event, 'broken', event.reason);
-    if (type === 'prerequisite-skipped') spans.close(name, event, 'skipped', event.reason);
+      for (const name of spans.open.keys()) if (!forLaterServices.has(name)) spans.close(name, event, 'open');
+    if ('name' in event) recordPrerequisite(waits, event);
   }
   return spans.finish(end);
+}
+
+/** The waits for prerequisites, as far as the events have been read. */
+interface Waits {
+  readonly spans: Recorder;
+  /** The names of the prerequisites that are met at present. */
+  readonly met: Set<string>;
+  readonly reasons: ReasonTimes;
+}
+
+function recordPrerequisite({ spans, met, reasons }: Waits, event: Extract<RecordedEvent, { name: string }>): void {
+  const { name } = event;
+  const open = spans.open.get(name);
+
+  switch (event.type) {
+    case 'prerequisite-watched':
+      if (!open && !met.has(name)) spans.begin(name, 'prerequisite', event);
+      return;
+    case 'prerequisite-observed':
+      reasons.count(open, event.at);
+      spans.change(name, event.status === 'met' ? { metFrom: event } : { metFrom: undefined, words: event.reason });
+      return;
+    case 'prerequisite-met':
+      met.add(name);
+      reasons.count(open, event.at);
+      spans.close(name, event, 'done', reasons.longest(open));
+      return;
+    case 'prerequisite-lost':
+      met.delete(name);
+      if (!open) spans.begin(name, 'prerequisite', event, { words: event.reason, wasLost: true });
+      return;
+    case 'prerequisite-late':
+      spans.close(name, event, 'late');
+      return;
+    case 'prerequisite-broken':
+      spans.close(name, event, 'broken', event.reason);
+      return;
+    case 'prerequisite-skipped':
+      spans.close(name, event, 'skipped', event.reason);
+      return;
+  }
 }
 
 function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
@@ -160,44 +201,100 @@ function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
   for (const event of events) {
     const unit = 'unit' in event ? event.unit : corosync;
     if (event.type === 'service-requested') attempts.set(unit, event.attempt);
-    recordService(spans, event, unit, attempts.get(unit) ?? 1);
+    const attempt = attempts.get(unit) ?? 1;
+
+    // Each event concerns at most one of these steps.
+    recordWait(spans, event, unit);
+    recordStart(spans, event, unit, attempt);
+    recordReadiness(spans, event, unit, attempt);
+    recordStop(spans, event, unit);
   }
   return spans.finish(end);
 }
 
-function recordService(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
+/** Records a service's wait for its own prerequisites. */
+function recordWait(spans: Recorder, event: RecordedEvent, unit: string): void {
+  if (event.type !== 'service-waiting') return;
+  const wasWaiting = spans.open.get(unit)?.kind === 'requires';
+  const isWaiting = event.prerequisites.length > 0;
+
+  if (isWaiting && !wasWaiting) spans.begin(unit, 'requires', event);
+  if (wasWaiting && !isWaiting) spans.close(unit, event, 'done');
+}
+
+function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
   const open = spans.open.get(unit);
-  const begin = (kind: Phase, more?: Partial<OpenSpan>) => spans.begin(unit, kind, event, more);
-  const close = (end: Span['end'], words?: string) => spans.close(unit, event, end, words);
-  const { type } = event;
-  if (type === 'service-waiting') {
-    if (event.prerequisites.length > 0 && open?.kind !== 'requires') begin('requires');
-    if (event.prerequisites.length === 0 && open?.kind === 'requires') close('done');
-  }
-  if (type === 'service-requested') begin('start', { attempt });
-  if (type === 'service-starting' && open?.kind === 'start' && event.at - open.from.at >= atOnce) {
-    spans.change(unit, { kind: 'queued' });
-    begin('start', { attempt });
-  }
-  if (type === 'service-attempt-ended') {
-    if (!event.active) close('failed', event.detail || event.jobResult);
-    // systemd may report the state before the result of the job.
-    else if (open?.kind === 'start') close('done');
-  }
-  if (type === 'service-retry') begin('backoff', { attempt: event.attempt });
 
-  if (type === 'service-found-active') begin('readiness');
-  if (type === 'service-active' && open?.kind !== 'readiness') begin('readiness', { attempt });
-  if (type === 'service-observed' && event.status !== 'met') {
-    if (!open) begin('lost', { attempt });
-    spans.change(unit, { words: event.reason });
+  switch (event.type) {
+    case 'service-requested':
+      spans.begin(unit, 'start', event, { attempt });
+      return;
+    case 'service-starting':
+      if (open?.kind !== 'start' || event.at - open.from.at < atOnce) return;
+      spans.change(unit, { kind: 'queued' });
+      spans.begin(unit, 'start', event, { attempt });
+      return;
+    case 'service-attempt-ended':
+      if (!event.active) spans.close(unit, event, 'failed', event.detail || event.jobResult);
+      // systemd may report the state before the result of the job.
+      else if (open?.kind === 'start') spans.close(unit, event, 'done');
+      return;
+    case 'service-retry':
+      spans.begin(unit, 'backoff', event, { attempt: event.attempt });
+      return;
+    default:
+      return;
   }
-  if (type === 'service-ready' || type === 'service-stopped') close('done');
-  if (type === 'service-failed') close('failed', event.detail);
-  if (type === 'service-skipped') close('skipped', event.detail);
+}
 
-  if (type === 'service-stopping' || (type === 'lone-corosync' && event.state === 'stopping')) {
-    close('skipped');
-    begin('stop', { words: type === 'lone-corosync' ? event.detail : '' });
-  } else if (type === 'lone-corosync' && open?.kind === 'stop') close(event.state === 'stopped' ? 'done' : 'failed');
+function recordReadiness(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
+  const open = spans.open.get(unit);
+
+  switch (event.type) {
+    case 'service-found-active':
+      spans.begin(unit, 'readiness', event);
+      return;
+    case 'service-active':
+      if (open?.kind !== 'readiness') spans.begin(unit, 'readiness', event, { attempt });
+      return;
+    case 'service-observed':
+      if (event.status === 'met') return;
+      if (!open) spans.begin(unit, 'lost', event, { attempt });
+      spans.change(unit, { words: event.reason });
+      return;
+    case 'service-ready':
+      spans.close(unit, event, 'done');
+      return;
+    case 'service-failed':
+      spans.close(unit, event, 'failed', event.detail);
+      return;
+    case 'service-skipped':
+      spans.close(unit, event, 'skipped', event.detail);
+      return;
+    default:
+      return;
+  }
+}
+
+function recordStop(spans: Recorder, event: RecordedEvent, unit: string): void {
+  const beginStop = (words: string): void => {
+    spans.close(unit, event, 'skipped');
+    spans.begin(unit, 'stop', event, { words });
+  };
+
+  switch (event.type) {
+    case 'service-stopping':
+      beginStop('');
+      return;
+    case 'service-stopped':
+      spans.close(unit, event, 'done');
+      return;
+    case 'lone-corosync':
+      if (event.state === 'stopping') beginStop(event.detail);
+      else if (spans.open.get(unit)?.kind === 'stop')
+        spans.close(unit, event, event.state === 'stopped' ? 'done' : 'failed');
+      return;
+    default:
+      return;
+  }
 }

@@ -1,4 +1,7 @@
-/** The live run for others to read: /run/muster/state.json, replaced as a whole and not too often. */
+/**
+ * Writes the run in progress to /run/muster/state.json for other processes. The file is replaced as a whole, and not
+ * too often.
+ */
 import * as z from 'zod/mini';
 import type { EventSink } from '../engine/event.ts';
 import { apply, initialState } from '../engine/state.ts';
@@ -17,14 +20,14 @@ const pause: Milliseconds = 250;
 const schema = z.looseObject({
   schema: z.literal('muster.state/1'),
   pid: z.number(),
-  /** When the report was true, on the monotonic clock of the machine, which all processes share. */
+  /** The time at which the report was made. It is on the machine's monotonic clock, which all processes share. */
   writtenAtMs: z.number(),
   report: reportSchema,
 });
 
 export type StateDocument = Known<z.infer<typeof schema>>;
 
-/** Undefined when the text is not a state file of this version. */
+/** Parses a state file. Returns undefined if the text is not a state file of this version. */
 export function parseState(json: string): StateDocument | undefined {
   return schema.safeParse(parseJson(json)).data;
 }
@@ -34,24 +37,24 @@ export interface StateFileOptions {
   readonly folder: string;
   readonly clock: Clock;
   readonly pid: number;
-  /** Called once when the file cannot be written. The run continues without it. */
-  readonly notice: (...said: Message) => void;
+  /** Reports, only once, that the file cannot be written. The run continues without the file. */
+  readonly notice: (...message: Message) => void;
 }
 
 export interface StateFile {
   readonly sink: EventSink;
-  /** Writes what is not written yet; resolves when no write and no timer is left. */
+  /** Writes the remaining changes. Resolves when no write and no timer is left. */
   close(): Promise<void>;
 }
 
 /**
- * Writes at once when the run starts and when it ends, and between the two as soon as something happened, but not within
- * a quarter of a second of the last write. One write at a time; nothing runs while nothing happens.
+ * Writes the file at once when the run starts and when it ends. In between it writes after each event, but at most four
+ * times a second. Writes never overlap, and nothing runs while no event comes.
  */
 export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFile {
   let state = initialState;
   let dirty = false;
-  let told = false;
+  let isErrorReported = false;
   let offset: Milliseconds = 0;
   let writing: Promise<void> | undefined;
   const hurry = new AbortController();
@@ -63,8 +66,8 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
     try {
       await files.write(`${folder}/${stateFileName}`, `${JSON.stringify(document)}\n`);
     } catch (error) {
-      if (!told) notice('state-unwritable', { file: stateFileName, reason: messageOf(error) });
-      told = true;
+      if (!isErrorReported) notice('state-unwritable', { file: stateFileName, reason: messageOf(error) });
+      isErrorReported = true;
     }
   };
 

@@ -1,3 +1,4 @@
+/** Builds the report from the state of a run. */
 import { corosync } from '../cluster/units.ts';
 import { eventsOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -6,12 +7,17 @@ import { prefixed } from './text/layout.ts';
 import { describeNow } from './phrases/run.ts';
 import { detailOf } from './phrases/phase.ts';
 
-/** The report of a run that has ended, or of one in progress at `now` (on the events' clock). Undefined before it began. */
+/**
+ * Builds the report of a finished run, or of a run in progress at `now` on the events' clock. Returns undefined before
+ * the run begins.
+ */
 export function toReport(state: RunState, now: Milliseconds = state.at): Report | undefined {
   const { run, end } = state;
   if (!run) return undefined;
+
   const until = end?.at ?? Math.max(now, state.at);
   const since: Since = at => (at === undefined ? null : round(at - run.at));
+
   return {
     schema: 'muster.report/1',
     version: run.version,
@@ -38,10 +44,10 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
   };
 }
 
-/** Turns a time of the events into one since the start of the run. */
+/** Converts a time on the events' clock to a time since the start of the run. */
 type Since = (at: Milliseconds | undefined) => Milliseconds | null;
 
-/** `until`: the end of the run, or now. */
+/** Builds the entry of one prerequisite. `until` is the end of the run, or the present moment. */
 function reportPrerequisite(
   row: PrerequisiteState,
   state: RunState,
@@ -50,8 +56,9 @@ function reportPrerequisite(
 ): ReportedPrerequisite {
   const { planned, observation, status, watchedAt } = row;
   const isUnmet = status === 'pending' || status === 'watched' || status === 'lost';
-  // Services behind pacemaker wait for theirs after the start of corosync.
+  // Services that start after pacemaker still wait for their prerequisites after corosync has started.
   const waitEndedAt = planned.requiredBy.length > 0 ? until : (state.waitEndedAt ?? until);
+
   return {
     name: planned.name,
     kind: planned.kind,
@@ -80,7 +87,7 @@ function reportCluster({ cluster, services }: RunState): ReportedCluster | null 
 }
 
 function reportService(row: ServiceState, since: Since, ended: boolean): ReportedService {
-  // A run that is told to stop does not cancel a start in progress.
+  // A run that is asked to stop does not cancel a start in progress.
   const isLeftToRun = ended && (row.status === 'requested' || row.status === 'starting');
   return {
     unit: row.unit,
@@ -99,11 +106,11 @@ function reportService(row: ServiceState, since: Since, ended: boolean): Reporte
 
 function serviceState({ status }: ServiceState): ReportedService['state'] {
   if (status === 'active' || status === 'ready' || status === 'failed' || status === 'skipped') return status;
-  // It was started and is down, so a script must not take it for running.
+  // A stopped service was started and is down, so a script must not take it for running.
   return status === 'stopping' || status === 'stopped' ? 'failed' : 'pending';
 }
 
-/** To the microsecond: what a subtraction of floating-point numbers adds to it is noise. */
+/** Rounds to the microsecond, which removes the noise of floating-point subtraction. */
 function round(duration: Milliseconds): Milliseconds {
   return Math.round(duration * 1000) / 1000;
 }

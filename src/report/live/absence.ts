@@ -1,4 +1,4 @@
-/** Follows a run of the boot, and says once why this node is not in its cluster. */
+/** Follows a run at boot, and leaves a message that says why this node is not in its cluster. */
 import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
 import { restartStatus } from '../../engine/ending.ts';
@@ -9,11 +9,14 @@ import type { Clock } from '../../ports.ts';
 
 export interface Absence {
   readonly sink: EventSink;
-  /** Resolves when all is written. */
+  /** Resolves when every message is written. */
   close(): Promise<void>;
 }
 
-/** Nobody logs in sooner, and a usual boot then runs no program for this. */
+/**
+ * muster writes no message before this time. Nobody logs in sooner, and a usual boot then runs no program for the
+ * message.
+ */
 const quietTime: Milliseconds = 3000;
 const waits = 'muster waits for its prerequisites before it starts the cluster on this node';
 
@@ -22,9 +25,11 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
   const last = lastOfTheCluster(units);
   let state = initialState;
   let writing = Promise.resolve();
+
   const point = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
   const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
   const endWait = () => waiting.abort(new Error('the wait is over'));
+
   ports.clock.sleep(quietTime, waiting.signal).then(
     () => point(waits),
     () => undefined,

@@ -17,18 +17,19 @@ import {
 import { described, describeService, lastSeen, marksOf, timeWords } from '../phrases/phase.ts';
 
 export interface FrameStyle extends Style {
-  /** Lines of the terminal; the frame leaves at least half of them to what is above. */
+  /** The height of the terminal. The frame leaves at least half of it to the lines above. */
   readonly rows: number;
 }
 
-/** In fewer columns each prerequisite has a line for how long, and one for what was seen. */
+/** In fewer columns than this, each prerequisite takes two lines: one for its time and one for its last result. */
 const narrow = 60;
-/** So does each when one of them has a longer name. */
+/** Each prerequisite also takes two lines if any name is longer than this. */
 const longestName = 20;
 
 /**
- * What goes on at `now` (on the events' clock), as lines that fit the terminal's width: what is waited for, since when,
- * until when, what was seen last; or the services on their way. Empty before the run began and after it ended.
+ * Returns the frame at `now`, a time on the events' clock, in lines that fit the terminal. It shows the unmet
+ * prerequisites with their times and last results, or the services that are starting. The frame is empty before the run
+ * begins and after it ends.
  */
 export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle): string[] {
   if (!state.run || state.end) return [];
@@ -37,14 +38,17 @@ export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle)
   return progressLines(state, now, { ...style, columns, most: Math.max(1, Math.floor(style.rows / 2) - 1) });
 }
 
-/** `most`: the lines below the heading. With `isWhole`, what was seen of a prerequisite takes as many as it needs. */
+/**
+ * `most` limits the number of lines below the heading. With `isWhole`, a prerequisite's last result is wrapped and not
+ * cut.
+ */
 type ProgressStyle = Style & { readonly most: number; readonly isWhole?: boolean };
 
 export function progressLines(state: RunState, now: Milliseconds, style: ProgressStyle): string[] {
   const page = new Page(style);
   if (isStarting(state)) addStarting(page, state, now, style);
   else addWaiting(page, state, now, style);
-  // The live view has this above its frame already.
+  // The live view has already printed the decisive prerequisite above its frame.
   const [decisive] = style.isWhole ? decisiveWords(state) : [];
   return decisive === undefined ? page.lines : [...wrap('', page.clean(decisive), style.columns), ...page.lines];
 }
@@ -52,19 +56,22 @@ export function progressLines(state: RunState, now: Milliseconds, style: Progres
 function addWaiting(page: Page, state: RunState, now: Milliseconds, style: ProgressStyle): void {
   const isNarrow = style.columns < narrow;
   page.section(fit(waitHead(state, now, isNarrow), style));
+
   const unmet = unmetPrerequisites(state);
-  // What only services behind pacemaker need holds up nothing yet.
+  // Prerequisites that only services after pacemaker need delay nothing yet.
   if (!unmet.some(isAtTheGate)) {
     const lines = present(holdUpWords(state, now)).flatMap(text => wrap('  ', page.clean(text), style.columns));
     page.add(...lines.slice(0, style.most).map(line => fit(line, style)));
     return;
   }
+
   const isTall = isNarrow || unmet.some(({ planned }) => widthOf(planned.name) > longestName);
   const fitting = Math.max(1, Math.floor(style.most / (isTall ? 2 : 1)));
   const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting).map(row => {
     const limit = [timeWords(row, state, now), ...marksOf(row.planned)].join(', ');
     return { name: page.clean(row.planned.name), limit, seen: described(row.planned.description, lastSeen(row)) };
   });
+
   const names = page.widest(shown, longestName);
   const limits = Math.min(24, Math.max(...shown.map(({ limit }) => widthOf(limit))));
   const indent = isNarrow ? '' : '  ';
@@ -74,6 +81,7 @@ function addWaiting(page: Page, state: RunState, now: Milliseconds, style: Progr
     else if (style.isWhole) page.say(head, seen);
     else page.add(fit(head + seen, style));
   }
+
   const more = unmet.slice(shown.length).map(({ planned }) => planned.name);
   if (more.length > 0) page.add(fit(`  and ${more.length} more: ${joinNames(more, 6)}`, style));
 }
@@ -82,6 +90,7 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
   const busy = state.services.rows().filter(isBusy);
   const blocks = busy.slice(0, most).map(row => linesOfService(describeService(row, state, now), style));
   const share = blocks.flat().length > most ? Math.floor(most / blocks.length) : most;
+
   page.section(fit(startHead(state, now), style));
   for (const lines of blocks) {
     // The lines that do not fit are joined to the last one.
@@ -92,10 +101,10 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
 
 /** Nothing else shows the current observation of a service, so it moves below the time if it does not fit beside it. */
 function linesOfService({ doing, seen }: ReturnType<typeof describeService>, style: Style): string[] {
-  const [what, why] = [clean(doing, style), clean(seen, style)];
-  const whole = why === '' ? `  ${what}` : `  ${what}: ${why}`;
+  const [what, detail] = [clean(doing, style), clean(seen, style)];
+  const whole = detail === '' ? `  ${what}` : `  ${what}: ${detail}`;
   if (widthOf(whole) <= style.columns) return [whole];
-  const below = [why === '' ? what : `${what}:`, why].flatMap(text => wrap('    ', text, style.columns));
+  const below = [detail === '' ? what : `${what}:`, detail].flatMap(text => wrap('    ', text, style.columns));
   return below.filter(line => line !== '').map((line, index) => (index === 0 ? line.slice(2) : line));
 }
 

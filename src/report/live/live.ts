@@ -1,4 +1,4 @@
-/** The live view on a terminal. Finished steps scroll by, and what is still in progress is redrawn below them. */
+/** Shows a run live on a terminal. Finished steps scroll by, and the steps in progress are redrawn below them. */
 import type { EventSink, RunEvent } from '../../engine/event.ts';
 import { apply, initialState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -12,11 +12,11 @@ import { liveFrame, type FrameStyle } from './frame.ts';
 import type { Screen } from './screen.ts';
 
 export interface LiveOptions {
-  /** What it throws ends the view, not the run. */
+  /** The screen to draw on. An error from the screen ends the view, but not the run. */
   readonly screen: Promise<Screen>;
-  /** For lines that come after the view is closed. */
+  /** Writes the lines that come after the view is closed. */
   readonly write: (text: string) => void;
-  /** Asked before each drawing: a terminal may be resized. */
+  /** Returns the terminal's present style. The view calls it before each drawing, because a terminal may be resized. */
   readonly style: () => FrameStyle;
   readonly clock: Clock;
 }
@@ -25,35 +25,39 @@ export interface Live {
   readonly sink: EventSink;
   /** Prints whole lines that do not come from events, above the frame. */
   readonly err: (text: string) => void;
-  /** Draws what is left, removes the frame and lets the terminal be; resolves when no timer is left. */
+  /** Draws the remaining lines, removes the frame and releases the terminal. Resolves when no timer is left. */
   close(): Promise<void>;
 }
 
-/** Seconds are what is shown. */
+/** The view shows whole seconds, so it is redrawn once a second. */
 const tick: Milliseconds = 1000;
-/** After so long without a drawing muster was stopped (Ctrl-Z, fg), and the shell has written below the last frame. */
-const stopped: Milliseconds = 2000;
-/** Events come in bursts: not more than one drawing in this time. */
+/**
+ * A longer gap between drawings means that muster was suspended (Ctrl-Z, fg). The shell has then written below the last
+ * frame.
+ */
+const suspended: Milliseconds = 2000;
+/** The least time between two drawings, because events come in bursts. */
 const pause: Milliseconds = 50;
 
 export function startLive({ screen: opening, write, style, clock }: LiveOptions): Live {
   const closing = new AbortController();
   // A failure is handled when there is something to draw. Until then it must not count as unhandled.
   opening.catch(() => undefined);
+
   let state = initialState;
   let offset = 0;
-  const settled: Settled[] = [];
+  const narrated: Narrated[] = [];
   const printed: string[] = [];
   let wake: AbortController | undefined;
   let drawnAt = clock.now();
 
   const draw = (screen: Screen, frame: boolean) => {
-    const look = style();
+    const current = style();
     const now = clock.now();
-    if (now - drawnAt > stopped) screen.leave();
+    if (now - drawnAt > suspended) screen.leave();
     drawnAt = now;
-    const lines = [...permanentLines(settled.splice(0), new Page(look)), ...printed.splice(0)];
-    screen.draw(lines, frame ? liveFrame(state, now - offset, look) : [], look.columns);
+    const lines = [...permanentLines(narrated.splice(0), new Page(current)), ...printed.splice(0)];
+    screen.draw(lines, frame ? liveFrame(state, now - offset, current) : [], current.columns);
   };
 
   const run = async () => {
@@ -61,7 +65,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     while (!closing.signal.aborted) {
       draw(screen, true);
       await clock.sleep(pause, closing.signal);
-      if (settled.length > 0 || printed.length > 0) continue;
+      if (narrated.length > 0 || printed.length > 0) continue;
       wake = new AbortController();
       await clock.sleep(tick - pause, AbortSignal.any([wake.signal, closing.signal])).catch(() => undefined);
       wake = undefined;
@@ -69,7 +73,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   };
   let drawing: Promise<void> | undefined;
   const drawSoon = () => {
-    // A terminal that is gone, or an abort at the end: neither is the run's business.
+    // Neither a lost terminal nor the abort at the end may disturb the run.
     drawing ??= run().catch(() => undefined);
     wake?.abort(new Error('something happened'));
   };
@@ -79,7 +83,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
       const before = state;
       state = apply(state, event);
       if (event.type === 'run-started') offset = clock.now() - event.at;
-      settled.push({ event, lines: narrate(event, before, state) });
+      narrated.push({ event, lines: narrate(event, before, state) });
       drawSoon();
     },
     err(text) {
@@ -98,12 +102,14 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   };
 }
 
-interface Settled {
+interface Narrated {
   readonly event: RunEvent;
   readonly lines: readonly Line[];
 }
 
-/** The frame below shows these while they last, and the report has the end. */
+/**
+ * These events get no permanent line. The frame shows them while they last, and the report shows the end of the run.
+ */
 const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
   'run-started',
   'prerequisite-watched',
@@ -116,14 +122,15 @@ const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
   'run-ended',
 ]);
 
-/** When more were met at once, one line says so for all. */
+/** If more prerequisites than this are met at once, they share one line. */
 const mostMetLines = 8;
 
-function permanentLines(settled: readonly Settled[], page: Page): string[] {
-  const met = settled.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
+function permanentLines(narrated: readonly Narrated[], page: Page): string[] {
+  const met = narrated.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
   const many = met.length > mostMetLines;
   if (many) page.add(page.clean(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
-  for (const { event, lines } of settled) {
+
+  for (const { event, lines } of narrated) {
     if (shownByFrame.has(event.type) || isLeftToTheReport(event) || (many && event.type === 'prerequisite-met'))
       continue;
     for (const { level, text } of lines) {

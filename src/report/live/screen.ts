@@ -4,19 +4,22 @@ import { stripVTControlCharacters } from 'node:util';
 import { widthOf } from '../text/wrap.ts';
 
 export interface Screen {
-  /** Replaces the frame; `permanent` lines go above it for good. What is wider than the terminal is broken. */
+  /**
+   * Replaces the frame, and prints the `permanent` lines above it. Lines that are wider than the terminal are wrapped.
+   */
   draw(permanent: readonly string[], frame: readonly string[], columns: number): void;
-  /** Leaves the frame where it is: the next one is drawn below what is on the terminal by then. */
+  /** Leaves the frame where it is. The next frame is drawn below whatever is on the terminal by then. */
   leave(): void;
 }
 
 /**
- * Lines that are redrawn in place at the end of a terminal's output, by log-update, which takes 30 ms to load. The cursor stays
- * visible below them and nothing else of the terminal is changed, so that nothing is left to put right however muster
- * ends. Each drawing is one `write`, and none where nothing changed; what `write` throws is thrown on.
+ * Opens a screen that draws with log-update, which takes 30 ms to load. The cursor stays visible and no terminal
+ * setting changes, so nothing needs restoring however muster ends. Each drawing calls `write` once, or not at all if
+ * nothing changed. Errors from `write` reach the caller.
  */
 export async function openScreen(write: (text: string) => void): Promise<Screen> {
   const { createLogUpdate } = await import('log-update');
+
   let drawing = '';
   const collect = (text: string, _encoding: string, done: () => void) => {
     drawing += text;
@@ -25,7 +28,8 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
   const terminal = Object.assign(new Writable({ decodeStrings: false, write: collect }), { columns: 0 });
   // The caller limits the height of a frame.
   const update = createLogUpdate(terminal, { showCursor: true, defaultHeight: Number.POSITIVE_INFINITY });
-  /** Of the rows that were written, as wide as they are. */
+
+  /** The widths of the frame's rows, as they were last written. */
   let rows: number[] = [];
   return {
     draw(permanent, frame, columns) {
@@ -46,8 +50,8 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
 }
 
 /**
- * log-update takes away as many rows as it wrote; a terminal that became narrower since has broken them into more. And on the cursor's
- * own row the terminal may have shown a key (^C).
+ * Returns the escapes that clear what log-update misses. It clears as many rows as it wrote, but a terminal that became
+ * narrower has wrapped them into more. The terminal may also have echoed a key (^C) on the cursor's row.
  */
 function clearBroken(rows: readonly number[], columns: number): string {
   if (rows.length === 0) return '';
@@ -55,7 +59,7 @@ function clearBroken(rows: readonly number[], columns: number): string {
   return `\r\u001b[2K${'\u001b[1A\u001b[2K'.repeat(more)}`;
 }
 
-/** The widths of the rows that a line takes. */
+/** Returns the widths of the rows that a line takes on the terminal. */
 function broken(width: number, columns: number): number[] {
   const whole = Math.max(1, columns);
   if (width <= whole) return [width];

@@ -10,10 +10,10 @@ import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../
 import { describeNow } from '../phrases/run.ts';
 
 export interface StatusNotifierOptions {
-  /** sd_notify(3). Never rejects. */
+  /** Sends assignments to systemd, as sd_notify(3) does. It never rejects. */
   readonly notify: (assignments: readonly string[]) => Promise<void>;
   readonly clock: Clock;
-  /** How long a run with this deadline for its prerequisites can last. */
+  /** Returns how long a run can last if its prerequisites have this deadline. */
   readonly longest: (deadline: Milliseconds) => Milliseconds;
 }
 
@@ -27,19 +27,25 @@ export interface StatusNotifier {
 const gathering: Milliseconds = 250;
 /** The least time between two messages, because each one runs a program. */
 const pause: Milliseconds = 1000;
-/** For the elapsed time: often while people look, and seldom in a long wait, of which each message costs 9 ms of CPU. */
+/**
+ * The shortest and the longest time between updates of the elapsed time. Updates are frequent while people watch, and
+ * rare later, because each costs 9 ms of CPU.
+ */
 const soonest: Milliseconds = 10_000;
 const latest: Milliseconds = 120_000;
-/** Of the time that has gone by: after ten minutes it is the latest. */
+/** The time between updates is this share of the elapsed time, so it reaches `latest` after ten minutes. */
 const share = 1 / 5;
 /** Each message gives the start this much more time, however short TimeoutStartSec= is. */
 const extension: Milliseconds = 600_000;
-/** A run that misses its own limits must not block a boot. */
+/**
+ * muster may extend its start timeout for at least this long. It stops at some point, because a run that misses its own
+ * limits must not block a boot.
+ */
 const leastBound: Milliseconds = 3 * 3_600_000;
 
 /**
- * Tells what has changed, not more often than once a second; how long it has lasted, every ten seconds at first and, after
- * ten minutes, every two minutes; and how it ended.
+ * Reports changes to systemd at most once a second, and the outcome at the end. It updates the elapsed time every ten
+ * seconds at first, and every two minutes after ten minutes.
  */
 export function createStatusNotifier({ notify, clock, longest }: StatusNotifierOptions): StatusNotifier {
   const closing = new AbortController();
@@ -48,16 +54,18 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
   let changed = false;
   let wake: AbortController | undefined;
 
-  const tell = async () => {
+  const sendStatus = async () => {
     changed = false;
     const { run, stop, end } = state;
     const now = clock.now() - offset;
     if (!run) return;
+
     const mayLast = Math.max(leastBound, 2 * longest(run.deadline));
     // After an order to stop, a message would extend TimeoutStopSec= too. That is only right while muster stops the
     // stack in order, where pacemaker alone may take half an hour.
-    const takesBack = state.services.rows().some(({ status }) => status === 'stopping');
-    const extend = (!stop || takesBack) && !end && now - run.at < mayLast;
+    const isRollingBack = state.services.rows().some(({ status }) => status === 'stopping');
+    const extend = (!stop || isRollingBack) && !end && now - run.at < mayLast;
+
     await notify(present(`STATUS=${statusLine(state, now)}`, extend && `EXTEND_TIMEOUT_USEC=${extension * 1000}`));
   };
 
@@ -68,15 +76,16 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
     for (;;) {
       await sleep(gathering, []);
       if (closing.signal.aborted) break;
-      await tell();
+      await sendStatus();
       await sleep(pause - gathering, []);
       if (changed) continue;
+
       wake = new AbortController();
       const elapsed = clock.now() - offset - (state.run?.at ?? 0);
       await sleep(Math.min(latest, Math.max(soonest, elapsed * share)) - pause, [wake.signal]);
       wake = undefined;
     }
-    if (changed) await tell();
+    if (changed) await sendStatus();
   };
   let following: Promise<void> | undefined;
 
@@ -99,8 +108,8 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
 const columns = 120;
 
 /**
- * The run at `now` (on the events' clock) in one line for `systemctl status`: what is waited for, how long of how long,
- * what was seen last; after the end the outcome. Empty before the run began.
+ * Describes the run at `now`, a time on the events' clock, in one line for `systemctl status`. The line has the present
+ * wait with its time and last result, or the outcome of a finished run. It is empty before the run begins.
  */
 export function statusLine(state: RunState, now: Milliseconds): string {
   // The reader may be at a serial console.
@@ -114,6 +123,7 @@ function describe(state: RunState, now: Milliseconds): string {
     const text = held ? describeHeld(held) : describeNow(state, now);
     return present(stop && stopMeaning[stop.cause], describeAttempt(run.attempt, now - run.at), text).join('; ');
   }
+
   // This line stays for the whole boot, and an obstacle may be gone in seconds.
   const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
   const reason = obstacle || end.reason || outcomeMeaning[end.outcome];

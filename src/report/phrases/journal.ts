@@ -1,4 +1,4 @@
-/** The events of a run as lines, for the journal, plain output and the live view. */
+/** Turns the events of a run into lines for the journal, plain output and the live view. */
 import { noCause } from '../../cluster/evidence.ts';
 import { corosync } from '../../cluster/units.ts';
 import type { RunEvent, SkipCause } from '../../engine/event.ts';
@@ -8,8 +8,10 @@ import {
   isToldByAnother,
   toldAtOnce,
   type PrerequisiteEvent,
+  type PrerequisiteState,
   type RunState,
   type ServiceEvent,
+  type ServiceState,
 } from '../../engine/state.ts';
 import { withinDeadline } from '../../engine/wait.ts';
 import { hasCommand } from '../../lib/advice.ts';
@@ -35,11 +37,11 @@ import {
 
 export interface Line {
   readonly level: 'info' | 'warning' | 'error';
-  /** Not yet made safe for where it goes: pass it through safeLine(). */
+  /** The text may still hold control characters, so pass it through safeLine() before printing it. */
   readonly text: string;
 }
 
-/** Follows one run: give it every event in order. */
+/** Returns a function that turns the events of one run into lines. It must get every event, in order. */
 export function createNarrator(): (event: RunEvent) => Line[] {
   let state = initialState;
   return event => {
@@ -49,96 +51,127 @@ export function createNarrator(): (event: RunEvent) => Line[] {
   };
 }
 
-/** sd-daemon(3): the priority of a line on stderr, for the journal to take off. */
+/** The journal reads the priority of a line on stderr from these prefixes, and removes them. See sd-daemon(3). */
 const prefixes = { info: '<6>', warning: '<4>', error: '<3>' };
 
-/** The lines of a run for the journal, without line feeds. One such function follows one run. */
+/** Returns a function that turns the events of one run into lines for the journal, without line feeds. */
 export function createJournalLines(): (event: RunEvent) => string[] {
   const narrate = createNarrator();
   return event => narrate(event).map(({ level, text }) => prefixes[level] + safeLine(text));
 }
 
-/** The same for a pipe or a file. */
+/** Returns a function that turns the events of one run into lines for a pipe or a file. */
 export function createProgressLines(style: { readonly utf8: boolean }): (event: RunEvent) => string[] {
   const narrate = createNarrator();
   return event => narrate(event).flatMap(({ text }) => (isLeftToTheReport(event) ? [] : clean(text, style)));
 }
 
-/** A note can wait for the report, which follows on the same screen and has it anyway. */
+/** True if the event is only a note. The report follows on the same screen and lists the notes anyway. */
 export function isLeftToTheReport(event: RunEvent): boolean {
   return event.type === 'finding' && event.finding.severity === 'note';
 }
 
-/** The lines about one event; none where another event or an earlier line says it. */
+/** Returns the lines about one event. There are none if another event or an earlier line says the same. */
 export function narrate(event: RunEvent, before: RunState, after: RunState): Line[] {
   if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined) return say('info', waitWords(after));
   if ('name' in event) return prerequisiteLines(event, before, after);
   return 'unit' in event ? serviceLines(event, before, after) : runLines(event, before, after);
 }
 
-/** One line for each text that is present. */
+/** Returns one line for each text that is neither empty nor false. */
 function say(level: Line['level'], ...texts: (string | false)[]): Line[] {
   return present(...texts).map(text => ({ level, text }));
 }
 
-/** Words without a command stay on the line of their fact. */
-function sayWithAdvice(level: Line['level'], fact: string | false, advice = ''): Line[] {
-  if (fact === false) return [];
+/** Returns a fact and its advice. Advice without a command stays on the line of the fact. */
+function sayWithAdvice(level: Line['level'], fact: string, advice = ''): Line[] {
   return hasCommand(advice) ? say(level, fact, ...logSteps(advice)) : say(level, fact + prefixed('; ', advice));
 }
+
+type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { type: Type }>;
 
 function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequisites, run }: RunState): Line[] {
   const { name } = event;
   const [was, row] = [before.prerequisites.get(name), prerequisites.get(name)];
   if (!was || !row) return [];
-  const { planned, observation, losses } = row;
-  const grave = planned.required ? 'error' : 'warning';
-  const optional = planned.required ? '' : ' (optional)';
-  const hint = observation?.hint;
-  // An earlier line has listed the steps.
-  const withoutSteps = hasCommand(hint ?? '') ? undefined : hint;
-  const seen = prefixed(': ', observation?.reason);
+
   switch (event.type) {
     case 'prerequisite-watched':
       return [];
-    case 'prerequisite-observed': {
-      // It is news if it is unmet for the first time or for another reason, and that does not change all the time.
-      const { status, reason } = event;
-      const isSame = was.observation?.status === status && was.observation.reason === reason;
-      if (isSame || isToldByAnother(was, status) || row.told.untold > 0) return [];
-      const untold = was.told.untold > 0 ? ` (and ${count(was.told.untold, 'change')} since the last such line)` : '';
-      const stage = status === 'unknown' ? status : phases.prerequisite;
-      return sayWithAdvice('info', `${name}: ${stage}: ${reason}${untold}`, hint);
-    }
-    case 'prerequisite-met': {
-      const when = settledWords('met', event.at - (run?.at ?? 0), event.at - (row.watchedAt ?? event.at));
-      return say('info', losses.untold === 0 && `${name}: ${when.join(', ')}${seen}`);
-    }
-    case 'prerequisite-lost': {
-      const often = losses.count < toldAtOnce ? '' : timed(` ${times(row.lost)} in `, losses.lastAt - losses.firstAt);
-      const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
-      return sayWithAdvice(
-        'warning',
-        losses.untold === 0 && `${name}: lost${often}${seen}${rarely}`,
-        row.lost > 1 ? withoutSteps : hint,
-      );
-    }
+    case 'prerequisite-observed':
+      return observedLines(event, was, row);
+    case 'prerequisite-met':
+      return metLines(event, row, run?.at ?? 0);
+    case 'prerequisite-lost':
+      return lostLines(event, row);
     case 'prerequisite-broken':
-      return sayWithAdvice(grave, `${name}: broken${optional}: ${event.reason}`, hint);
-    case 'prerequisite-late': {
-      const often = row.lost > 1 ? `; lost ${times(row.lost)}` : '';
-      const last = observation ? `last seen: ${observation.reason}${often}` : notChecked(row);
-      const limits = {
-        timeout: timed('within its timeout of ', planned.timeout),
-        deadline: withinDeadline(run?.deadline ?? 0),
-        peers: 'before this node had to follow its peers, which may fence a late node',
-      };
-      const limit = limits[event.limit] || limits.deadline;
-      return sayWithAdvice(grave, `${name}: late${optional}: not met ${limit}; ${last}`, withoutSteps);
-    }
+      return sayWithAdvice(levelOf(row), `${name}: broken${optionalMark(row)}: ${event.reason}`, row.observation?.hint);
+    case 'prerequisite-late':
+      return lateLines(event, row, run?.deadline ?? 0);
     case 'prerequisite-skipped':
       return say(event.by === undefined ? 'info' : 'warning', `${name}: skipped: ${event.reason}`);
   }
+}
+
+/** A check gets a line if it finds the prerequisite unmet for a new reason, unless the reason changes all the time. */
+function observedLines(
+  { name, status, reason }: EventOf<'prerequisite-observed'>,
+  was: PrerequisiteState,
+  row: PrerequisiteState,
+): Line[] {
+  const isSame = was.observation?.status === status && was.observation.reason === reason;
+  if (isSame || isToldByAnother(was, status) || row.told.untold > 0) return [];
+
+  const suppressed = was.told.untold;
+  const changes = suppressed > 0 ? ` (and ${count(suppressed, 'change')} since the last such line)` : '';
+  const phase = status === 'unknown' ? status : phases.prerequisite;
+  return sayWithAdvice('info', `${name}: ${phase}: ${reason}${changes}`, row.observation?.hint);
+}
+
+function metLines({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, startedAt: Milliseconds): Line[] {
+  if (row.losses.untold > 0) return [];
+  const when = settledWords('met', at - startedAt, at - (row.watchedAt ?? at));
+  return say('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
+}
+
+function lostLines({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): Line[] {
+  const { observation, losses, lost } = row;
+  if (losses.untold > 0) return [];
+
+  const often = losses.count < toldAtOnce ? '' : timed(` ${times(lost)} in `, losses.lastAt - losses.firstAt);
+  const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
+  const advice = lost > 1 ? hintToRepeat(row) : observation?.hint;
+  return sayWithAdvice('warning', `${name}: lost${often}${prefixed(': ', observation?.reason)}${rarely}`, advice);
+}
+
+function lateLines(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, deadline: Milliseconds): Line[] {
+  const { planned, observation, lost } = row;
+  const often = lost > 1 ? `; lost ${times(lost)}` : '';
+  const last = observation ? `last seen: ${observation.reason}${often}` : notChecked(row);
+
+  const limits = {
+    timeout: timed('within its timeout of ', planned.timeout),
+    deadline: withinDeadline(deadline),
+    peers: 'before this node had to follow its peers, which may fence a late node',
+  };
+  const limit = limits[event.limit] || limits.deadline;
+
+  const fact = `${event.name}: late${optionalMark(row)}: not met ${limit}; ${last}`;
+  return sayWithAdvice(levelOf(row), fact, hintToRepeat(row));
+}
+
+/** Returns the prerequisite's hint unless it has commands, because an earlier line has already listed those. */
+function hintToRepeat({ observation }: PrerequisiteState): string {
+  const hint = observation?.hint ?? '';
+  return hasCommand(hint) ? '' : hint;
+}
+
+function levelOf({ planned }: PrerequisiteState): Line['level'] {
+  return planned.required ? 'error' : 'warning';
+}
+
+function optionalMark({ planned }: PrerequisiteState): string {
+  return planned.required ? '' : ' (optional)';
 }
 
 const skipMeaning: Readonly<Record<SkipCause, string>> = {
@@ -153,10 +186,11 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
   const { unit } = event;
   const [was, row] = [before.services.get(unit), after.services.get(unit)];
   if (!was || !row) return [];
+
   const at = formatDuration(event.at - (after.run?.at ?? 0));
   const last = row.attempts.at(-1);
   const took = last ? formatDuration(event.at - last.requestedAt) : '0';
-  const log = 'log' in event ? event.log.map(line => `  | ${line}`) : [];
+
   switch (event.type) {
     case 'service-found-active':
       return say('info', `${unit}: already running`);
@@ -164,10 +198,8 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
       return say('info', `${unit}: start requested at ${at}${event.attempt > 1 ? `, attempt ${event.attempt}` : ''}`);
     case 'service-starting':
       return [];
-    case 'service-attempt-ended': {
-      const text = `${unit}: attempt ${event.attempt} ended after ${took}: ${event.detail || event.jobResult}`;
-      return event.active ? [] : say('warning', text, ...log);
-    }
+    case 'service-attempt-ended':
+      return attemptEndedLines(event, took);
     case 'service-retry':
       return say('info', `${unit}: ${nextAttempt(event.delay)}`);
     case 'service-waiting':
@@ -175,15 +207,11 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
     case 'service-active':
       return say('info', `${unit}: active at ${at}, started in ${took}`);
     case 'service-observed':
-      if (event.status === 'met' || (was.observed === event.status && was.detail === event.reason)) return [];
-      if (was.status === 'ready') return say('warning', `${unit}: ${phases.lost}: ${event.reason}`);
-      return say('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${event.reason}`);
+      return readinessLines(event, was, row);
     case 'service-ready':
       return say('info', `${unit}: ready at ${at}${prefixed(': ', event.detail)}`);
-    case 'service-failed': {
-      const what = last?.detail === event.detail ? ` after ${count(last.number, 'attempt')}` : `: ${event.detail}`;
-      return say('error', `${unit}: failed${what}`, ...(last?.log.join('\n') === event.log.join('\n') ? [] : log));
-    }
+    case 'service-failed':
+      return failedLines(event, row);
     case 'service-stopping':
       return say('warning', `${unit}: ${phases.stop}${timed(', which may take ', event.limit)}`);
     case 'service-stopped':
@@ -193,9 +221,34 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
   }
 }
 
-type OfTheRun = Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>;
+function attemptEndedLines(event: EventOf<'service-attempt-ended'>, took: string): Line[] {
+  if (event.active) return [];
+  const text = `${event.unit}: attempt ${event.attempt} ended after ${took}: ${event.detail || event.jobResult}`;
+  return say('warning', text, ...quoteLog(event.log));
+}
 
-function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
+function readinessLines(event: EventOf<'service-observed'>, was: ServiceState, row: ServiceState): Line[] {
+  const { unit, status, reason } = event;
+  if (status === 'met' || (was.observed === status && was.detail === reason)) return [];
+  if (was.status === 'ready') return say('warning', `${unit}: ${phases.lost}: ${reason}`);
+  return say('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${reason}`);
+}
+
+/** Reports a failed service without repeating the detail or the log of its last attempt. */
+function failedLines({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): Line[] {
+  const last = attempts.at(-1);
+  const what = last?.detail === detail ? ` after ${count(last.number, 'attempt')}` : `: ${detail}`;
+  const isSameLog = last?.log.join('\n') === log.join('\n');
+  return say('error', `${unit}: failed${what}`, ...(isSameLog ? [] : quoteLog(log)));
+}
+
+function quoteLog(log: readonly string[]): string[] {
+  return log.map(line => `  | ${line}`);
+}
+
+type WholeRunEvent = Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>;
+
+function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line[] {
   switch (event.type) {
     case 'run-started': {
       const { version, host, prerequisites, services, dryRun, attempt } = event;
@@ -230,15 +283,11 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
       if (describeCluster(event.cluster) === describeCluster(before.cluster)) return [];
       return say('info', prefixed('cluster: ', describeCluster(event.cluster)));
     case 'lone-corosync':
-      if (event.state === 'left') return say('warning', `${corosync}: left running without pacemaker: ${event.detail}`);
-      return say(
-        'warning',
-        `${corosync}: ${event.state === 'stopped' ? 'stopped' : `${phases.stop}: ${event.detail}`}`,
-      );
+      return say('warning', `${corosync}: ${loneCorosyncWords(event)}`);
     case 'stop-requested':
       return say('warning', stopMeaning[event.cause]);
     case 'diagnosis': {
-      // The rest is in the report: a journal that is read after a failure should be short.
+      // The other evidence is left to the report, because a journal that is read after a failure should be short.
       const { cause, units } = event.diagnosis;
       const states = units.map(unit => `${unit.unit} ${factOf(unit)}`).join(', ');
       const found = cause ? `${withCode(cause)}: ${cause.seen}` : noCause;
@@ -255,22 +304,29 @@ function runLines(event: OfTheRun, before: RunState, after: RunState): Line[] {
   }
 }
 
-/** So many are named in the line that opens the wait. */
+function loneCorosyncWords({ state, detail }: EventOf<'lone-corosync'>): string {
+  if (state === 'left') return `left running without pacemaker: ${detail}`;
+  return state === 'stopped' ? 'stopped' : `${phases.stop}: ${detail}`;
+}
+
+/** The line that opens the wait names at most this many prerequisites. */
 const mostAwaited = 20;
 const mostChanged = 10;
 
-/** What the run begins to wait for. */
+/** Says what the run begins to wait for. */
 function waitWords({ run, prerequisites, services }: RunState): string {
   const planned = prerequisites.rows().flatMap(row => (row.status === 'skipped' ? [] : row.planned));
   // A running cluster waits for nothing.
   if (services.rows().some(({ unit, foundActive }) => foundActive && unit !== 'pcsd.service'))
     return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
+
   const first = planned.filter(isForCorosync).map(({ name, description, text, timeout, required }) => {
     return name + inBrackets([described(description, text) + timed(', at most ', timeout), ...marksOf({ required })]);
   });
   const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], mostNamed);
   const later = prefixed(`; ${count(planned.length - first.length, 'more prerequisite')} only for `, units);
   if (first.length === 0) return `nothing to wait for before corosync${later}`;
+
   const limit = formatDuration(run?.deadline ?? 0);
   return `waiting at most ${limit} until all of these are met: ${joinNames(first, mostAwaited)}${later}`;
 }
@@ -279,13 +335,18 @@ function gatePassedWords({ run, prerequisites }: RunState): string {
   const all = prerequisites.rows();
   const rows = all.filter(isAtTheGate);
   if (rows.length === 0) return `nothing to wait for${all.length === 0 ? '' : ' before corosync'}`;
+
   const settled = rows.map(({ planned: { name, required }, status, since }) => ({
-    ...{ name, required, met: status === 'met', skipped: status === 'skipped', at: since - (run?.at ?? 0) },
+    name,
+    required,
+    met: status === 'met',
+    skipped: status === 'skipped',
+    at: since - (run?.at ?? 0),
   }));
   return gateWords(settled, ` prerequisites${rows.length < all.length ? forCorosync : ''}`);
 }
 
-function reloadWords(event: Extract<RunEvent, { type: 'config-reloaded' }>, was: Milliseconds): string {
+function reloadWords(event: EventOf<'config-reloaded'>, was: Milliseconds): string {
   const facts = present(
     prefixed('new: ', joinNames(event.added, mostChanged)),
     prefixed('changed, so checked again: ', joinNames(event.changed, mostChanged)),

@@ -1,4 +1,4 @@
-/** How a run ended, when and how it began, and what to do now. */
+/** Describes how a run ended, when and how it began, and what to do now. */
 import { corosync, pacemaker } from '../../cluster/units.ts';
 import { restartStatus, toSkip } from '../../engine/ending.ts';
 import { wayOut, type Attempt, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
@@ -8,7 +8,7 @@ import { clauses, count, joinNames, mostNamed } from '../../lib/text.ts';
 import type { Report, ReportedCluster } from '../report.ts';
 import { present, type Paint, type Tone } from '../text/layout.ts';
 
-/** What an outcome means, after its own name. */
+/** The meaning of each outcome, which is printed after its name. */
 export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
   ready: 'every service works',
   degraded: 'every service works, but something optional is missing or was skipped',
@@ -25,11 +25,12 @@ const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
   degraded: 'nothing was started, and only something optional or skipped is missing',
 };
 
-/** What the outcome of this run means; for a degraded one also what is missing. */
+/** Says what the outcome of this run means. For a degraded run it also names what is missing. */
 export function meaningOf(outcome: Outcome, report: Report): string {
   const { dryRun, services } = report;
   const { effect } = obstacleWords(report.findings);
   if (effect !== '') return effect;
+
   const missing = missingIn(report);
   if (missing === '') return (dryRun ? dryRunMeaning[outcome] : undefined) ?? outcomeMeaning[outcome];
   const which = services.every(({ state }) => state === 'ready') ? 'every' : 'every required';
@@ -40,7 +41,10 @@ export function withCode({ message, code }: { readonly message: string; readonly
   return `${message} [${code}]`;
 }
 
-/** Of the findings that are obstacles; empty if none is. */
+/**
+ * Joins the effects, reasons and remedies of the findings that are obstacles. The texts are empty if there is no
+ * obstacle.
+ */
 export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
   const shown = obstacles.slice(0, mostNamed);
@@ -62,7 +66,7 @@ function missingIn({ outcome, prerequisites, services, events }: Report): string
   return joinNames([...names, ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : unit))], 5);
 }
 
-/** The prerequisites because of which a run did not end as ready. */
+/** Returns the prerequisites that kept a run from ending as ready. */
 export function missedPrerequisites({ outcome, prerequisites, events }: Report): Report['prerequisites'] {
   if (outcome === 'degraded') {
     const onRequest = skippedOnRequest(events);
@@ -109,12 +113,12 @@ export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'd
   return dryRun ? `${triggers[trigger]}, dry run: nothing was started` : triggers[trigger];
 }
 
-/** `2026-03-01 03:12:09 +01:00, at boot`. */
+/** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, at boot`. */
 export function describeStart(report: Pick<Report, 'startedAt' | 'trigger' | 'dryRun'>): string {
   return `${formatMoment(report.startedAt)}, ${describeTrigger(report)}`;
 }
 
-/** `attempt 2, trying for 3min; last time late: san`. */
+/** Describes a repeated run, as in `attempt 2, trying for 3min; last time late: san`. */
 export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Milliseconds = 0): string {
   if (!attempt) return '';
   return `attempt ${attempt.number}, trying for ${formatDuration(attempt.triedMs + elapsed)}; last time ${attempt.last}`;
@@ -122,23 +126,23 @@ export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Mi
 
 /** The head of a report and of a picture. */
 export interface Heading {
-  /** `READY`. */
+  /** The outcome in capitals, such as `READY`. */
   readonly word: string;
   readonly tone: Tone;
-  /** `after 8.2s on alpha: every service works`. */
+  /** The text that follows the outcome, such as `after 8.2s on alpha: every service works`. */
   readonly sentence: string;
-  /** When, and how it was begun. */
+  /** The time at which the run began, what triggered it, and its exit status. */
   readonly begun: string;
-  /** `Why`, `To do` and so on, each with its text; those that say nothing are left out. */
+  /** The labelled lines, such as `Why` and `To do`. Lines without a text are left out. */
   readonly lines: readonly (readonly [string, string])[];
 }
 
-/** True for the labels of the lines that have steps. */
+/** True if the line with this label holds advice, which is printed in steps. */
 export function isAdvice(label: string): boolean {
   return label === 'To do' || label === 'Beware';
 }
 
-/** `more`: further lines, by their labels. */
+/** Builds the head of a report or picture. `more` maps the labels of further lines to their texts. */
 export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
   const { outcome, host, diagnosis, reason, advice, durationMs } = report;
   const obstacles = obstacleWords(report.findings).reason;
@@ -149,6 +153,7 @@ export function headingOf(report: Report, more: Readonly<Record<string, string>>
     Beware: isLeftStranded(report) ? `${stranded.message}; ${stranded.remedy}` : '',
     'To do': outcome === null ? adviceWhileWaiting(report) : advice,
   };
+
   const time = `${formatDuration(durationMs)} on ${host}`;
   return {
     word: outcome?.toUpperCase() ?? 'IN PROGRESS',
@@ -173,9 +178,7 @@ function describeExit({ exitCode, trigger }: Report): string {
   return `, exit code ${exitCode}${isRepeated ? ', so systemd starts muster again' : ''}`;
 }
 
-// What the cluster reports of itself, and what is wrong with its daemons on this node at this moment.
-
-/** One line on the cluster; empty when nothing is known. */
+/** Describes the state of the cluster in one line, which is empty if nothing is known. */
 export function describeCluster(cluster: ReportedCluster | ClusterView | null | undefined): string {
   const { quorate, waitForAll, dc = null, standby, maintenance } = cluster ?? {};
   return present(
@@ -192,7 +195,7 @@ const stranded = {
   message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
   remedy: 'start pacemaker: muster up; or stop corosync: muster down',
 } as const;
-/** The same while a run is about to start pacemaker. Nothing has to be done. */
+/** corosync also runs alone while a run is about to start pacemaker. Then nothing has to be done. */
 const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
 const noCorosync = {
   is: 'no-corosync',
@@ -202,17 +205,20 @@ const noCorosync = {
 
 export type Attention = typeof stranded | typeof gap | typeof noCorosync;
 
-/** Null when corosync and pacemaker are both up, or both down, or not known. */
+/**
+ * Finds out whether only one of corosync and pacemaker runs. Returns null if both are up, both are down, or a state is
+ * unknown.
+ */
 export function attentionOf(units: readonly { unit: string; active: string }[], inProgress: boolean): Attention | null {
   const stateOf = (name: string) => units.find(({ unit }) => unit === name)?.active ?? '';
-  // One that is being started or stopped is neither up nor down.
+  // A unit that is being started or stopped is neither up nor down.
   const runsWithout = (up: string, down: string) =>
     ['active', 'reloading'].includes(stateOf(up)) && ['inactive', 'failed'].includes(stateOf(down));
   if (runsWithout(corosync, pacemaker)) return inProgress ? gap : stranded;
   return runsWithout(pacemaker, corosync) && !inProgress ? noCorosync : null;
 }
 
-/** Units that this run stopped and did not start again with another attempt of the stack. */
+/** Lists the units that this run stopped and did not start again in a later attempt. */
 export function stoppedAgain({ events }: Report): string[] {
   return events.slice(events.findLastIndex(({ type }) => type === 'stack-retry') + 1).flatMap(event => {
     if (event.type === 'service-stopped') return event.unit;
@@ -220,14 +226,16 @@ export function stoppedAgain({ events }: Report): string[] {
   });
 }
 
-/** Whether a run left corosync voting without pacemaker. */
+/** True if the run left corosync voting without pacemaker. */
 function isLeftStranded(report: Report): boolean {
   const { outcome, diagnosis, events } = report;
   if (outcome === null || stoppedAgain(report).includes(corosync)) return false;
+
   // An interrupted run makes no diagnosis, but it may still have left corosync running.
   if (!diagnosis) return events.findLast(event => event.type === 'lone-corosync')?.state === 'left';
   // A pacemaker that shuts itself down for good makes corosync do the same, which may take a moment longer.
   if (diagnosis.units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100)) return false;
+
   const daemons = diagnosis.units.map(({ unit, activeState }) => ({ unit, active: activeState }));
   return attentionOf(daemons, false) === stranded;
 }

@@ -1,4 +1,6 @@
-/** The words for the stage that a run, a prerequisite or a service is in: live, in reports and in pictures. */
+/**
+ * Names the phase that a run, a prerequisite or a service is in. The live view, reports and pictures share these words.
+ */
 import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, times } from '../../lib/text.ts';
@@ -31,18 +33,19 @@ export function queueWords(jobs: readonly string[]): string {
   return `${phases.queue}: ${joinNames(jobs, 3)}`;
 }
 
-/** Who is in that stage. */
+/** Returns the name to show for a phase: that of its prerequisite or unit, or else of what causes the delay. */
 export function phaseName({ name, kind }: { readonly name: string; readonly kind: Phase }): string {
   if (name !== '') return name;
-  return kind === 'queue' ? 'systemd' : ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
+  if (kind === 'queue') return 'systemd';
+  return ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
 }
 
-/** corosync waits for this prerequisite, not only a later service. */
+/** True if corosync waits for this prerequisite, and not only a later service. */
 export function isForCorosync({ requiredBy }: Pick<ReportedPrerequisite, 'requiredBy'>): boolean {
   return requiredBy.length === 0;
 }
 
-/** `optional`, `only for web.service`, `lost 3 times`. */
+/** Lists remarks on a prerequisite, such as `optional`, `only for web.service` and `lost 3 times`. */
 export function marksOf({ required = true, requiredBy = [], lost = 0 }: Partial<ReportedPrerequisite>): string[] {
   const only = prefixed('only for ', joinNames(requiredBy, 2));
   return present(!required && 'optional', only, lost > 0 && `lost ${times(lost)}`);
@@ -57,32 +60,35 @@ export function inBrackets(marks: readonly string[]): string {
   return marks.length > 0 ? ` (${marks.join(', ')})` : '';
 }
 
-/** Its own timeout, where that passes before the deadline of all. The deadline of what only some services need begins later. */
+/**
+ * Returns the prerequisite's own timeout if that passes before the run's deadline. That deadline does not count if only
+ * some services need the prerequisite, because their wait begins later.
+ */
 export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunState): Milliseconds | undefined {
   const deadlineAt = planned.requiredBy.length > 0 ? Infinity : deadlineOf(state);
   const { timeout } = planned;
   return timeout !== undefined && (watchedAt ?? state.at) + timeout < deadlineAt ? timeout : undefined;
 }
 
-/** `4s of 2min`. */
+/** Says how long the prerequisite has been checked, with its own timeout if that counts, as in `4s of 2min`. */
 export function timeWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
   return formatDuration(now - (row.watchedAt ?? now)) + timed(' of ', ownLimit(row, state));
 }
 
-/** The result of the last check of one that is not met yet. */
+/** Returns the result of the last check of a prerequisite that is not met yet. */
 export function lastSeen(row: PrerequisiteState): string {
   const { observation } = row;
   if (!observation) return notChecked(row);
   return observation.status === 'met' ? `${phases.stable}: ${observation.reason}` : observation.reason;
 }
 
-/** Why nothing was seen of it. `after`: what it still waits for. */
+/** Says why a prerequisite has no result yet. `after` names the prerequisites that it still waits for. */
 export function notChecked({ planned, watchedAt }: PrerequisiteState, after = planned.after): string {
   if (watchedAt !== undefined) return 'the first check has not finished';
   return after.length > 0 ? `not checked, because it comes after ${joinNames(after)}` : 'not checked';
 }
 
-/** The last thing known of it, for the report. */
+/** Returns the last known fact about a prerequisite, for the report. */
 export function detailOf(row: PrerequisiteState, { prerequisites }: RunState): string {
   const { skipReason, observation, planned } = row;
   if (skipReason) return observation ? `${skipReason}; last seen: ${observation.reason}` : skipReason;
@@ -90,13 +96,16 @@ export function detailOf(row: PrerequisiteState, { prerequisites }: RunState): s
   return observation?.reason ?? notChecked(row, unmet);
 }
 
-/** Its turn never came, or the run ended before the first check answered. A deadline makes such a one `late` too. */
+/**
+ * True if the prerequisite's turn never came, or the run ended before its first check finished. The deadline makes an
+ * unchecked prerequisite `late` too.
+ */
 export function isUnseen({ state, watchedMs, seen }: ReportedPrerequisite): boolean {
   if (watchedMs === null) return state === 'unmet' || state === 'late';
   return state === 'unmet' && seen === null;
 }
 
-/** `met`, `late`, ... as in the report. */
+/** Returns the prerequisite's state as the report has it, or `unseen` if it was never checked. */
 export function stateWord(row: ReportedPrerequisite): string {
   return isUnseen(row) ? 'unseen' : row.state;
 }
@@ -107,13 +116,16 @@ export function toneOfPrerequisite(row: ReportedPrerequisite): Tone {
   return row.required ? 'bad' : 'doubtful';
 }
 
-/** `met after 5.2s`, `waited 3.1s`: since the start of the run, and since its first check where that came later. */
+/**
+ * Returns `met after 5.2s`, counted from the start of the run. If the first check came later, it adds `waited 3.1s`,
+ * counted from that check.
+ */
 export function settledWords(what: string, at: Milliseconds, waited: Milliseconds): string[] {
   if (waited < 1) return [`${what} at once`];
   return [`${what} after ${formatDuration(at)}`, ...(at - waited >= 100 ? [`waited ${formatDuration(waited)}`] : [])];
 }
 
-/** What became of it, in a few words, the most important ones first. */
+/** Sums up the result of a prerequisite in a few words, the most important ones first. */
 export function noteOf(row: ReportedPrerequisite): string {
   const { state, waitedMs, required, lost } = row;
   const marks = marksOf({ required, lost });
@@ -124,12 +136,15 @@ export function noteOf(row: ReportedPrerequisite): string {
   return [what, ...marks, ...more].join(', ');
 }
 
-/** When it was met for good or given up. */
+/** Returns the time at which the prerequisite was finally met, or muster stopped waiting for it. */
 export function settledAt({ metMs, watchedMs, waitedMs }: ReportedPrerequisite): Milliseconds {
   return metMs ?? (watchedMs ?? 0) + waitedMs;
 }
 
-/** `doing`: the unit, what it does and for how long. `seen`: what is known of it, or empty. Only for a busy service. */
+/**
+ * Describes a busy service. `doing` names the unit, what it does and for how long. `seen` is the last detail known
+ * about it, and may be empty.
+ */
 export function describeService(
   row: ServiceState,
   state: RunState,
@@ -142,14 +157,16 @@ export function describeService(
     const names = missing.map(each => `${each.planned.name} (${lastSeen(each)}${time(each)})`);
     return { doing: `${unit}: ${waitingWords(row, names)}`, seen: '' };
   }
+
   if (status === 'retrying' || status === 'ended') {
     const next = now === undefined || retryAt === undefined ? '' : `, ${nextAttempt(retryAt - now)}`;
     return { doing: `${unit}: start failed${next}`, seen: detail };
   }
-  const stage = status === 'active' ? phases.readiness : phases[status === 'stopping' ? 'stop' : 'start'];
+
+  const phase = status === 'active' ? phases.readiness : phases[status === 'stopping' ? 'stop' : 'start'];
   const limit = status === 'active' ? timed(' of ', readyLimit) : '';
   const time = now === undefined || now - since < 1000 ? '' : ` (${formatDuration(now - since)}${limit})`;
-  return { doing: `${unit}: ${stage}${time}`, seen: status === 'starting' ? '' : detail };
+  return { doing: `${unit}: ${phase}${time}`, seen: status === 'starting' ? '' : detail };
 }
 
 export function nextAttempt(pause: Milliseconds): string {
@@ -168,19 +185,22 @@ export const serviceTones = {
   pending: 'none',
 } as const;
 
-/** What became of it, in a few words. `takenBack`: it was stopped because a later service did not start. */
-export function serviceNote({ state, readyMs, attempts, foundActive }: ReportedService, takenBack: boolean): string {
+/**
+ * Sums up the result of a service in a few words. `rolledBack` is true if muster stopped it because a later service did
+ * not start.
+ */
+export function serviceNote({ state, readyMs, attempts, foundActive }: ReportedService, rolledBack: boolean): string {
   const words = {
     ready: foundActive ? 'ready, was up' : `ready after ${formatDuration(readyMs ?? 0)}`,
     active: phases.readiness,
-    failed: takenBack ? 'stopped' : 'failed',
+    failed: rolledBack ? 'stopped' : 'failed',
     skipped: 'not started',
     pending: 'not up',
   }[state];
   return attempts.length > 1 ? `${words}, ${attempts.length} attempts` : words;
 }
 
-/** `attempt 1, at 820ms: exited with status 1`. */
+/** Describes one start of a service, as in `attempt 1, at 820ms: exited with status 1`. */
 export function attemptWords({ requestedMs, endedMs, detail, jobResult }: ReportedAttempt, number: number): string {
   const took = endedMs === null ? '' : ` after ${formatDuration(endedMs - requestedMs)}`;
   const end = jobResult === null ? 'in progress' : `${detail || (jobResult === 'done' ? 'active' : jobResult)}${took}`;

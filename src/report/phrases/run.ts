@@ -1,4 +1,4 @@
-/** What a run is doing at this moment, and how its wait ended. */
+/** Describes what a run is doing at this moment, and how its wait ended. */
 import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
@@ -7,37 +7,46 @@ import { prefixed } from '../text/layout.ts';
 import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, phases } from './phase.ts';
 
 /**
- * One line: what the run waits for, and what was seen of it last. With `now` (on the events' clock) also for how long; without,
- * nothing in it grows stale. Empty before the run began and after it ended.
+ * Returns one line that says what the run waits for, and what its last check found. With `now`, a time on the events'
+ * clock, the line also says for how long. Without `now`, nothing in the line grows stale. The line is empty before the
+ * run begins and after it ends.
  */
 export function describeNow(state: RunState, now?: Milliseconds): string {
   if (!state.run || state.end) return '';
   if (state.held) return `held: ${state.held.reason}`;
+
   const [decisive] = decisiveWords(state);
   if (decisive !== undefined) return decisive;
+
   const [first, ...others] = isStarting(state) ? [] : unmetPrerequisites(state).filter(isAtTheGate);
   if (first) {
     const time = now === undefined ? '' : `, ${limitWords(first, state, now)}`;
     return `waiting for ${first.planned.name}${othersWords(first, others)}${time}: ${lastSeen(first)}`;
   }
+
   const holdUp = isStarting(state) ? '' : holdUpWords(state, now);
-  if (holdUp !== '') return holdUp;
+  return holdUp === '' ? describeServices(state, now) : holdUp;
+}
+
+/** Says what the services are doing. A service that waits for a prerequisite comes before any other. */
+function describeServices(state: RunState, now: Milliseconds | undefined): string {
   const services = state.services.rows();
   const busy = services.find(({ waitsFor }) => waitsFor.length > 0) ?? services.find(isBusy);
   const service = busy && describeService(busy, state, now);
   if (service) return service.doing + prefixed(': ', service.seen);
+
   if (state.settlesAt !== undefined) return `${phases.settle}${remaining(state.settlesAt, now)}`;
   return services.every(({ status }) => status === 'pending') ? 'preparing' : 'finishing';
 }
 
-/** The required prerequisites that keep the cluster down. They still matter most while pcsd starts. */
+/** Describes the required prerequisites that keep the cluster down. They still matter most while pcsd starts. */
 export function decisiveWords({ prerequisites, gatePassedAt }: RunState): string[] {
   if (gatePassedAt !== undefined) return [];
   const lost = prerequisites.rows().filter(({ status }) => status === 'broken' || status === 'late');
   return lost.flatMap(row => (row.planned.required ? `${row.planned.name} is ${row.status}: ${lastSeen(row)}` : []));
 }
 
-/** The line above the unmet prerequisites. */
+/** Returns the heading above the unmet prerequisites. */
 export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean): string {
   const { prerequisites, retriedAt, run } = state;
   const since = retriedAt ?? run?.at ?? now;
@@ -48,7 +57,7 @@ export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean):
   return `Waiting ${elapsed} of at most ${limit}: ${met} of ${prerequisites.size} met`;
 }
 
-/** The line above the services that are starting. */
+/** Returns the heading above the services that are starting. */
 export function startHead({ services, waitEndedAt, run }: RunState, now: Milliseconds): string {
   const rows = services.rows();
   const isRequested = rows.every(({ status }) => status !== 'pending');
@@ -58,7 +67,7 @@ export function startHead({ services, waitEndedAt, run }: RunState, now: Millise
   return `${verifying ? 'Verifying' : 'Starting'} for ${elapsed}: ${ready} of ${rows.length} ready`;
 }
 
-/** What delays the start although all prerequisites are met; empty: nothing. */
+/** Says what delays the start although all prerequisites are met. Returns an empty string if nothing does. */
 export function holdUpWords(
   { at, pausedUntil = 0, staggeredUntil, gateBlockedBy }: RunState,
   now?: Milliseconds,
@@ -72,14 +81,20 @@ function remaining(until: Milliseconds, now: Milliseconds | undefined): string {
   return now === undefined ? '' : `, ${formatDuration(Math.max(0, until - now))} left`;
 }
 
-/** The limit that passes first counts: its own, or that of all together. */
+/**
+ * Says how long the wait has lasted and may last. The prerequisite's timeout or the run's deadline counts, whichever
+ * passes first.
+ */
 function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
   const own = ownLimit(row, state);
-  const since = own === undefined ? (state.retriedAt ?? state.run?.at) : row.watchedAt;
-  return `${formatDuration(now - (since ?? now))} of at most ${formatDuration(own ?? Math.round(deadlineOf(state) - (since ?? now)))}`;
+  const since = (own === undefined ? (state.retriedAt ?? state.run?.at) : row.watchedAt) ?? now;
+  const limit = own ?? Math.round(deadlineOf(state) - since);
+  return `${formatDuration(now - since)} of at most ${formatDuration(limit)}`;
 }
 
-/** Optional ones are counted apart: the cluster can start without them. */
+/**
+ * Counts the other unmet prerequisites. Optional ones are counted apart, because the cluster can start without them.
+ */
 function othersWords({ planned }: PrerequisiteState, others: readonly PrerequisiteState[]): string {
   const required = others.filter(other => other.planned.required).length;
   const optional = others.length - required;
@@ -91,14 +106,17 @@ export function isAtTheGate({ planned }: PrerequisiteState): boolean {
   return isForCorosync(planned);
 }
 
-/** Unmet ones that are being checked, the most important first: those that corosync waits for, and of these the required ones. */
+/**
+ * Lists the unmet prerequisites that are being checked. Those that corosync waits for come first, and among them the
+ * required ones.
+ */
 export function unmetPrerequisites({ prerequisites }: RunState): PrerequisiteState[] {
   const unmet = prerequisites.rows().filter(({ status }) => status === 'watched' || status === 'lost');
   const rank = (row: PrerequisiteState) => (isAtTheGate(row) ? 0 : 2) + (row.planned.required ? 0 : 1);
   return unmet.toSorted((one, other) => rank(one) - rank(other));
 }
 
-/** The wait for prerequisites is over: services are being started, or were found running. */
+/** True if the wait for prerequisites is over, so services are being started or were found running. */
 export function isStarting(state: RunState): boolean {
   if (state.waitEndedAt !== undefined) return true;
   const waiting = unmetPrerequisites(state).some(isAtTheGate) || state.gateBlockedBy.length > 0;
@@ -109,26 +127,32 @@ export function isBusy({ status, waitsFor }: ServiceState): boolean {
   return waitsFor.length > 0 || ['requested', 'starting', 'ended', 'retrying', 'active', 'stopping'].includes(status);
 }
 
-/** Where others are only for services behind pacemaker. */
+/** Messages add these words if some prerequisites are only for services that start after pacemaker. */
 export const forCorosync = ' for corosync';
 
-/** When all that corosync waits for was met, which may be before its start; empty when something required is missing. */
+/**
+ * Says when corosync's prerequisites were met, which may be earlier than its start. Returns an empty string if a
+ * required prerequisite is missing.
+ */
 export function gateWords(settled: readonly Settled[], noun = ''): string {
   const wait = gateWait(settled);
   if (!wait || settled.length === 0) return '';
   const { missing, optional, more } = wait;
   if (missing.length === 0) return `all${noun} ${allMetWords(settled)}`;
+
   const required = settled.filter(each => each.required && each.met);
   const other = settled.some(each => each.required && each.skipped) ? ' other' : '';
   const when = required.length === 0 ? '' : `all${other} required${noun} ${allMetWords(required)}; `;
   const names = joinNames(missing, mostNamed);
   if (optional.length === 0) return `${when}continued without ${names}`;
+
   const same = missing.length === optional.length && missing.every(name => optional.includes(name));
-  const without = same ? (missing.length === 1 ? 'it' : 'them') : names;
-  return `${when}waited ${formatDuration(more)} longer for ${joinNames(optional, mostNamed)} (optional), then continued without ${without}`;
+  const pronoun = missing.length === 1 ? 'it' : 'them';
+  const waited = `waited ${formatDuration(more)} longer for ${joinNames(optional, mostNamed)} (optional)`;
+  return `${when}${waited}, then continued without ${same ? pronoun : names}`;
 }
 
-/** `met after 5.2s, san last`. */
+/** Says when the last of the prerequisites was met, as in `met after 5.2s, san last`. */
 export function allMetWords(settled: readonly Settled[]): string {
   const sorted = settled.toSorted((one, other) => one.at - other.at);
   const last = sorted.at(-1);

@@ -1,9 +1,9 @@
-/** What `muster check` prints. */
+/** Prints the result of `muster check`. */
 import type { Observation } from '../../kinds/condition.ts';
 import { count } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { described } from '../phrases/phase.ts';
-import { Page, type Style } from './layout.ts';
+import { Page, type Style, type Tone } from './layout.ts';
 import { addFindings } from './report.ts';
 import { padEnd, widthOf } from './wrap.ts';
 
@@ -16,20 +16,31 @@ export interface Checked extends Omit<Observation, 'why'> {
   readonly required: boolean;
 }
 
-/** What `muster check` found. Unmet required ones come last, where the eye is; findings add what no check can see. */
+/**
+ * Lists the unmet required prerequisites last, where the reader looks first. The findings add problems that no check
+ * can detect.
+ */
 export function renderCheck(checked: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
   const page = new Page(style);
   const names = page.widest(checked, 20);
-  const groups = Object.groupBy(checked, one => (one.status === 'met' ? 'good' : one.required ? 'bad' : 'doubtful'));
-  for (const verdict of ['good', 'doubtful', 'bad'] as const)
-    for (const { name, description, text, required, status, reason, hint } of groups[verdict] ?? []) {
+
+  const groups = Object.groupBy(checked, toneOfCheck);
+  for (const tone of ['good', 'doubtful', 'bad'] as const)
+    for (const { name, description, text, required, status, reason, hint } of groups[tone] ?? []) {
       const first = `${status.padEnd(7)}  ${padEnd(page.clean(name), names)}  `;
-      page.say(first, described(description, reason || text) + (required ? '' : ' (optional)'), status, verdict);
+      page.say(first, described(description, reason || text) + (required ? '' : ' (optional)'), status, tone);
       if (status !== 'met') page.remedy(' '.repeat(widthOf(first)), hint);
     }
+
   const { good = [], bad } = groups;
   const unmet = bad && `${count(bad.length, 'required prerequisite')} ${bad.length === 1 ? 'is' : 'are'} not met`;
   page.add(`${good.length} of ${checked.length} met; ${unmet ?? 'all required prerequisites are met'}`);
+
   addFindings(page, findings);
   return String(page);
+}
+
+function toneOfCheck({ status, required }: Checked): Tone {
+  if (status === 'met') return 'good';
+  return required ? 'bad' : 'doubtful';
 }

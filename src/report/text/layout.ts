@@ -8,12 +8,12 @@ export function present(...parts: readonly (string | false | null | undefined)[]
   return parts.filter((part): part is string => Boolean(part));
 }
 
-/** Empty without a text. */
+/** Returns the text after its prefix, or an empty string if there is no text. */
 export function prefixed(prefix: string, text: string | undefined): string {
   return text ? prefix + text : '';
 }
 
-/** Empty without a duration. */
+/** Returns the formatted duration after its prefix, or an empty string if there is no duration. */
 export function timed(prefix: string, duration: Milliseconds | null | undefined): string {
   return duration === null || duration === undefined ? '' : prefix + formatDuration(duration);
 }
@@ -22,10 +22,13 @@ export function timeCell(duration: Milliseconds | null | undefined): string {
   return timed('', duration) || '-';
 }
 
-// Control characters and marks that change the direction of text: a log line must not be able to steer the terminal.
+// Matches control characters and marks that change the direction of text. A log line must not control the terminal.
 const unprintable = /[\p{Cc}\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
-/** Text of foreign origin made safe for one line: white space becomes a blank, other control characters `\x1b`. */
+/**
+ * Makes foreign text safe for one line. Line feeds and tabs become blanks, and other control characters become escapes
+ * such as `\x1b`.
+ */
 export function safeLine(text: string): string {
   const line = text.trimEnd().replace(/\r?\n|\t/g, ' ');
   return line.replace(unprintable, character => {
@@ -34,32 +37,32 @@ export function safeLine(text: string): string {
   });
 }
 
-/** The same for a place that may not know UTF-8. */
+/** Makes text safe like safeLine(). Without UTF-8, it also replaces each character outside ASCII with `?`. */
 export function clean(text: string, { utf8 }: { readonly utf8: boolean }): string {
   return utf8 ? safeLine(text) : safeLine(text).replace(/[^ -~]/gu, '?');
 }
 
-/** One line for XML. Half a surrogate pair, U+FFFE and U+FFFF are not XML 1.0, not even as references. */
+/** Escapes one line for XML. XML 1.0 forbids half a surrogate pair, U+FFFE and U+FFFF, even as references. */
 export function escapeXml(text: string): string {
   const entities: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
   const line = safeLine(text).toWellFormed();
   return line.replace(/[&<>"\ufffe\uffff]/g, character => entities[character] ?? '\ufffd');
 }
 
-/** How a text may look where it is shown. The caller knows the terminal; the renderers do not. */
+/** The abilities of the terminal that shows a text. The caller knows the terminal, and the renderers do not. */
 export interface Style {
   readonly columns: number;
   readonly colour: boolean;
   readonly utf8: boolean;
 }
 
-/** What became of something. It decides the sign and the colour: green, yellow, red or dim. */
+/** A tone says how well something went. It decides the sign and the colour: green, yellow, red or dim. */
 export type Tone = 'good' | 'doubtful' | 'bad' | 'none';
 export type Paint = Tone | 'bold';
 
 const codes: Readonly<Record<Paint, number>> = { good: 32, doubtful: 33, bad: 31, none: 2, bold: 1 };
 
-/** The lines of a text for a terminal. */
+/** Collects the lines of a text for a terminal. */
 export class Page {
   readonly lines: string[] = [];
   readonly style: Style;
@@ -76,7 +79,7 @@ export class Page {
     return this.style.colour && text !== '' ? `\u001b[${codes[how]}m${text}\u001b[0m` : text;
   }
 
-  /** The width of a column for these names. */
+  /** Returns the width of a column that holds these names, up to `most`. */
   widest(rows: readonly { readonly name: string }[], most: number): number {
     return Math.min(most, Math.max(0, ...rows.map(({ name }) => widthOf(this.clean(name)))));
   }
@@ -92,7 +95,7 @@ export class Page {
     this.add(head.replace(word, this.paint(word, how)), ...rest);
   }
 
-  /** Adds the steps of an advice, if there is one. */
+  /** Adds the steps of a remedy, if there is one. */
   remedy(first: string, text: string | undefined): void {
     if (text) this.add(...wrapSteps(first, this.clean(text), this.style.columns));
   }

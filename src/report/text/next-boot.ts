@@ -1,23 +1,26 @@
-/** The answer to "will this node come back?" as text. */
+/** Prints whether this node will come back after a reboot. */
 import { shortList } from '../../lib/text.ts';
 import { isAlarming, type NextBoot } from '../../reboot/next-boot.ts';
 import { Page, type Style, type Tone } from './layout.ts';
 
-/** For `muster install` and `muster down`. */
+/** Returns the whole forecast, which `muster install` and `muster down` print. */
 export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
   const page = new Page(style);
   addNextBoot(page, nextBoot);
   return String(page);
 }
 
-/** For `muster status`, whose own `to do:` must not get lost among details that raise no alarm. */
+/**
+ * Adds the forecast to `muster status`. Reasons that raise no alarm are left out, because they would hide the `to do:`
+ * of the status.
+ */
 export function addBriefly(page: Page, nextBoot: NextBoot): void {
   addNextBoot(page, isAlarming(nextBoot) ? nextBoot : { ...nextBoot, reasons: [] });
 }
 
 export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   const { summary, reasons, unknown } = nextBoot;
-  page.say('After a reboot ', summary, 'After a reboot', verdictOf(nextBoot));
+  page.say('After a reboot ', summary, 'After a reboot', toneOfNextBoot(nextBoot));
   for (const { code, message, remedy } of reasons) {
     page.say('  why:     ', `${message} [${code}]`);
     page.remedy('  to do:   ', remedy);
@@ -25,7 +28,7 @@ export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   if (unknown.length > 0) page.say('  unknown: ', shortList(unknown, 3, '; '));
 }
 
-function verdictOf(nextBoot: NextBoot): Tone {
+function toneOfNextBoot(nextBoot: NextBoot): Tone {
   if (nextBoot.outcome === 'starts') return 'good';
   return isAlarming(nextBoot) ? 'bad' : 'doubtful';
 }

@@ -1,4 +1,7 @@
-/** The report for an administrator: the outcome, why, what to do; then what happened, in the order of its weight. */
+/**
+ * Prints the report for an administrator. The outcome, its reason and the remedy come first, then the details in order
+ * of importance.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { noCause, type Diagnosis } from '../../cluster/evidence.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
@@ -34,17 +37,22 @@ import { Page, prefixed, type Style } from './layout.ts';
 import { cut, padEnd, widthOf } from './wrap.ts';
 
 export interface TextOptions extends Style {
-  /** List every prerequisite and everything that a diagnosis read. Otherwise only the prerequisites that were met last are listed. */
+  /**
+   * True if every prerequisite and all evidence of a diagnosis are listed. Otherwise only the prerequisites that were
+   * met last are listed.
+   */
   readonly all: boolean;
-  /** Lines of the terminal. A longer report repeats its head at the end. Undefined: there is no terminal. */
+  /** The height of the terminal, if there is one. A longer report repeats its head at the end. */
   readonly rows?: number | undefined;
 }
 
 export function renderText(report: Report, options: TextOptions): string {
   const { all, rows, columns } = options;
   const page = new Page(options);
-  addVerdict(page, report);
+
+  addHead(page, report);
   page.say('  started: ', headingOf(report).begun);
+
   const waitedFor = addChain(page, report, all);
   addPrerequisites(page, report, all, waitedFor);
   addServices(page, report);
@@ -52,7 +60,8 @@ export function renderText(report: Report, options: TextOptions): string {
     page.section('Cluster');
     page.say('  ', describeCluster(report.cluster));
   }
-  // Obstacles are in the head.
+
+  // The head already lists the obstacles.
   const findings = report.findings.filter(({ effect }) => effect === undefined);
   addFindings(page, findings);
   if (report.defects.length > 0) {
@@ -61,14 +70,15 @@ export function renderText(report: Report, options: TextOptions): string {
     for (const defect of report.defects) page.say('  ', defect);
   }
   if (report.diagnosis) addDiagnosis(page, report, report.diagnosis, all);
+
   // The head may have left the screen when the prompt appears, and a serial line cannot scroll back.
   const heightOf = (line: string) => Math.max(1, Math.ceil(widthOf(stripVTControlCharacters(line)) / columns));
-  if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) addVerdict(page, report);
+  if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) addHead(page, report);
   return String(page);
 }
 
-/** What happened, why, by which cause, what it left behind, and what to do. */
-function addVerdict(page: Page, report: Report): void {
+/** Adds the head of the report: the outcome, its reason and cause, what the run left behind, and what to do. */
+function addHead(page: Page, report: Report): void {
   const { word, sentence, lines } = headingOf(report);
   const lead = report.trigger === 'rehearsal' ? 'REHEARSAL: ' : '';
   page.section();
@@ -80,22 +90,24 @@ function addVerdict(page: Page, report: Report): void {
   }
 }
 
-/** A shorter run gets no list of what it waited for. */
+/** A run that is shorter than this gets no list of its waits. */
 const shortRun: Milliseconds = 1000;
 /** Without `all`, the list has only the longest waits, and none below this. */
 const shortestWait: Milliseconds = 100;
 const mostWaits = 8;
 
-/** What the run really waited for, one line for each part. Returns the names that it has listed. */
+/** Adds one line for each thing that the run really waited for. Returns the names that it has listed. */
 export function addChain(page: Page, report: Report, all: boolean): string[] {
   const chain = report.durationMs < shortRun ? [] : criticalChain(report);
   const longest = chain.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, mostWaits);
   const shown = chain.filter(segment => all || (longest.includes(segment) && lengthOf(segment) >= shortestWait));
   if (shown.length === 0) return [];
+
   const nameOf = (segment: ChainSegment) => cut(page.clean(phaseName(segment)), 26, page.style);
   const names = Math.max(...shown.map(nameOf).map(widthOf));
   const left = chain.length - shown.length;
   const more = left > 0 ? `; ${left} shorter ${left === 1 ? 'wait is' : 'waits are'} hidden (-v shows all)` : '';
+
   page.section();
   page.say('', `Waited for, in this order${more}`, 'Waited for');
   for (const segment of shown)
@@ -103,44 +115,59 @@ export function addChain(page: Page, report: Report, all: boolean): string[] {
   return shown.map(({ name }) => name);
 }
 
-/** How many met prerequisites are listed. The last ones are what the node waited for. */
+/** The report lists this many met prerequisites. It keeps the last ones, because the node waited for them. */
 const mostMet = 15;
-/** How many unmet prerequisites are listed. Nobody reads more of them. */
+/** The report lists this many unmet prerequisites, because nobody reads more. */
 const mostUnmet = 20;
 
-/** What decided comes last: the met ones in their order of time, then the unmet optional and required ones. */
+/**
+ * Lists the prerequisites that decided the outcome last. The met ones come in order of time, then the unmet optional
+ * ones, then the required ones.
+ */
 function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: readonly string[]): void {
   const timeOf = ({ metMs, waitedMs }: ReportedPrerequisite) => metMs ?? waitedMs;
   const sorted = report.prerequisites.toSorted((one, other) => rank(one) - rank(other) || timeOf(one) - timeOf(other));
   if (sorted.length === 0) return;
+
   const { met = [], unmet = [] } = Object.groupBy(sorted, ({ state }) => (state === 'met' ? 'met' : 'unmet'));
-  // The most important ones stay, which are last, and all that the section above names.
+  // The last rows stay, because they matter most. So do the rows that the list of waits names.
   const surplus = (rows: ReportedPrerequisite[], most: number) =>
     new Set(all ? [] : rows.filter(({ name }) => !waitedFor.includes(name)).slice(0, Math.max(0, rows.length - most)));
   const [hiddenMet, hiddenUnmet] = [surplus(met, mostMet), surplus(unmet, mostUnmet)];
   const shown = sorted.filter(row => !hiddenMet.has(row) && !hiddenUnmet.has(row));
+
   const names = page.widest(shown, 20);
   const hints = new Set<string>();
   const advice = headingOf(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
+
   page.section();
   page.say('', `Prerequisites: ${summaryOf(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
-    const [word, verdict, name] = [stateWord(row), toneOfPrerequisite(row), page.clean(row.name)];
-    const fact = described(row.description, row.detail || row.text) + inBrackets(marksOf(row));
-    const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
-    const indent = ' '.repeat(before.length + names + 2);
-    // A long name has a line of its own.
-    if (widthOf(name) > names) {
-      page.add(before.replace(word, page.paint(word, verdict)) + name);
-      page.say(indent, fact);
-    } else page.say(`${before}${padEnd(name, names)}  `, fact, word, verdict);
+    const indent = addPrerequisiteRow(page, row, names);
     // Each hint stands only once: in the head of the report, or at the first prerequisite that has it.
     if (row.state === 'met' || hints.has(row.hint) || advice.includes(row.hint)) continue;
     hints.add(row.hint);
     page.remedy(indent, row.hint);
   }
   if (hiddenUnmet.size > 0) page.add(`  not met: ${hiddenUnmet.size} more (-v shows all)`);
+}
+
+/** Adds one prerequisite, with a column of `names` characters for its name. Returns the indent of its description. */
+function addPrerequisiteRow(page: Page, row: ReportedPrerequisite, names: number): string {
+  const word = stateWord(row);
+  const tone = toneOfPrerequisite(row);
+  const name = page.clean(row.name);
+  const fact = described(row.description, row.detail || row.text) + inBrackets(marksOf(row));
+  const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
+  const indent = ' '.repeat(before.length + names + 2);
+
+  // A long name has a line of its own.
+  if (widthOf(name) > names) {
+    page.add(before.replace(word, page.paint(word, tone)) + name);
+    page.say(indent, fact);
+  } else page.say(`${before}${padEnd(name, names)}  `, fact, word, tone);
+  return indent;
 }
 
 function rank({ state, required }: ReportedPrerequisite): number {
@@ -152,18 +179,23 @@ function summaryOf(report: Report, met: number): string {
   const all = report.prerequisites.length;
   const unseen = report.prerequisites.filter(isUnseen).length;
   if (unseen === all) return `none of ${all} checked`;
+
   const settled = settledAtGate(report) ?? [];
   const metThen = new Set(settled.flatMap(each => (each.met ? each.name : [])));
   if (met > 1 && met === all && met === metThen.size) return `${met} of ${met} ${allMetWords(settled)}`;
+
   const when = all === 1 && met === 1 ? '' : gateWords(settled, settled.length < all ? forCorosync : '');
   const isLost = report.prerequisites.some(({ name, state }) => state !== 'met' && metThen.has(name));
   const unchecked = unseen === 0 ? '' : `, ${unseen} not checked`;
   return `${met} of ${all} met${isLost ? ' at the end' : ''}${unchecked}${prefixed('; ', when)}`;
 }
 
-/** The services with their times since the start of the run: as a table, or in words if the terminal is too narrow. */
+/**
+ * Adds the services with their times since the start of the run. They form a table unless the terminal is too narrow.
+ */
 function addServices(page: Page, { services, reason }: Report): void {
   if (services.length === 0) return;
+
   const titles = ['requested', 'active', 'ready'];
   const timesOf = (one: ReportedService) => [one.requestedMs, one.activeMs, one.readyMs].map(writeTime);
   const names = Math.min(30, Math.max(8, ...services.map(({ unit }) => widthOf(page.clean(unit)))));
@@ -171,6 +203,7 @@ function addServices(page: Page, { services, reason }: Report): void {
   const columns = (cells: string[]) => cells.map((cell, i) => cell.padStart(i === 0 ? width - 1 : width)).join('');
   const head = ' '.repeat(names + 5) + columns(titles);
   const isTable = `Services${head}`.length <= page.style.columns;
+
   page.section('Services', isTable ? head : '');
   for (const service of services) {
     const { unit, state, detail } = service;
@@ -182,13 +215,14 @@ function addServices(page: Page, { services, reason }: Report): void {
       page.add(row);
       if (service.requestedMs !== null) page.say('    ', times.join(', '));
     }
+
     // The reason why a service was not started is often that of the whole run, which the head of the report has.
     if (page.clean(detail) && (state !== 'skipped' || detail !== reason)) page.say('    ', detail);
     addAttempts(page, service);
   }
 }
 
-/** The attempts if there was more than one, and the journal lines of those that failed, without repeating them. */
+/** Adds the attempts if there was more than one. Adds the journal lines of failed attempts without repeating them. */
 function addAttempts(page: Page, { attempts, log }: ReportedService): void {
   const logs = attempts.map(attempt => attempt.log.join('\n'));
   for (const [index, attempt] of attempts.entries()) {
@@ -198,12 +232,12 @@ function addAttempts(page: Page, { attempts, log }: ReportedService): void {
   if (!logs.includes(log.join('\n'))) addLog(page, log);
 }
 
-/** Not wrapped, so that people can search for the lines and copy them. */
+/** Adds log lines without wrapping them, so that people can search for them and copy them. */
 function addLog(page: Page, log: readonly string[]): void {
   for (const line of log) page.add(page.paint(`      | ${page.clean(line)}`, 'none'));
 }
 
-/** Seconds to two places: how little time passes between corosync and pacemaker is worth seeing. */
+/** Formats a time with hundredths of a second, which shows how little time passes between corosync and pacemaker. */
 function writeTime(at: Milliseconds | null): string {
   if (at === null) return '-';
   const hundredths = Math.round(at / 10);
@@ -212,7 +246,7 @@ function writeTime(at: Milliseconds | null): string {
   return `${whole}${((hundredths % 6000) / 100).toFixed(2)}s`;
 }
 
-/** What muster found when the stack did not come up. The remedy is in the head of the report. */
+/** Adds what muster found when the cluster did not come up. The remedy is in the head of the report. */
 function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Diagnosis, all: boolean): void {
   page.section('Diagnosis');
   if (cause) {
@@ -220,11 +254,13 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
     page.say('  seen:    ', cause.seen);
     page.say('  means:   ', cause.why);
   } else page.add(`  ${noCause}`);
-  if (units.length > 0) page.say('  ', whenLooked(units, report));
+
+  if (units.length > 0) page.say('  ', whenChecked(units, report));
   for (const unit of units) {
     page.say(`  ${page.clean(unit.unit)} `, factOf(unit));
     if (all) addLog(page, unit.log);
   }
+
   for (const { command, exitCode, problem, lines, cut } of all ? outputs : []) {
     const end = problem || (exitCode === 0 ? '' : `exit status ${exitCode}`);
     page.say(`  ${page.clean(command)}${end ? ': ' : ''}`, end);
@@ -232,22 +268,23 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
     if (cut > 0) page.add(`      | and ${count(cut, 'more line')}`);
   }
   if (all) return;
-  // Only the commands that failed: services and cluster have their own sections.
+
+  // Only failed commands are listed, because the services and the cluster have their own sections.
   for (const { command, problem } of outputs) if (problem) page.say(`  ${command.split(' ')[0] ?? ''}: `, problem);
   page.add('  for the logs and the output of all commands: muster report -v');
 }
 
-/** When the units had these states. muster may have stopped a service since then. */
-function whenLooked(units: Diagnosis['units'], report: Report): string {
-  const taken = stoppedAgain(report);
-  const stopped = units.filter(({ unit, activeState }) => activeState === 'active' && taken.includes(unit));
+/** Says when the units had these states, because muster may have stopped a service since then. */
+function whenChecked(units: Diagnosis['units'], report: Report): string {
+  const stoppedUnits = stoppedAgain(report);
+  const stopped = units.filter(({ unit, activeState }) => activeState === 'active' && stoppedUnits.includes(unit));
   const names = joinNames(stopped.map(({ unit }) => daemonName(unit)));
   const wasTried = report.services.some(({ attempts }) => attempts.length > 0);
   const before = names && `, before ${names} ${stopped.length === 1 ? 'was' : 'were'} stopped`;
   return `state ${wasTried ? 'after the last attempt' : 'at the end of the run'}${before}:`;
 }
 
-/** The findings under their heading, the errors first. They look the same wherever they are shown. */
+/** Adds the findings under their heading, errors first. Every command shows findings in this form. */
 export function addFindings(page: Page, findings: Report['findings']): void {
   if (findings.length > 0) page.section('Findings');
   for (const { code, severity, message, remedy } of bySeverity(findings).flatMap(([, found]) => found)) {

@@ -1,8 +1,8 @@
-/** Lays out an advice with one step a line, and each command on a line of its own, from where it can be pasted. */
+/** Lays out advice with one step per line. Each command gets a line of its own, so that it can be pasted. */
 import { leadOf, shellWords, stepsOf, type AdviceStep } from '../../lib/advice.ts';
 import { narrowIndent, widthOf, wrap } from './wrap.ts';
 
-/** The first line begins with `first`, and the steps stand under each other. */
+/** Wraps advice so that its steps stand under each other. The first line begins with `first`. */
 export function wrapSteps(first: string, advice: string, columns: number): string[] {
   const steps = stepsOf(advice);
   const [lone] = steps.length === 1 && steps[0]?.text === '' ? steps[0].commands : [];
@@ -41,7 +41,10 @@ function commandLines(command: string, indent: number, columns: number): string[
   return [...lines, line];
 }
 
-/** For a log, whose reader decides the width. Each step begins with the label, so that a search finds them all. */
+/**
+ * Returns the steps unwrapped, because the reader of a log decides the width. Each step begins with `to do:`, so that a
+ * search finds them all.
+ */
 export function logSteps(advice: string): string[] {
   return stepsOf(advice).flatMap(step => {
     const [lone, ...more] = step.text === '' ? step.commands : [];
@@ -55,14 +58,16 @@ export function foldLine(line: string, columns: number): string[] {
   if (widthOf(line) <= columns) return [line];
   const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
   const margin = ' '.repeat(first.length);
+
   // A message is a sentence, so only a command ends one of its lines early.
   const parts: AdviceStep[] = [];
   for (const step of stepsOf(line.slice(first.length))) {
     const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
     parts.push(before ? { ...step, text: `${before.text}; ${step.text}` } : step);
   }
+
   if (parts[0]?.text === '' && first !== '') return commandLines(line.slice(first.length), first.length, columns);
-  // Without a margin, it is a sentence that begins with the name of a program.
+  // A line without a margin is no command, but a sentence that begins with the name of a program.
   if (parts[0]?.text === '') return wrap(first, line, columns);
   return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
 }

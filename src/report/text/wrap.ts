@@ -7,7 +7,7 @@ export function widthOf(text: string): number {
   return width;
 }
 
-/** Shortened to `columns` with an ellipsis where it does not fit. */
+/** Shortens a text that is wider than `columns`, and ends it with an ellipsis. */
 export function cut(text: string, columns: number, { utf8 }: { readonly utf8: boolean }): string {
   if (widthOf(text) <= columns) return text;
   const ellipsis = utf8 ? '…' : '...';
@@ -32,15 +32,15 @@ export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - widthOf(text))) + text;
 }
 
-/** With less room than this beside what stands first a text would become a column of single words. */
+/** With less room than this beside its label, a text would become a column of single words. */
 const leastBeside = 24;
 export const narrowIndent = 4;
-/** Not those within `1min 10s`. */
+/** Matches the blanks at which a line may break. A duration such as `1min 10s` stays together. */
 const blanks = / +(?!(?<=\d(?:h|min) )\d+(?:min|s)\b)/;
 
 /**
- * Breaks `text` at blanks: the first line begins with `first`, the others are indented as deep. A long word stays whole. Where `first`
- * leaves too little room for a text that does not fit beside it, all of the text stands below, hardly indented.
+ * Breaks `text` at blanks, and leaves long words whole. The first line begins with `first`, and the others are indented
+ * to match. If `first` leaves too little room, the whole text goes below it with a small indent.
  */
 export function wrap(first: string, text: string, columns: number): string[] {
   const width = widthOf(first);
@@ -62,12 +62,13 @@ function fill(first: string, text: string, columns: number): string[] {
   return [...lines, line.trimEnd()];
 }
 
-// For texts whose end matters, such as the path of a disk.
-
-/** A script that is given to a shell need not be shown to its end. */
+/** A text is cut after this many lines, because a long shell script need not be shown to its end. */
 const mostLines = 12;
 
-/** Breaks `text` at blanks, and a word that is longer than a line too. `columns` is at least 2. */
+/**
+ * Breaks `text` at blanks, and also inside a word that is longer than a line. This suits texts whose end matters, such
+ * as the path of a disk. `columns` must be at least 2.
+ */
 export function wrapWhole(text: string, columns: number, style: { readonly utf8: boolean }): string[] {
   const lines = wrap('', text, columns).flatMap(line => breakWord(line, columns));
   if (lines.length <= mostLines) return lines;

@@ -1,6 +1,7 @@
 import { describe, expect, it, test } from 'vitest';
 import type { RunEvent, RunEventBody } from '../../../src/engine/event.ts';
 import { criticalChain, longestOf } from '../../../src/report/critical-chain.ts';
+import { reportSchema } from '../../../src/report/report.ts';
 import { chainOf } from '../support/chain-of.ts';
 import * as runs from '../support/runs.ts';
 import { corosync, gate, pcsd, prerequisite, reportOf, stream } from '../support/stream.ts';
@@ -236,8 +237,8 @@ test('a report whose events are damaged or unknown still has a chain', () => {
     index % 3 === 0 ? ({ at: event.at, type: event.type } as RunEvent) : event,
   );
   expect(chainOf({ ...report, events: damaged }).length).toBeGreaterThan(1);
-  const foreign = { at: 10, type: 'tomorrow' } as unknown as RunEvent;
-  expect(chainOf({ ...report, events: [foreign] })).toEqual(['0 prepare 8.2s: before the first check']);
+  const foreign = reportSchema.parse({ ...report, events: [{ at: 10, type: 'tomorrow' }] });
+  expect(chainOf(foreign)).toEqual(['0 prepare 8.2s: before the first check']);
 });
 
 test('what took longest counts all stretches of one thing together', () => {
