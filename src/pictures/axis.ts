@@ -1,32 +1,36 @@
-/** Where times stand on the axis of a picture, and what of a long quiet wait is left out so that the rest can be read. */
+/**
+ * Places times on the axis of a picture. Long waits without any change are drawn short, so that the rest can be read.
+ */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 
 export interface Tick {
   readonly at: Milliseconds;
-  /** Behind a break the first one is a time, and the next ones count from there: `14min 2s`, `+5s`. */
+  /**
+   * The tick's label. After a break the first label is a time, and the next ones count from there: `14min 2s`, `+5s`.
+   */
   readonly label: string;
 }
 
 export interface Axis {
   readonly until: Milliseconds;
   readonly ticks: readonly Tick[];
-  /** What is not drawn to scale. Nothing began or ended in these. */
+  /** The stretches that are not drawn to scale. Nothing began or ended in them. */
   readonly breaks: readonly Stretch[];
-  /** From 0, the beginning of the run, to 1; what comes after `until` stands there. */
+  /** Maps a time to its place, from 0 at the start of the run to 1 at `until`. Later times also map to 1. */
   readonly place: (at: Milliseconds) => number;
 }
 
-/** How much of the axis a break takes at least. */
+/** A break takes at least this share of the axis. */
 const leastBreak = 0.18;
 const mostBreaks = 3;
-/** When less than this is left to be drawn larger, there is nothing to be seen in it. */
+/** The axis gets no breaks if less time than this would remain, because enlarging it would show nothing. */
 const leastToScale: Milliseconds = 1000;
 
-/** What comes after `until` is drawn to scale. `waits`: what the run waited for before the start, in order. */
+/** Only times before `until` may be drawn short. `waits` lists what the run waited for before the start, in order. */
 type Shortening = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
 
-/** `changes`: the times at which something began or ended. */
+/** Builds an axis that ends at `until`. `changes` lists the times at which something began or ended. */
 export function axisOf(
   until: Milliseconds,
   changes: readonly Milliseconds[],
@@ -36,6 +40,7 @@ export function axisOf(
   const toScale = until - total(breaks);
   const breakWidth = widthOfBreaks(breaks, shortening.waits, toScale);
   const share = 1 - breaks.length * breakWidth;
+
   const place = (at: Milliseconds) => {
     let [left, quiet] = [0, 0];
     for (const { from, to } of breaks) {
@@ -45,6 +50,7 @@ export function axisOf(
     }
     return Math.min(1, left + (share * (at - quiet)) / toScale);
   };
+
   const step = stepFor(toScale / share);
   const starts = [0, ...breaks.map(({ to }) => to)];
   const ends = [...breaks.map(({ from }) => from), until];
@@ -53,8 +59,8 @@ export function axisOf(
 }
 
 /**
- * When a few waits are nearly all of the run, what decided stands in the last hundredth of a linear axis. So those in which nothing
- * changes are drawn short when they make more than three quarters together.
+ * Chooses the waits to draw short. If a few waits fill a run, a linear axis squeezes the decisive events into its last
+ * hundredth. So waits without any change are shortened if together they fill more than three quarters of the run.
  */
 function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Stretch[] {
   const moments = [...new Set([0, ...changes, until])].filter(at => at >= 0 && at <= until).sort((a, b) => a - b);
@@ -68,7 +74,10 @@ function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUnt
   return inAll > 0.75 * until && until - inAll >= leastToScale ? quiet : [];
 }
 
-/** A wait that is drawn short is no narrower than one that is not: only the start after them may look longer than it was. */
+/**
+ * Returns the width of each break. A shortened wait is never narrower than a wait that is drawn to scale. Only the
+ * start after the waits may look longer than it was.
+ */
 function widthOfBreaks(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
   const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
   const longest = Math.max(0, ...waits.map(wait => (isShort(wait) ? 0 : wait.to - wait.from)));
@@ -83,7 +92,7 @@ const second = 1000;
 const minute = 60 * second;
 const hour = 60 * minute;
 
-/** Lengths that people count in. */
+/** The distances between ticks that people find easy to count in. */
 const steps: readonly Milliseconds[] = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
   ...[1, 2, 5, 10, 15, 30].map(count => count * second),
@@ -93,7 +102,7 @@ const steps: readonly Milliseconds[] = [
 
 const most = 8;
 
-/** At most nine ticks stand in a stretch as long as `span`. */
+/** Returns a distance between ticks that puts at most nine ticks into `span`. */
 function stepFor(span: Milliseconds): Milliseconds {
   return steps.find(each => span / each <= most) ?? Math.ceil(span / most / hour) * hour;
 }

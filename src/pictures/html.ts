@@ -1,4 +1,4 @@
-/** The report as one HTML file that needs nothing else, no network and no script. */
+/** Prints the report as one self-contained HTML file, which needs no network and no script. */
 import { leadOf, stepsOf } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { joinNames } from '../lib/text.ts';
@@ -9,7 +9,7 @@ import { marksOf, stateWord } from '../report/phrases/phase.ts';
 import { factOf } from '../systemd/failures.ts';
 import { total } from './axis.ts';
 import { markup, nothing, type Markup } from './markup.ts';
-import { htmlStyle, svgStyle } from './styles.ts';
+import { htmlStyle, svgStyle } from './style-markup.ts';
 import { inlineSvg } from './svg.ts';
 import { patterns } from './shapes.ts';
 import { timelineOf, type Lane, type Timeline } from './timeline.ts';
@@ -51,7 +51,7 @@ function section(id: string, title: string, ...content: readonly Markup[]): Mark
   return markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>${content}</section>\n`;
 }
 
-/** The head and the body of a table with columns of text, then of numbers, then one of text. */
+/** Builds the head and body of a table. It has columns of text, then columns of numbers, and a last column of text. */
 function table(texts: string[], numbers: string[], last: string, rows: Markup[]): Markup {
   const ofText = (title: string) => markup`<th scope="col">${title}</th>`;
   const ofNumbers = numbers.map(title => markup`<th class="number" scope="col">${title}</th>`);
@@ -73,6 +73,7 @@ function chainTable({ chain, axis }: Timeline): Markup {
     const numbers = [formatDuration(from), markup`<b>${formatDuration(to - from)}</b>`, percent];
     return tableRow(nothing, numbers, name === '' ? words : markup`<b>${name}</b>: ${words}`);
   });
+
   const more = chain.length > rows.length ? ` The last ${rows.length} of ${chain.length} parts.` : '';
   const content = markup`
 <p class="muted">The critical chain: at each moment, the one thing that the run waited for.${more}</p>
@@ -92,6 +93,7 @@ function diagnosis({ diagnosis: found }: Report): Markup {
   if (!found) return nothing;
   const withLog = (what: Markup, log: readonly string[]) =>
     log.length === 0 ? markup`<p>${what}</p>` : markup`<details><summary>${what}</summary>${quoted(log)}</details>`;
+
   const seen = found.cause ? markup`<p>${found.cause.why}</p><p>Seen: ${found.cause.seen}</p>` : nothing;
   const units = found.units.map(each => withLog(markup`<b>${each.unit}</b> ${factOf(each)}`, each.log));
   const outputs = found.outputs.map(({ command, exitCode, problem, lines, cut }) => {
@@ -105,7 +107,7 @@ function quoted(log: readonly string[]): Markup {
   return log.length === 0 ? nothing : markup`<pre>${log.map(line => markup`${line}\n`)}</pre>`;
 }
 
-/** All that the chart shows, in words, and the rows that it leaves out. */
+/** Builds tables with all that the chart shows, and with the rows that the chart leaves out. */
 function tables(report: Report): Markup {
   const named = (name: string, state: string) => markup`<th scope="row">${name}</th><td>${state}</td>`;
   const prerequisites = report.prerequisites.map(one => {
@@ -116,6 +118,7 @@ function tables(report: Report): Markup {
       present(one.description, one.text, one.detail).join(': '),
     );
   });
+
   const services = report.services.map(({ unit, state, requestedMs, activeMs, readyMs, attempts, detail }) =>
     tableRow(named(unit, state), [...[requestedMs, activeMs, readyMs].map(timeCell), attempts.length], detail),
   );
@@ -127,8 +130,8 @@ function tables(report: Report): Markup {
 const signs: Readonly<Record<Tone, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
 
 /**
- * The picture in two widths, of which the window shows one, and its rows as a list for the keyboard and for screen readers: each opens
- * to its details. No script is needed for that.
+ * Draws the picture in two widths, of which the browser shows one. A list repeats its rows for the keyboard and for
+ * screen readers. Each entry opens to its details without a script.
  */
 function chart(timeline: Timeline): Markup {
   const { words, hidden } = timeline.prerequisites;

@@ -1,7 +1,10 @@
-/** Text of SVG and HTML. Whatever is put into a template is escaped, unless it is markup itself. */
+/** Builds the text of SVG and HTML. A value in a template is escaped, unless it is markup itself. */
 import { escapeXml } from '../report/text/layout.ts';
 
-/** Only {@link markup} and our own style sheets make these, so that a text from a report cannot pass as one. */
+/**
+ * Text that is safe as markup. Only {@link markup} and muster's style sheets create it, so a text from a report cannot
+ * pass as markup.
+ */
 export class Markup {
   readonly #text: string;
   constructor(text: string) {
@@ -26,7 +29,7 @@ function write(part: Part): string {
   return part instanceof Markup ? part.toString() : part.map(String).join('');
 }
 
-/** One line that neither HTML nor XML can stumble over. */
+/** Escapes one line for both HTML and XML. */
 export function escape(text: string): string {
   return escapeXml(text).replaceAll("'", '&#39;');
 }

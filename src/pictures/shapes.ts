@@ -1,9 +1,9 @@
-/** Draws the small shapes of the SVG. muster cannot measure text, so widths are those of the widest usual font. */
+/** Draws the small shapes of the SVG. muster cannot measure text, so it assumes the widest usual font. */
 import type { Tone } from '../report/text/layout.ts';
 import { cut, widthOf } from '../report/text/wrap.ts';
 import { markup, type Markup } from './markup.ts';
 
-/** At most as wide as this, in DejaVu Sans of 11 pixels. */
+/** Returns an upper estimate of a label's width, in DejaVu Sans of 11 pixels. */
 export function labelWidth(words: string): number {
   return widthOf(words) * 11 * 0.63;
 }
@@ -37,12 +37,12 @@ export const shapes: Readonly<Record<Tone, string>> = {
   none: 'M-4 -1H4V1H-4Z',
 };
 
-/** A tick, a cross, an exclamation mark, a dash. */
+/** Draws the sign of a tone: a tick, a cross, an exclamation mark or a dash. */
 export function sign(tone: Tone, x: number, y: number, size = 1): Markup {
   return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
 }
 
-/** What fills the bars of some looks: once in a document. */
+/** The patterns that fill some bars. A document must contain them exactly once. */
 export const patterns: Markup = markup`<defs>
 <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="hatch" d="M0 0V6"/></pattern>
 <pattern id="slant" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><path class="slant" d="M0 0V6"/></pattern>

@@ -1,4 +1,4 @@
-/** The timeline of a run as one SVG that needs nothing else. */
+/** Draws the timeline of a run as one self-contained SVG. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 import type { Report } from '../report/report.ts';
@@ -10,7 +10,7 @@ import { daemonName, phaseName } from '../report/phrases/phase.ts';
 import { total } from './axis.ts';
 import { markup, nothing, type Markup } from './markup.ts';
 import { fit, group, labelWidth, rect, shapes, sign, text, patterns } from './shapes.ts';
-import { svgStyle } from './styles.ts';
+import { svgStyle } from './style-markup.ts';
 import { lookOf, lookWords, timelineOf, type Bar, type Lane, type Mark, type Timeline } from './timeline.ts';
 
 export function renderSvg(report: Report): string {
@@ -20,6 +20,7 @@ export function renderSvg(report: Report): string {
   const plot = plotOf(timeline, wide);
   const parts = [drawHead(plot), drawChart(plot), drawChain(plot), drawLegend(plot)];
   const height = plot.y + 12;
+
   const description = [
     heading.begun,
     ...heading.lines.map(([what, words]) => `${what}: ${words}`),
@@ -35,7 +36,7 @@ ${parts}</svg>
 `);
 }
 
-/** The chart and its legend for a page, with the names beside the bars or above them. */
+/** Draws the chart and its legend for an HTML page, with the names beside the bars or above them. */
 export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup {
   const plot = plotOf(timeline, names === 'beside' ? wide : narrow);
   const parts = [drawChart(plot, { linked: true }), drawLegend(plot)];
@@ -43,14 +44,14 @@ export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup
   return markup`<svg class="picture ${names}" viewBox="${box}" aria-hidden="true">${parts}</svg>`;
 }
 
-/** Of a chain with many segments the last ones are listed: they are nearest to how it ended. */
+/** A long chain lists only this many of its last segments, because they are nearest to the outcome. */
 const mostListed = 12;
 const columns = 122;
 const nameColumns = 26;
 const noteColumns = 33;
 const left = 20;
 
-/** The bars begin at `trackLeft`, and `barsDown` below the top of their row: in a narrow picture under the names. */
+/** Bars begin at `trackLeft`, and `barsDown` below the top of their row. A narrow picture has them under the names. */
 const wide = { width: 1000, trackLeft: 270, barsDown: 0, rowHeight: 36 };
 const narrow = { width: 400, trackLeft: 24, barsDown: 28, rowHeight: 64 };
 
@@ -58,7 +59,7 @@ const narrow = { width: 400, trackLeft: 24, barsDown: 28, rowHeight: 64 };
 interface Plot extends Timeline, Readonly<typeof wide> {
   readonly right: number;
   readonly scale: (at: Milliseconds) => number;
-  /** Where the next part begins. Each part moves it down. */
+  /** The vertical position of the next part. Drawing a part moves it down. */
   y: number;
 }
 
@@ -68,7 +69,7 @@ function plotOf(timeline: Timeline, frame: typeof wide): Plot {
   return { ...timeline, ...frame, right, scale, y: 0 };
 }
 
-/** What took no time can still be seen. */
+/** Returns the position and width of a bar. A bar has a minimum width, so that an instant is still visible. */
 function extentOf({ scale, right }: Plot, { from, to }: Stretch): [x: number, width: number] {
   const width = Math.max(1.5, scale(to) - scale(from));
   return [Math.min(scale(from), right - width), width];
@@ -79,6 +80,7 @@ function drawHead(plot: Plot): Markup {
   const beside = left + 40 + word.length * 20;
   const boldCharacter = 13 * 0.75;
   const sentences = fewLines(sentence, Math.floor((plot.right - beside) / boldCharacter));
+
   let y = 47 + 17 * sentences.length;
   const below = [text(beside, y - 16, 'small muted', begun)];
   for (const [what, words] of lines) {
@@ -87,13 +89,14 @@ function drawHead(plot: Plot): Markup {
     for (const line of shown)
       below.push(text(left + 74 + 6 * line.search(/\S|$/), (y += 18) - 4, '', line.trimStart()));
   }
+
   plot.y = y + 20;
   return markup`<g>${sign(tone, left + 9, 32, 1.6)}${text(left + 26, 40, `word ${tone}`, word)}
 ${sentences.map((line, index) => text(beside, 31 + 17 * index, 'strong', line))}
 ${below}</g>\n`;
 }
 
-/** At most three, and none longer than there is room for. */
+/** Wraps a text into at most three lines, none of them wider than `room`. */
 function fewLines(words: string, room: number): string[] {
   const broken = wrap('', words, room).map(line => fit(line, room));
   return broken.length > 3 ? [...broken.slice(0, 2), fit(`${broken[2] ?? ''} …`, room)] : broken;
@@ -108,6 +111,7 @@ function drawChain(plot: Plot): Markup {
   const worth = plot.chain.filter(segment => lengthOf(segment) >= plot.axis.until / 200);
   plot.y += 26;
   if (worth.length === 0) return nothing;
+
   const more = worth.length > mostListed ? `, THE LAST ${mostListed} OF ${worth.length}` : '';
   const parts = [text(left, plot.y, 'small muted', `CRITICAL CHAIN: WHAT THE RUN WAITED FOR${more}`)];
   plot.y += 20;
@@ -120,12 +124,16 @@ function drawChain(plot: Plot): Markup {
   return group(parts);
 }
 
-/** The rows under their time axis. A `linked` row leads to its details on the page; only those are stops for Tab. */
+/**
+ * Draws the rows under their time axis. A `linked` row leads to its details on the page, and only the details are stops
+ * for Tab.
+ */
 function drawChart(plot: Plot, { linked = false } = {}): Markup {
   const { prerequisites, services, cluster } = plot;
   const labels = drawMomentLabels(plot);
   const axis = plot.y + 16;
   plot.y += 24;
+
   const rows: Markup[] = [];
   const add = (row: Markup, height = plot.rowHeight) => {
     rows.push(row);
@@ -138,11 +146,13 @@ function drawChart(plot: Plot, { linked = false } = {}): Markup {
       add(linked ? markup`<a href="#row${plot.lanes.indexOf(lane)}" tabindex="-1">${row}</a>` : row);
     }
   };
+
   add(drawChainRow(plot));
   addLanes('PREREQUISITES', prerequisites.lanes);
   if (prerequisites.words !== '') add(text(left + 20, plot.y + 14, 'small muted', prerequisites.words), 22);
   addLanes('SERVICES', services);
   addLanes('CLUSTER', cluster);
+
   const momentLine = ({ at, look, words }: Mark<string>) =>
     markup`<path class="${look}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${words}</title></path>`;
   const lines = [plot.axis.breaks.map(one => drawBreak(plot, one, axis + 6)), plot.moments.map(momentLine)];
@@ -156,15 +166,23 @@ function drawGrid(plot: Plot, axis: number): Markup[] {
   return plot.axis.ticks.flatMap(({ at, label }) => {
     const [x, width] = [plot.scale(at), labelWidth(label)];
     const line = markup`<path class="grid" d="M${x} ${axis + 4}V${plot.y}"/>`;
-    const [look, from] = at === 0 ? ['', x] : x > plot.right - 30 ? [' end', x - width] : [' middle', x - width / 2];
+    const { anchor, from } = alignLabel(plot, at, width);
     // A narrow picture has no room for every label.
     if (from < until) return line;
     until = from + width;
-    return [line, text(x, axis, `small muted${look}`, label)];
+    return [line, text(x, axis, `small muted${anchor}`, label)];
   });
 }
 
-/** A torn strip through all rows where the axis is not to scale. */
+/** Centres a label on its tick, except at the edges. Returns its class with a leading blank, and its left edge. */
+function alignLabel({ scale, right }: Plot, at: Milliseconds, width: number): { anchor: string; from: number } {
+  const x = scale(at);
+  if (at === 0) return { anchor: '', from: x };
+  if (x > right - 30) return { anchor: ' end', from: x - width };
+  return { anchor: ' middle', from: x - width / 2 };
+}
+
+/** Draws a torn strip through all rows where the axis is not to scale. */
 function drawBreak({ scale, y }: Plot, gap: Stretch, top: number): Markup {
   const [tooth, width] = [6, 8];
   const teeth = Math.floor((y - top) / (2 * tooth));
@@ -177,7 +195,7 @@ function breakWords(breaks: readonly Stretch[]): string {
   return `${formatDuration(total(breaks))} without any change, drawn short`;
 }
 
-/** Each label stands above its line, in the first of the rows in which there is room for it. */
+/** Draws the label of each moment above its line, in the first row that has room for it. */
 function drawMomentLabels(plot: Plot): Markup[] {
   const until: number[] = [];
   const labels = plot.moments.map(({ at, words, look }) => {
@@ -193,12 +211,13 @@ function drawMomentLabels(plot: Plot): Markup[] {
   return labels;
 }
 
-/** One row with a name, a result and bars. What the run waited for is underlined. */
+/** Draws one row with its name, result and bars. The stretches that the run waited for are underlined. */
 function drawLane(plot: Plot, { name, note, tone, facts, bars, marks, critical }: Lane): Markup {
   const top = plot.y + plot.barsDown;
   const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
   const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
   const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
+
   // A service that muster has stopped again has not failed itself.
   const isFailure = tone === 'bad' && marks.some(({ look }) => look === 'failed');
   const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
@@ -209,12 +228,12 @@ ${drawName(plot, name, note)}
 ${isFailure ? drawn : aside(plot, drawn)}</g>\n`;
 }
 
-/** In a failed run, what went well is pale, so that the eye goes to the failure. */
+/** Makes the parts pale if the run failed, so that the failure stands out from what went well. */
 function aside({ heading }: Plot, parts: Markup): Markup {
   return heading.tone === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
 }
 
-/** With as many parts of the note as there is room for: the title of the row has them all. */
+/** Draws a name and as many parts of its note as fit. The row's tooltip has the whole note. */
 function drawName({ y }: Plot, name: string, note: string): Markup[] {
   const parts = note.split(', ');
   while (parts.length > 1 && widthOf(parts.join(', ')) > noteColumns) parts.pop();
@@ -222,7 +241,7 @@ function drawName({ y }: Plot, name: string, note: string): Markup[] {
   return [text(left + 20, y + 16, 'strong', fit(name, nameColumns)), text(left + 20, y + 30, 'small muted', short)];
 }
 
-/** Everything that the run waited for, in order. */
+/** Draws the row that shows everything that the run waited for, in order. */
 function drawChainRow(plot: Plot): Markup {
   const top = plot.y + plot.barsDown;
   const segments = plot.drawnChain.map(segment => {
@@ -232,6 +251,7 @@ function drawChainRow(plot: Plot): Markup {
     const isPale = plot.heading.tone === 'bad' && !segment.failed;
     const isSolid = !isPale && ['start', 'stop', 'failed'].includes(look);
     const plate = isSolid ? nothing : rect('paper', [x + 5, labelWidth(label)], [top + 9, 14]);
+
     const bar = rect(look, [x, width], [top + 6, 20]);
     const parts = [segment.failed ? bar : aside(plot, bar)];
     if (width > labelWidth(label) + 10) parts.push(plate, text(x + 6, top + 20, isSolid ? 'small on' : 'small', label));
@@ -242,16 +262,17 @@ function drawChainRow(plot: Plot): Markup {
 ${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [top + 29, 3])}</g>\n`;
 }
 
-/** In its true place at the edges too: one that was moved would stand before what allowed it. */
+/** Draws a mark in its true place, even at an edge. A mark that was moved inwards would appear before its own cause. */
 function drawMark({ look, words }: Pick<Mark, 'look' | 'words'>, x: number, y: number): Markup {
   const [tone, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
   return markup`<path class="mark ${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;
 }
 
-/** What the colours and signs of the rows above it mean. */
+/** Draws the legend, which explains the colours and signs that the rows use. */
 function drawLegend(plot: Plot): Markup {
   const bars = new Set<string>(plot.lanes.flatMap(lane => lane.bars.map(({ look }) => look)));
   const marks = new Set(plot.lanes.flatMap(lane => lane.marks.map(({ look }) => look)));
+
   const parts: Markup[] = [];
   let [x, y] = [left, plot.y + 14];
   const put = (words: string, draw: () => Markup) => {
@@ -260,6 +281,7 @@ function drawLegend(plot: Plot): Markup {
     parts.push(draw(), text(x + 26, y + 10, 'small', words));
     x += width;
   };
+
   for (const [look, words] of Object.entries(lookWords))
     if (bars.has(look)) put(words, () => rect(look, [x, 20], look === 'held' ? [y + 4, 4] : [y, 12]));
   if (plot.chain.length > 0) put('the run waited for this', () => rect('critical', [x, 20], [y + 4, 3]));
@@ -267,6 +289,7 @@ function drawLegend(plot: Plot): Markup {
     if (marks.has(look)) put(look, () => drawMark({ look, words: '' }, x + 10, y + 6));
   if (plot.axis.breaks.length > 0)
     put(breakWords(plot.axis.breaks), () => markup`<path class="torn" d="M${x + 6} ${y}l3 6l-3 6h8l3 -6l-3 -6"/>`);
+
   plot.y = y + 14;
   return group(parts);
 }

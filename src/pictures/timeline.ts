@@ -1,4 +1,4 @@
-/** What a picture of a run shows, before it is drawn: rows with bars, an axis, and the critical chain. */
+/** Computes what a picture of a run shows, before it is drawn: rows with bars, an axis, and the critical chain. */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
 import { gateWaitOf } from '../report/key-times.ts';
@@ -23,36 +23,38 @@ import {
 import { axisOf, total, type Axis } from './axis.ts';
 
 export interface Timeline {
-  /** Ends with the run, or now. */
+  /** The time axis. It ends with the run, or at the present moment. */
   readonly axis: Axis;
   readonly chain: readonly ChainSegment[];
-  /** The same, as far as it can be drawn. */
+  /** The critical chain for drawing, in which segments that are too short to see are joined. */
   readonly drawnChain: readonly ChainSegment[];
-  /** As above the report, with what took longest and the cluster. */
+  /** The heading of the report, with more lines for the longest wait and the cluster. */
   readonly heading: Heading;
-  /** `hidden` have no row of their own, only these `words`: `270 more, all met within 40ms`. */
+  /**
+   * The prerequisites. Those in `hidden` get no row, and `words` sums them up, as in `270 more, all met within 40ms`.
+   */
   readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; words: string }>;
   readonly services: readonly Lane[];
   readonly cluster: readonly Lane[];
   /** All rows that are drawn, in their order. */
   readonly lanes: readonly Lane[];
-  /** What concerns the whole run: a line through all rows. */
+  /** The moments that concern the whole run. Each is drawn as a line through all rows. */
   readonly moments: readonly Mark<'gate' | 'limit' | 'event'>[];
 }
 
-/** One row. */
+/** One row of the picture, for a prerequisite, a service or a fact about the cluster. */
 export interface Lane {
   readonly name: string;
-  /** One or two words, with times: `met after 3.1s`. */
+  /** The result in a few words, such as `met after 3.1s`. */
   readonly note: string;
   readonly tone: Tone;
-  /** Sentences that tell all that the row shows, and more. */
+  /** The details in words. They cover all that the row shows, and more. */
   readonly facts: readonly string[];
-  /** Journal lines. */
+  /** The last journal lines of a service. */
   readonly log: readonly string[];
   readonly bars: readonly Bar[];
   readonly marks: readonly Mark[];
-  /** When the run as a whole waited for this. */
+  /** The stretches in which this row was on the critical chain. */
   readonly critical: readonly Stretch[];
 }
 
@@ -61,14 +63,14 @@ export interface Bar extends Stretch {
   readonly words: string;
 }
 
-/** `ready`: it is met, or works. `failed`: it came to nothing. */
+/** A mark at one moment. `ready` means that a prerequisite is met or a service works, and `failed` marks a failure. */
 export interface Mark<Look = 'ready' | 'failed'> {
   readonly at: Milliseconds;
   readonly look: Look;
   readonly words: string;
 }
 
-/** The looks of bars, in the order of the legend. Each has its own colour and pattern. */
+/** The styles of bars with their meanings, in the order of the legend. Each has its own colour and pattern. */
 export const lookWords = {
   wait: phases.prerequisite,
   late: 'late, broken or lost',
@@ -95,11 +97,11 @@ const alike: { [Kind in Phase]?: Bar['look'] } = { queue: 'queued', requires: 'w
 
 const mostMoments = 12;
 const mostLogLines = 20;
-/** So many bars are drawn in a row. */
+/** A row with more bars than this has its neighbouring bars joined. */
 export const mostBars = 120;
 /** A picture with more rows is unreadable. */
 const mostLanes = 24;
-/** How many unmet prerequisites that look the same get a row each. */
+/** At most this many unmet prerequisites that look the same get a row each. */
 const mostAlike = 3;
 
 export function timelineOf(report: Report): Timeline {
@@ -110,13 +112,15 @@ export function timelineOf(report: Report): Timeline {
   const [services, cluster] = [serviceLanes(report, spans, chain), clusterLanes(spans)];
   const lanes = [...prerequisites.lanes, ...services, ...cluster];
   const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
+
   const changes = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
-  // Waits are drawn short to make room for the start after them. In a run that ended badly, that stops at the gate:
-  // the run ended because of a later wait, which must not look shorter than what happened meanwhile.
+  // Waits are drawn short to make room for the start after them. If the run ended badly, only waits before the gate are
+  // shortened. A later wait ended that run, and must not look shorter than what happened meanwhile.
   const gate = report.gateMs ?? 0;
   const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
+
   // After a failure, the longest step is beside the point.
   const longest = toneOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
   const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
@@ -145,6 +149,7 @@ function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['
   const wait = gateWaitOf(report);
   if (wait?.optional.length)
     yield { at: wait.requiredAt, look: 'gate', words: timed('required met, ', wait.requiredAt) };
+
   const stops = new Map(Object.entries(stopMeaning));
   for (const event of events) {
     const { at, type } = event;
@@ -153,19 +158,21 @@ function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['
     if (type === 'config-reloaded') yield { at, look: 'event', words: 'file read again' };
     if (type === 'stop-requested') yield { at, look: 'event', words: stops.get(event.cause) ?? event.cause };
   }
+
   const late = events.filter(event => event.type === 'prerequisite-late');
   // If no prerequisite was late, systemd's queue has used up the time.
   const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
   if (deadline) yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
 }
 
-/** The rows of the prerequisites, in the order in which they were met; those that never were come last. */
+/** Returns the rows of the prerequisites in the order in which they were met. Unmet ones come last. */
 function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
   const { prerequisites, services, gateMs, durationMs } = report;
   const byName = Map.groupBy(spans.prerequisites, ({ name }) => name);
   const waitedUntil = gateMs ?? Math.min(durationMs, ...services.flatMap(({ requestedMs }) => requestedMs ?? []));
   const rank = (row: ReportedPrerequisite) => (['met', 'skipped'].includes(row.state) ? 0 : 1 + Number(row.required));
   const sorted = prerequisites.toSorted((one, other) => rank(one) - rank(other) || settledAt(one) - settledAt(other));
+
   return sorted.map(row => {
     const { name, text, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
     const own = byName.get(name) ?? [];
@@ -192,19 +199,20 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
 }
 
 function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
-  // The service was active, or systemd has restarted it.
+  // A service becomes ready after it became active, or after it was lost and systemd restarted it.
   const endsReady = ({ kind, end }: Span) => (kind === 'readiness' || kind === 'lost') && end === 'done';
   return report.services.map(service => {
     const { unit, state, detail, log, attempts, requestedMs: requested, activeMs: active, readyMs: ready } = service;
     const own = spans.services.filter(({ name }) => name === unit);
     const [before, last] = own.slice(-2);
-    const wasTakenBack = last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
+    const wasRolledBack = last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
     const works = gapsAfter(own, endsReady, state === 'ready' ? report.durationMs : 0);
+
     const times = Object.entries({ requested, active, ready }).map(([what, at]) => timed(`${what} after `, at));
     const failures = attempts.map((one, index) => (one.jobResult ?? 'done') !== 'done' && attemptWords(one, index + 1));
     return {
       name: unit,
-      note: serviceNote(service, wasTakenBack),
+      note: serviceNote(service, wasRolledBack),
       tone: serviceTones[state],
       facts: present(detail, present(...times).join(', '), ...failures),
       log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-mostLogLines),
@@ -218,7 +226,10 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
   });
 }
 
-/** When it was met or worked: from each span that ended well until it was lost or stopped, or else `until`. */
+/**
+ * Returns the stretches in which a prerequisite was met or a service worked. Each lasts from a span that ended well
+ * until the next span, or else until `until`.
+ */
 function gapsAfter(spans: readonly Span[], endsWell: (span: Span) => boolean, until: Milliseconds): Stretch[] {
   return spans
     .flatMap((span, index) => (endsWell(span) ? { from: span.to.at, to: spans[index + 1]?.from.at ?? until } : []))
@@ -235,7 +246,7 @@ function criticalOf(name: string, chain: readonly ChainSegment[]): readonly Stre
   return joinShort(own, chain.at(-1)?.to ?? 0);
 }
 
-/** The rows about the cluster by their names. Empty words: there is nothing to show. */
+/** The rows about the cluster, by name. A row returns empty words if it has nothing to show. */
 const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words: string, tone: Tone]>> = {
   quorum: ({ quorate, waitForAll }) => {
     if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
@@ -245,7 +256,7 @@ const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words:
   'this node': node => [present(node.standby && 'standby', node.maintenance && 'maintenance').join(', '), 'doubtful'],
 };
 
-/** What the cluster said of itself, from when it said so. */
+/** Returns the rows that show the cluster's state, each from the moment at which the cluster reported it. */
 function clusterLanes({ events, end }: Spans): Lane[] {
   const views = events.filter(event => event.type === 'cluster-observed');
   return Object.entries(clusterRows).flatMap(([name, read]) => {
@@ -259,25 +270,29 @@ function clusterLanes({ events, end }: Spans): Lane[] {
       const look = tone === 'doubtful' ? 'doubt' : 'state';
       bars.push({ from: same?.from ?? at, to: (views[index + 1] ?? end).at, look, words });
     }
+
     const facts = bars.slice(-10).map(({ words, from }) => `${words}, known after ${formatDuration(from)}`);
     const note = facts.at(-1);
     return note ? { name, note, tone, facts, log: [], bars: coarsen(bars), marks: [], critical: [] } : [];
   });
 }
 
-/** Joins neighbours that are too short to be told apart, with the words of the longest. */
+/** Joins neighbours that are too short to distinguish, and keeps the words of the longest. */
 function joinShort<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
   if (parts.length <= mostBars) return parts;
+
   const joined: (Stretch & { longest: Part })[] = [];
   for (const part of parts) {
     const isNear = part.to - (joined.at(-1)?.from ?? -Infinity) <= until / mostBars;
-    const { from = part.from, longest = part } = (isNear ? joined.pop() : undefined) ?? {};
+    const neighbour = isNear ? joined.pop() : undefined;
+    const from = neighbour?.from ?? part.from;
+    const longest = neighbour?.longest ?? part;
     joined.push({ from, to: part.to, longest: lengthOf(part) > lengthOf(longest) ? part : longest });
   }
   return joined.map(({ longest, ...stretch }) => ({ ...longest, ...stretch }));
 }
 
-/** In a row with more bars than can be told apart, neighbours of one look become one. */
+/** Joins neighbouring bars of the same style if a row has too many bars to distinguish. */
 function coarsen(bars: readonly Bar[]): readonly Bar[] {
   if (bars.length <= mostBars) return bars;
   const width = Math.max(...bars.map(({ to }) => to)) / mostBars;
@@ -286,17 +301,22 @@ function coarsen(bars: readonly Bar[]): readonly Bar[] {
   );
 }
 
-/** Keeps what the run waited for, what went wrong and what took longest. Quick and repeated ones share one line. */
+/**
+ * Keeps the rows that the run waited for, that went wrong or that took longest. Quick and repeated rows share one line.
+ */
 function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
   if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
+
   // Two rows look the same if they agree to a hundredth of the picture.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
   const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
   const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));
+
   const wasLost = ({ bars }: Lane) => bars.filter(({ look }) => look === 'wait' || look === 'late').length > 1;
   const waitOf = ({ bars }: Lane) => total(bars.filter(({ look }) => look !== 'held'));
   const matters = (lane: Lane) =>
     lane.critical.some(part => lengthOf(part) >= until / 200) || lane.tone === 'bad' || wasLost(lane);
+
   const longest = lanes
     .filter(lane => lane.tone === 'good' || !repeats.has(lane))
     .sort((one, other) => Number(matters(other)) - Number(matters(one)) || waitOf(other) - waitOf(one));
@@ -311,7 +331,8 @@ function hiddenWords(hidden: readonly Lane[]): string {
   const unmet = hidden.length - met.length - unseen;
   if (unmet === hidden.length) return `${unmet} more, none of them met`;
   if (unseen === hidden.length) return `${unseen} more, none of them looked at`;
-  // Since the start of the run, like every time at which a picture says that something was met.
+
+  // This time counts from the start of the run, like every time at which a picture shows something as met.
   const last = met
     .flatMap(({ bars }) => bars)
     .reduce((at, bar) => (bar.look === 'held' ? at : Math.max(at, bar.to)), 0);

@@ -1,4 +1,7 @@
-/** Many random scenarios of one file: what can come of them, and the smallest scenario for each. */
+/**
+ * Plays many random scenarios for one file. It finds the ways in which a run can end, and the smallest scenario for
+ * each.
+ */
 import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { longestDuration } from '../lib/schema.ts';
@@ -17,27 +20,30 @@ import {
 } from './scenario.ts';
 import { canFail, seededRandom } from './virtual-node.ts';
 
-/** Of the search for a smaller scenario, for each way to end. */
+/** The search for a smaller scenario plays at most this many runs for each way to end. */
 const mostTries = 100;
 
 export interface Exploration {
   readonly runs: number;
   /** Every distinct way to end, the most frequent first. */
   readonly endings: readonly ExploredOutcome[];
-  /** The longest time to ready or degraded; undefined when no run got there. */
+  /** The run that took longest to end as ready or degraded. It is undefined if no run ended so. */
   readonly longest: { readonly scenario: Scenario; readonly durationMs: Milliseconds } | undefined;
 }
 
 export interface ExploredOutcome {
   readonly outcome: string;
   readonly exitCode: number;
-  /** Of the smallest scenario. */
+  /** The reason that the run of the smallest scenario gave. */
   readonly reason: string;
   readonly count: number;
   readonly scenario: Scenario;
 }
 
-/** `count` runs by `seed`; each distinct ending with the smallest scenario that was found to bring it. */
+/**
+ * Plays `count` random scenarios from `seed`. Returns each distinct ending with the smallest scenario found that causes
+ * it.
+ */
 export async function explore(
   config: Config,
   { count, seed }: { readonly count: number; readonly seed: number },
@@ -45,6 +51,7 @@ export async function explore(
 ): Promise<Exploration> {
   const play = async (scenario: Scenario) => (await rehearse(config, scenario, options)).report;
   const random = seededRandom(seed);
+
   const found = new Map<string, { count: number; scenario: Scenario }>();
   let longest: Exploration['longest'];
   for (let index = 0; index < count; index += 1) {
@@ -58,6 +65,7 @@ export async function explore(
     if ((outcome === 'ready' || outcome === 'degraded') && durationMs > (longest?.durationMs ?? -1))
       longest = { scenario, durationMs };
   }
+
   const endings: ExploredOutcome[] = [];
   for (const [key, { count, scenario }] of found) {
     const smallest = await shrink(scenario, async candidate => signatureOf(await play(candidate)) === key);
@@ -68,8 +76,8 @@ export async function explore(
 }
 
 /**
- * Two runs end the same way when the outcome is the same and the same thing stood in the way. Several at once are one way:
- * else there would be as many as there are combinations.
+ * Returns a key that is equal for runs with the same outcome and the same culprit. Several culprits count as one case,
+ * because otherwise every combination would be its own ending.
  */
 function signatureOf({ outcome, prerequisites, services }: Report): string {
   const missing = prerequisites
@@ -83,15 +91,15 @@ function oneOrSeveral(names: readonly string[]): readonly string[] {
   return names.length > 1 ? ['several'] : names;
 }
 
-/** Takes away whatever can be taken away, until nothing can, or until it is not worth more runs. */
-async function shrink(scenario: Scenario, stillSo: (scenario: Scenario) => Promise<boolean>): Promise<Scenario> {
+/** Simplifies a scenario for as long as it keeps its ending, or until `mostTries` runs are used up. */
+async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => Promise<boolean>): Promise<Scenario> {
   let smallest = scenario;
   let tries = 0;
   search: for (;;) {
     for (const simpler of simplerScenarios(smallest)) {
       tries += 1;
       if (tries > mostTries) return smallest;
-      if (!(await stillSo(simpler))) continue;
+      if (!(await endsTheSame(simpler))) continue;
       smallest = simpler;
       continue search;
     }
@@ -101,15 +109,19 @@ async function shrink(scenario: Scenario, stillSo: (scenario: Scenario) => Promi
 
 type Random = () => number;
 
-/** What comes a little later has to fit into a scenario file as well. */
+/**
+ * Random times stay a minute below the longest duration, because slightly later times must fit into a scenario file
+ * too.
+ */
 const longest: Milliseconds = longestDuration - 60_000;
 
-/** A bad day for this file: mostly one or two things go wrong, now and then many. */
+/** Makes a random scenario for this file. Usually one or two things go wrong, and sometimes many. */
 export function randomScenario(config: Config, random: Random): Scenario {
   const badness = random() ** 2;
   const chance = (probability: number) => random() < probability;
   const { prerequisites, services, deadline } = config;
   const time = (most: Milliseconds) => Math.round(Math.min(most, longest) * random() ** 3);
+
   const courses = prerequisites
     .map(({ name, spec }): [string, Course] => [
       name,
@@ -122,6 +134,7 @@ export function randomScenario(config: Config, random: Random): Scenario {
       chance(badness / 2) ? randomService(service, random) : usualService,
     ])
     .filter(([, course]) => course !== usualService);
+
   const quorate = !chance(badness / 8);
   return {
     prerequisites: new Map(courses),
@@ -163,7 +176,10 @@ function randomGap(
   return { lostAt, backAt: lostAt + 1 + Math.round(random() * 30_000) };
 }
 
-/** Simpler in each possible way, the largest steps first: one mishap alone, one mishap less, a mishap that is simpler by itself. */
+/**
+ * Yields every simpler scenario, the largest steps first. It tries no mishap, each mishap alone, one mishap fewer, and
+ * then a simpler form of each mishap.
+ */
 export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
   const mishaps = mishapsOf(scenario);
   if (mishaps.length > 0) yield compose([]);
@@ -176,7 +192,7 @@ export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
       yield compose(mishaps.map(each => (each === mishap ? simpler : each)));
 }
 
-/** One thing of a scenario that differs from fair weather. */
+/** One thing that goes wrong in a scenario, or otherwise differs from the default. */
 type Mishap =
   | { readonly of: 'prerequisite'; readonly name: string; readonly course: Course }
   | { readonly of: 'service'; readonly unit: string; readonly course: ServiceCourse }
@@ -211,11 +227,18 @@ function compose(mishaps: readonly Mishap[]): Scenario {
 }
 
 function* simplerMishaps(mishap: Mishap): Generator<Mishap> {
-  if (mishap.of === 'prerequisite') for (const course of simplerCourses(mishap.course)) yield { ...mishap, course };
-  else if (mishap.of === 'service') for (const course of simplerServices(mishap.course)) yield { ...mishap, course };
-  else
-    for (const key of ['shutdownAt', 'interruptAt'] as const)
-      for (const at of rounderTimes(mishap.what[key] ?? 0)) yield { of: 'node', what: { [key]: at } };
+  switch (mishap.of) {
+    case 'prerequisite':
+      for (const course of simplerCourses(mishap.course)) yield { ...mishap, course };
+      return;
+    case 'service':
+      for (const course of simplerServices(mishap.course)) yield { ...mishap, course };
+      return;
+    case 'node':
+      for (const key of ['shutdownAt', 'interruptAt'] as const)
+        for (const at of rounderTimes(mishap.what[key] ?? 0)) yield { of: 'node', what: { [key]: at } };
+      return;
+  }
 }
 
 function* simplerCourses(course: Course): Generator<Course> {
@@ -236,7 +259,7 @@ function* simplerServices(course: ServiceCourse): Generator<ServiceCourse> {
     for (const at of rounderTimes(course[key] ?? 0)) yield { ...course, [key]: at };
 }
 
-/** In whole minutes, or else in whole seconds. */
+/** Rounds a time down to whole minutes, to ten seconds and to seconds, wherever that changes it. */
 function rounderTimes(time: Milliseconds): Milliseconds[] {
   if (time === Infinity || time === 0) return [];
   const units = [60_000, 10_000, 1000].filter(unit => time % unit !== 0 && time > unit);

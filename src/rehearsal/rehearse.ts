@@ -1,4 +1,4 @@
-/** `muster up` in virtual time: the same engine, on a virtual node, as fast as the machine can. */
+/** Runs `muster up` in virtual time. The real engine runs on a virtual node, as fast as the machine allows. */
 import type { Config } from '../config/config.ts';
 import type { EventSink } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
@@ -15,7 +15,7 @@ export interface Rehearsal {
   readonly report: Report;
   readonly state: RunState;
   readonly exitCode: number;
-  /** What systemd was asked for, and when it heard of it. */
+  /** The requests that systemd received, with their times. */
   readonly requests: readonly VirtualRequest[];
   /** The services that are active when the run has ended. */
   readonly active: readonly string[];
@@ -24,36 +24,39 @@ export interface Rehearsal {
 export interface RehearsalOptions {
   readonly host: string;
   readonly version: string;
-  /** What the wall clock says when the rehearsed run begins. */
+  /** The time on the wall clock at which the rehearsed run begins. */
   readonly startedAt: Date;
   readonly sinks?: readonly EventSink[];
-  /** Default: scripted conditions. */
-  readonly cast?: (stage: VirtualNode) => FakePorts;
+  /** Creates the ports and probes of the run. By default their answers come from the scenario. */
+  readonly cast?: (virtualNode: VirtualNode) => FakePorts;
 }
 
-/** Touches nothing real. Comes out the same for the same file, scenario and options. */
+/** Plays one scenario without touching anything real. The same file, scenario and options give the same result. */
 export async function rehearse(config: Config, scenario: Scenario, options: RehearsalOptions): Promise<Rehearsal> {
   const { host, version, startedAt, sinks = [], cast = scripted } = options;
-  const stage = createStage(config, scenario, startedAt);
-  const { clock, systemd } = stage;
-  const node = cast(stage);
+  const virtualNode = createStage(config, scenario, startedAt);
+  const { clock, systemd } = virtualNode;
+  const fakes = cast(virtualNode);
+
   if (scenario.shutdownAt !== undefined) clock.schedule(scenario.shutdownAt, () => systemd.shutDown());
   if (scenario.bus) {
     clock.schedule(scenario.bus.lostAt, () => systemd.loseBus());
     clock.schedule(scenario.bus.backAt, () => systemd.restoreBus());
   }
+
   let state = initialState;
   let stop: Stop | undefined;
   if (scenario.interruptAt !== undefined) clock.schedule(scenario.interruptAt, () => stop?.request('SIGTERM'));
   const { exitCode } = await clock.run(
     run({
-      ...node,
+      ...fakes,
       identity: { host, bootId: 'rehearsal', trigger: 'rehearsal', pid: 0, version },
       dryRun: false,
       sinks: [event => (state = apply(state, event)), ...sinks],
       onBegin: order => (stop = order),
     }),
   );
+
   const active = systemd.activeUnits(config.services.map(({ unit }) => unit));
   systemd.close();
   const report = toReport(state);

@@ -7,7 +7,7 @@ const always = 'always';
 const never = 'never';
 
 const time = duration(0);
-/** A time, or that it never comes. */
+/** Accepts a time, or `never` for something that does not happen. */
 const timeOrNever = z.union([z.literal(never), time], { error: 'must be a time such as `30s`, or `never`' });
 
 const turn = z.union([z.strictObject({ met: time }), z.strictObject({ lost: time }), z.strictObject({ fails: time })], {

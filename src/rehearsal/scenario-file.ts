@@ -1,4 +1,4 @@
-/** A scenario as YAML, read and written. */
+/** Reads and writes a scenario as YAML, without any input or output of its own. */
 import { isMap, isSeq } from 'yaml';
 import type { Config } from '../config/config.ts';
 import type { Diagnostic } from '../config/diagnostic.ts';
@@ -11,15 +11,23 @@ import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { scenarioFields, type ScenarioFields } from './scenario-fields.ts';
 import { canFail } from './virtual-node.ts';
-import { fairWeather, usualCluster, usualService, type Course, type Scenario, type ServiceCourse } from './scenario.ts';
+import {
+  fairWeather,
+  usualCluster,
+  usualService,
+  type Course,
+  type Scenario,
+  type ServiceCourse,
+  type Turn,
+} from './scenario.ts';
 
-// A scenario file: text to a Scenario, or all problems with their place. Pure.
+// The result of reading a scenario file is either the scenario, or all problems with their places.
 
 export type ScenarioResult =
   | { readonly scenario: Scenario; readonly diagnostics?: never }
   | { readonly scenario?: never; readonly diagnostics: readonly Diagnostic[] };
 
-/** `config`: the file that is rehearsed; a scenario may only name what is in it. */
+/** Parses a scenario. It may only name prerequisites and services of `config`, the file that is rehearsed. */
 export function readScenario(text: SourceText, config: Config): ScenarioResult {
   const source = new Source(text);
   const map = readMap(source);
@@ -40,32 +48,34 @@ function checkNames(map: MapNode, { prerequisites, services }: Config, source: S
   const names = prerequisites.map(({ name }) => name);
   for (const { key, value } of entriesOf(entryOf(map, 'prerequisites')?.value)) {
     const spec = prerequisites.find(({ name }) => name === key.source)?.spec;
-    if (!spec) tellUnknown(key, 'prerequisite', names, source);
+    if (!spec) reportUnknown(key, 'prerequisite', names, source);
     if (isSeq(value)) checkTurns(value.items, spec === undefined || canFail(spec), source);
   }
+
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
-  const told = new Set<string>();
+  const listed = new Set<string>();
   for (const { key } of entriesOf(entryOf(map, 'services')?.value)) {
     const unit = key.source.replace(/\.service$/, '');
-    if (!units.includes(unit)) tellUnknown(key, 'service', units, source);
-    else if (told.has(unit))
+    if (!units.includes(unit)) reportUnknown(key, 'service', units, source);
+    else if (listed.has(unit))
       source.report(key, 'duplicate-service', `${quote(key.source)} is already listed as ${quote(unit)}`);
-    told.add(unit);
+    listed.add(unit);
   }
 }
 
-function tellUnknown(key: Node, what: string, allowed: readonly string[], source: Source): void {
+function reportUnknown(key: Node, what: string, allowed: readonly string[], source: Source): void {
   const message = `the prerequisites file has no ${what} ${quote(textOf(key))}`;
   source.report(key, 'unknown-prerequisite', message, { allowed, hint: didYouMean(nearest(textOf(key), allowed)) });
 }
 
-/** Turns alternate, in the order of time: anything else is not what was meant. */
+/** Checks that `met` and `lost` alternate and that their times rise, because anything else is a mistake. */
 function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
     const [entry] = entriesOf(turn);
     const [what, at] = [textOf(entry?.key), parseDuration(textOf(entry?.value))];
     if (at === undefined) return;
+
     if (what === 'fails' && !hasUnit)
       source.report(turn, 'bad-value', 'only a `unit` that must run can fail, so write `lost`');
     else if (before?.what === what && what !== 'fails')
@@ -120,7 +130,10 @@ function timeFrom(given: Milliseconds | 'never'): Milliseconds {
   return given === 'never' ? Infinity : given;
 }
 
-/** The scenario as the text of a file, which reads as the same scenario again. Says only what differs from fair weather. */
+/**
+ * Returns the text of a file that parses to the same scenario. It lists only what differs from a run in which all goes
+ * well.
+ */
 export function writeScenario(scenario: Scenario): string {
   const { prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed } = scenario;
   const differs = Object.entries(cluster).filter(([key, value]) => value !== usualCluster[key as keyof typeof cluster]);
@@ -154,7 +167,12 @@ function writeCourse(course: Course): string {
   const [first, ...more] = course;
   if (first === undefined) return 'never';
   if (first.met && more.length === 0) return writeTime(first.at);
-  return `[${course.map(({ at, met, fails }) => `{ ${met ? 'met' : fails ? 'fails' : 'lost'}: ${writeTime(at)} }`).join(', ')}]`;
+  return `[${course.map(writeTurn).join(', ')}]`;
+}
+
+function writeTurn({ at, met, fails }: Turn): string {
+  const loss = fails ? 'fails' : 'lost';
+  return `{ ${met ? 'met' : loss}: ${writeTime(at)} }`;
 }
 
 function writeService({ fails, takes, ready, dies }: ServiceCourse): string {

@@ -1,40 +1,49 @@
-/** What becomes of a node in a rehearsal. What a scenario does not say goes well: a prerequisite is met at once, a start succeeds. */
+/**
+ * Describes what happens to a node in a rehearsal. Anything that a scenario omits goes well, so prerequisites are met
+ * at once and starts succeed.
+ */
 import type { Milliseconds } from '../lib/duration.ts';
 
-/** All times are since the run began. */
+/** All times of a scenario count from the start of the run. */
 export interface Scenario {
-  /** By name. */
+  /** The course of each prerequisite, by name. */
   readonly prerequisites: ReadonlyMap<string, Course>;
-  /** By unit, with its suffix. */
+  /** The course of each service, by its unit name with the suffix. */
   readonly services: ReadonlyMap<string, ServiceCourse>;
   readonly cluster: ClusterCourse;
-  /** The system begins to go down. */
+  /** The time at which the system begins to shut down. */
   readonly shutdownAt: Milliseconds | undefined;
-  /** SIGTERM, as `systemctl stop muster` sends it. */
+  /** The time at which muster gets SIGTERM, as from `systemctl stop muster`. */
   readonly interruptAt: Milliseconds | undefined;
   readonly bus: { readonly lostAt: Milliseconds; readonly backAt: Milliseconds } | undefined;
-  /** Of all that is random: the jitter of pauses. */
+  /** The seed for the jitter of pauses, which is the only random part of a run. */
   readonly seed: number;
 }
 
-/** When it is met and when it is lost again, in the order of time; before the first turn it is not met. */
+/** The times at which a prerequisite is met and lost, in order. It is unmet before the first turn. */
 export type Course = readonly Turn[];
 
 export interface Turn {
   readonly at: Milliseconds;
   readonly met: boolean;
-  /** It is not met because its units fail. */
+  /** True if the prerequisite is unmet because its units fail. */
   readonly fails?: true;
 }
 
 export interface ServiceCourse {
-  /** How many starts fail before one succeeds; Infinity: none does. */
+  /** The number of starts that fail before one succeeds. With Infinity, every start fails. */
   readonly fails: number;
-  /** From the request until it is active, or has failed. Undefined: as usual for this service. */
+  /**
+   * The time from the request until the service is active or has failed. If it is undefined, the service takes its
+   * usual time.
+   */
   readonly takes: Milliseconds | undefined;
-  /** From active until it works; Infinity: it never does. Undefined: as usual. */
+  /**
+   * The time from active until the service works. With Infinity it never works, and with undefined it takes its usual
+   * time.
+   */
   readonly ready: Milliseconds | undefined;
-  /** It dies this long after it has become active, each time. */
+  /** The service dies this long after each time that it becomes active. */
   readonly dies: Milliseconds | undefined;
 }
 
@@ -43,7 +52,7 @@ export interface ClusterCourse {
   readonly waitForAll: boolean;
   readonly standby: boolean;
   readonly maintenance: boolean;
-  /** Its peers want this node fenced. */
+  /** True if the peers want this node fenced. */
   readonly unclean: boolean;
 }
 
@@ -60,7 +69,7 @@ export const usualCluster: ClusterCourse = {
   unclean: false,
 };
 
-/** All goes well. */
+/** The scenario in which everything goes well. */
 export const fairWeather: Scenario = {
   prerequisites: new Map(),
   services: new Map(),
@@ -71,7 +80,9 @@ export const fairWeather: Scenario = {
   seed: 1,
 };
 
-/** Comes and goes three times, `period` long each, and stays. */
+/**
+ * Returns a course that changes after each `period`. The prerequisite is met three times, and stays met the third time.
+ */
 export function flapping(period: Milliseconds): Course {
   return [1, 2, 3, 4, 5].map(turn => ({ at: turn * period, met: turn % 2 === 1 }));
 }

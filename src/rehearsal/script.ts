@@ -1,4 +1,4 @@
-/** A scenario as the answers to what a run asks. Units, bus names and combinations are the real kinds. */
+/** Answers the checks of a run from a scenario. Units, bus names and combinations are checked by their real kinds. */
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../diagnose/missing-peers.ts';
@@ -14,50 +14,56 @@ import { fencing, noNodes, unseen } from '../services/stop-objections.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
 import { playCourses, unitSwitch, whileActive, type FakePorts, type VirtualNode, type Switch } from './virtual-node.ts';
 
-/** From pacemaker active to its node online, unless the scenario says otherwise. */
+/** The time from pacemaker being active until its node is online, unless the scenario says otherwise. */
 const joins = 2000;
 
-/** What conditions look at. Prerequisites about the same thing share it. */
+/**
+ * The object that a condition checks, such as a file or an address. Prerequisites about the same object share one
+ * instance.
+ */
 class Thing extends EventTarget {
   isThere = false;
 }
 
-interface Scene extends VirtualNode {
+interface ScriptedNode extends VirtualNode {
   readonly ports: Ports;
-  /** By kind and settings. */
+  /** The objects that conditions check, by kind and settings. */
   readonly things: Map<string, Thing>;
-  /** By the unit of a service. */
+  /** Says for each service's unit whether the service works. */
   readonly works: Map<string, boolean>;
 }
 
-export function scripted(stage: VirtualNode): FakePorts {
-  const { clock, systemd, random, config, scenario } = stage;
+export function scripted(virtualNode: VirtualNode): FakePorts {
+  const { clock, systemd, random, config, scenario } = virtualNode;
   const ports = { ...emptyHost, clock, systemd, random };
-  const scene: Scene = { ...stage, ports, things: new Map(), works: new Map() };
+  const scriptedNode: ScriptedNode = { ...virtualNode, ports, things: new Map(), works: new Map() };
+
   const findObstacles: FakePorts['examiner']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
-    const answers = [...scene.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
+    const answers = [...scriptedNode.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
     // A real run waits this long for its peer to answer.
     if (!answers) await clock.sleep(1000, signal).catch(nothing);
     return signal.aborted ? [] : withoutQuorum({ name: 'n2', answers }, scenario.cluster.waitForAll);
   };
-  const probes = { condition: scriptedConditions(scene), ...scriptedCluster(scene) };
+
+  const probes = { condition: scriptedConditions(scriptedNode), ...scriptedCluster(scriptedNode) };
   return { config, ports, probes, examiner: { diagnose, findObstacles } };
 }
 
-function scriptedConditions(scene: Scene): Probes['condition'] {
+function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
   const bySettings = new Map<unknown, Switchable['condition']>();
-  playCourses(scene, function switchOf(spec): Switch {
-    if (spec.kind === 'unit') return unitSwitch(spec.settings, scene);
-    if (spec.kind === 'dbus') return isMet => scene.systemd.names.set(spec.settings.dbus, isMet);
+  playCourses(scriptedNode, function switchOf(spec): Switch {
+    if (spec.kind === 'unit') return unitSwitch(spec.settings, scriptedNode);
+    if (spec.kind === 'dbus') return isMet => scriptedNode.systemd.names.set(spec.settings.dbus, isMet);
     const parts = partsOf(spec).map(switchOf);
     if (spec.kind === 'not') return isMet => parts.forEach(part => part(!isMet));
     if (parts.length > 0) return (isMet, fails) => parts.forEach(part => part(isMet, fails));
-    const { set, condition } = switchable(spec, scene);
+    const { set, condition } = switchable(spec, scriptedNode);
     bySettings.set(spec.settings, condition);
     return set;
   });
-  return (spec, polling) => conditionOf(spec, polling, scene.ports, part => bySettings.get(part.settings)?.(polling));
+  return (spec, polling) =>
+    conditionOf(spec, polling, scriptedNode.ports, part => bySettings.get(part.settings)?.(polling));
 }
 
 interface Switchable {
@@ -65,27 +71,33 @@ interface Switchable {
   readonly condition: (polling: Polling) => Condition;
 }
 
-/** A change is seen as the kind would see it: at once, or at the next poll. */
-function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works }: Scene): Switchable {
+/**
+ * Fakes a condition that the scenario switches. It notices a change as the real kind would, at once or at the next
+ * poll.
+ */
+function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works }: ScriptedNode): Switchable {
   const { absent, ...subject } = { absent: false, ...spec.settings };
   const key = `${spec.kind} ${JSON.stringify(subject)}`;
   const thing = things.get(key) ?? new Thing();
   things.set(key, thing);
-  // muster hears of a mount from systemd, so not while the bus is away.
+
+  // muster learns of a mount from systemd, so it learns nothing while the bus is away.
   const unit = spec.kind === 'mount' ? mountUnitName(spec.settings.mount) : undefined;
   const kind = kindOf(spec);
   const plain = [`${describeSpec(spec)}: met`, unmet(`${describeSpec(spec)}: not met in this scenario`)] as const;
   const [reason, missing, silence = 0] = kind.rehearsed?.(spec.settings) ?? plain;
   const isMet = () => thing.isThere !== absent && (spec.kind !== 'resource' || works.get(pacemaker) !== false);
   const seen = () => (isMet() ? met(reason) : missing);
+
   const look: Condition['look'] = async signal =>
     !isMet() && silence > 0 ? clock.sleep(silence, signal).then(() => missing) : seen();
-  const watch: Condition['watch'] = (tell, signal) => {
-    thing.addEventListener('change', () => tell(seen()), { signal });
-    if (unit) systemd.watch(unit, () => tell(seen()), signal);
-    else queueMicrotask(() => signal.aborted || tell(seen()));
+  const watch: Condition['watch'] = (report, signal) => {
+    thing.addEventListener('change', () => report(seen()), { signal });
+    if (unit) systemd.watch(unit, () => report(seen()), signal);
+    else queueMicrotask(() => signal.aborted || report(seen()));
   };
   const announce = () => void thing.dispatchEvent(new Event('change'));
+
   // corosync-config polls, but it also hears of the address or the file that it waits for.
   const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
@@ -102,19 +114,22 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
   };
 }
 
-/** This node is n1. It is the only member, and runs no resources. */
-function scriptedCluster(scene: Scene): Omit<Probes, 'condition'> {
-  const { config, scenario, systemd, ports, works } = scene;
+/** Fakes the probes of the cluster. This node is n1, is the only member, and runs no resources. */
+function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> {
+  const { config, scenario, systemd, ports, works } = scriptedNode;
   const { quorate, waitForAll, ...flags } = scenario.cluster;
   const node = { name: 'n1', pending: false, ...flags };
   const waits = waitForAll && !quorate;
+
   for (const { unit } of config.services) {
     const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
-    // The others tell systemd when they are ready, so their time is in `takes`. pcsd may still never answer.
+    // The other services notify systemd when they are ready, so their time is part of `takes`. pcsd may still never
+    // answer.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
-    whileActive(unit, delay, isMet => works.set(unit, isMet), scene);
+    whileActive(unit, delay, isMet => works.set(unit, isMet), scriptedNode);
   }
-  const lookAt = (unit: string, requireQuorum: boolean): ReadinessLook => {
+
+  const checkService = (unit: string, requireQuorum: boolean): ReadinessLook => {
     const online = works.get(unit) === true;
     if (unit === pacemaker) {
       const nodes = systemd.activeUnits([corosync]).map(() => ({ ...node, online }));
@@ -124,10 +139,11 @@ function scriptedCluster(scene: Scene): Omit<Probes, 'condition'> {
     if (unit === corosync) return asMember(1, { quorate, waitForAll: waits }, requireQuorum);
     return met(unit === pcsd ? `answers on ${pcsdSocket}` : 'answers');
   };
+
   return {
     readiness(unit, options) {
       const real = readinessOf(unit, ports, options);
-      return real && { every: real.every, look: () => Promise.resolve(lookAt(unit, options.requireQuorum)) };
+      return real && { every: real.every, look: () => Promise.resolve(checkService(unit, options.requireQuorum)) };
     },
     waitsForAll: () => Promise.resolve(waits && works.get(corosync) === true),
     objectionToStop() {
@@ -152,7 +168,7 @@ export const noFiles: Files = {
   ...{ write: refuse, copy: refuse, remove: refuse, removeFolder: refuse, syncFolder: refuse },
 };
 
-/** Logs and the tools of the diagnosis have nothing to say here. */
+/** A host without files or network, whose commands print nothing. So a diagnosis finds no logs in a rehearsal. */
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
   files: noFiles,
   commands: { run: () => Promise.resolve(noOutput), follow: refuse },

@@ -1,4 +1,4 @@
-/** The virtual node of a rehearsal: its units, and the times at which things come and go. */
+/** Builds the virtual node of a rehearsal, with its units and the times at which things come and go. */
 import type { Config, Service } from '../config/config.ts';
 import type { RunRequest } from '../engine/run.ts';
 import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
@@ -17,10 +17,10 @@ export interface VirtualNode {
   readonly random: () => number;
 }
 
-/** What plays the rest of the node for a run. */
+/** The fakes that stand in for the rest of the node during a run. */
 export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
 
-/** Makes something met or not met. `fails`: its units fail and do not just stop. */
+/** Makes a condition met or unmet. With `fails`, its units fail instead of stopping. */
 export type Switch = (met: boolean, fails?: boolean) => void;
 
 type UnitSettings = Extract<ConditionSpec, { kind: 'unit' }>['settings'];
@@ -33,14 +33,14 @@ export function createStage(config: Config, scenario: Scenario, startedAt: Date)
     ...config.services.flatMap(({ ready }) => (ready ? unitsOf(ready) : [])),
     ...config.services.map(service => unitOf(service, scenario)),
   ];
-  // The last one of a name wins: a service is more than a unit that is waited for.
+  // The last unit of a name wins, so a service replaces a prerequisite's unit of the same name.
   const systemd = createVirtualSystemd(clock, [...new Map(units.map(unit => [unit.name, unit])).values()]);
   return { config, scenario, clock, systemd, random: seededRandom(scenario.seed) };
 }
 
 export type Daemon = 'corosync' | 'pacemaker' | 'pcsd';
 
-/** As the packages of Debian have them, with round times. */
+/** The units of the daemons as Debian's packages define them, with rounded start times. */
 export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
   corosync: {
     name: 'corosync.service',
@@ -60,7 +60,7 @@ export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
   pcsd: { name: 'pcsd.service', starts: [{ takes: 1700 }], after: ['network-online.target'] },
 };
 
-/** The targets that they pull in or are ordered after. */
+/** The targets that the daemons pull in or are ordered after. */
 export const clusterTargets: readonly VirtualUnit[] = [
   { name: 'network-online.target', initially: 'active' },
   { name: 'resource-agents-deps.target', initially: 'active' },
@@ -76,12 +76,15 @@ function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
     ...(takes === undefined ? {} : { takes }),
     ...(dies === undefined ? {} : { dies: { after: dies, signal: 9 } }),
   };
+
   const failure = { ...(start.takes === undefined ? {} : { takes: start.takes }), ends: { exitStatus: 1 } };
   const starts = fails === Infinity ? [failure] : [...Array.from({ length: fails }, () => failure), start];
   return { ...known, starts };
 }
 
-/** The units that it looks at. One that muster itself starts takes as long for that as `course` says. */
+/**
+ * Returns the units that a condition checks. If muster itself starts a unit, `course` says how long that start takes.
+ */
 function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {
     const mount = kind === 'mount' && mountUnitName(settings.mount);
@@ -93,7 +96,7 @@ function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   });
 }
 
-/** True if it waits for a unit to run. */
+/** True if the condition waits for a unit to run. */
 export function canFail(spec: ConditionSpec): boolean {
   if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
   return spec.kind !== 'not' && partsOf(spec).some(canFail);
@@ -107,7 +110,7 @@ function startOf([first]: Course): StartScript {
 export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<VirtualNode, 'systemd'>): Switch {
   let untouched = start === true;
   return (met, fails = false) => {
-    // Its first start is muster's to ask for.
+    // muster itself must request the unit's first start.
     if (untouched) {
       untouched = !met && !fails;
       return;
@@ -119,23 +122,24 @@ export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pi
 }
 
 /** Sets the switches of all prerequisites and of each `ready:` at the times of the scenario. */
-export function playCourses(stage: VirtualNode, switchOf: (spec: ConditionSpec) => Switch): void {
-  const { config, scenario, clock } = stage;
+export function playCourses(node: VirtualNode, switchOf: (spec: ConditionSpec) => Switch): void {
+  const { config, scenario, clock } = node;
   for (const { name, spec } of config.prerequisites) {
     const set = switchOf(spec);
     const course = scenario.prerequisites.get(name) ?? metAtOnce;
-    // It is not met before its first turn.
+    // A prerequisite is unmet before its first turn.
     if (course[0]?.at !== 0) set(false);
     for (const { at, met, fails } of course) {
       if (at === 0) set(met, fails);
       else clock.schedule(at, () => set(met, fails));
     }
   }
+
   for (const { unit, ready } of config.services)
-    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, switchOf(ready), stage);
+    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, switchOf(ready), node);
 }
 
-/** Met from `delay` after the unit has become active, until it goes down. */
+/** Switches a condition to met `delay` after the unit becomes active, and back when the unit goes down. */
 export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: VirtualNode): void {
   let cancel: (() => void) | undefined;
   const follow = (isActive: boolean) => {
@@ -146,11 +150,12 @@ export function whileActive(unit: string, delay: Milliseconds, set: Switch, { cl
     } else if (delay === 0) set(true);
     else if (delay !== Infinity) cancel ??= clock.schedule(delay, () => set(true));
   };
+
   follow(false);
   systemd.watch(unit, ({ activeState }) => follow(activeState === 'active'), new AbortController().signal);
 }
 
-/** Numbers in [0, 1) that are the same for the same seed (mulberry32). Not for secrets. */
+/** Returns a generator (mulberry32) of numbers in [0, 1), which repeat for the same seed. Do not use it for secrets. */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

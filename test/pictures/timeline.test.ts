@@ -4,7 +4,7 @@ import type { RunEvent } from '../../src/engine/event.ts';
 import { axisOf } from '../../src/pictures/axis.ts';
 import { renderHtml } from '../../src/pictures/html.ts';
 import { escape, markup } from '../../src/pictures/markup.ts';
-import { dark, light, type Palette } from '../../src/pictures/styles.ts';
+import { dark, light, type Palette } from '../../src/pictures/style-markup.ts';
 import { renderSvg } from '../../src/pictures/svg.ts';
 import { mostBars, timelineOf } from '../../src/pictures/timeline.ts';
 import {

@@ -1,26 +1,29 @@
 /**
- * A clock that stands still until it is told to go, and then jumps from timer to timer. It moves only when nothing is
- * left to do at the present instant: all microtasks and immediates have run.
+ * The virtual clock stands still until it is run, and then jumps from timer to timer. It moves only after all
+ * microtasks and immediates of the present instant have run.
  */
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
 export interface VirtualClock extends Clock {
-  /** Sorted by due time. Timers of the same instant stay in the order they were set. */
+  /** The pending timers, sorted by due time. Timers of the same instant stay in the order in which they were set. */
   readonly timers: readonly Timer[];
-  /** Runs `action` after `delay`; the function returned cancels it. */
+  /** Runs `action` after `delay`. Returns a function that cancels it. */
   schedule(delay: Milliseconds, action: () => void): () => void;
-  /** Goes on till `isOver`. False if it runs out of timers that are due within `atMost`. */
+  /** Advances the clock until `isOver` returns true. Resolves with false if no more timers are due within `atMost`. */
   goOn(isOver: () => boolean, atMost?: Milliseconds): Promise<boolean>;
-  /** Goes on till `promise` settles, and settles the same way. Throws when no timer is left that could settle it. */
+  /**
+   * Advances the clock until `promise` settles, and settles the same way. Throws if no timer is left that could settle
+   * it.
+   */
   run<Value>(promise: Promise<Value>): Promise<Value>;
 }
 
 type Timer = { readonly due: Milliseconds; readonly fire: () => void };
 
-/** Longer than the longest deadline, a week, and what a run does after it. */
+/** This limit exceeds the longest deadline, which is a week, plus all that a run does after it. */
 const longestRun = 15 * 24 * 3_600_000;
-/** Rounds of immediates at one instant after which something is spinning rather than waiting. */
+/** After this many rounds of immediates at one instant, the code is spinning and not waiting. */
 const roundsOfAnInstant = 10_000;
 
 /** `startedAt` is the wall clock at virtual time 0. */
@@ -90,10 +93,10 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
 
 export function deadlock(now: Milliseconds, timers: readonly Timer[]): string {
   const next = timers[0];
-  const why = next
+  const reason = next
     ? `the next of ${timers.length} timers is due at ${formatDuration(next.due)}, past the limit`
     : 'no timer is set that could bring it';
-  return `deadlock at ${formatDuration(now)}, ${why}`;
+  return `deadlock at ${formatDuration(now)}, ${reason}`;
 }
 
 function fail(problem: string): never {

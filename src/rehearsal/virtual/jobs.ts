@@ -1,4 +1,7 @@
-/** The units and jobs of the virtual systemd: transactions, their order, and what a failed job does to others. */
+/**
+ * Manages the units and jobs of the virtual systemd: transactions, their order, and the effect of a failed job on
+ * others.
+ */
 import { EventEmitter } from 'node:events';
 import type { Refusal } from '../../systemd/systemd.ts';
 import type { VirtualClock } from './clock.ts';
@@ -13,7 +16,7 @@ export interface VirtualJob {
   isRunning?: true;
 }
 
-/** A request, and the jobs that it means. */
+/** A request together with all the jobs that it needs. */
 export interface Transaction {
   readonly type: JobType;
   readonly anchor: LiveUnit;
@@ -70,6 +73,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     const transaction: Transaction = { type, anchor, mode, jobs: new Map() };
     const refused = this.plan(transaction) ?? this.#destructive(transaction);
     if (refused) return refused;
+
     for (const [unit, wanted] of transaction.jobs) {
       const queued = this.queue.get(unit);
       if (queued?.type === wanted) continue;
@@ -97,7 +101,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return [...this.queue.values()].filter(job => !job.isRunning && this.blockers(job).some(other => other.id === id));
   }
 
-  /** What a job waits for. */
+  /** Returns the jobs that this job waits for. */
   blockers({ unit, type, ignoresOrder }: VirtualJob): VirtualJob[] {
     if (ignoresOrder) return [];
     const isAhead = (other: VirtualJob) =>
@@ -112,10 +116,12 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     this.emit('removed', id, result);
     unit.job = undefined;
     this.changed(unit);
+
     for (const other of type === 'start' && result !== 'done' ? this.all : []) {
       const waiting = this.queue.get(other);
       if (waiting?.type === 'start' && other.needs(unit)) this.finish(waiting, 'dependency');
     }
+
     unit.collect(this.all);
     if (this.queue.size > 0) this.#pump();
   }
@@ -127,6 +133,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     this.#isShuttingDown = true;
     target.job = { id: ++this.#lastId, type: 'start' };
     this.changed(target);
+
     for (const job of [...this.queue.values()]) if (job.type === 'start') this.finish(job, 'canceled');
     for (const unit of this.all)
       if (!unit.isDown && !this.queue.has(unit)) this.enqueue({ id: ++this.#lastId, type: 'stop', unit });
@@ -151,9 +158,10 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
       const refused = this.#pullIn(name, transaction);
       if (refused) return refused;
     }
+
     for (const name of unit.script.wants ?? []) {
       const trial = { ...transaction, jobs: new Map(transaction.jobs) };
-      // What is only wanted never makes a transaction fail.
+      // A unit that is only wanted never makes a transaction fail.
       if (!this.#pullIn(name, trial) && !this.#destructive(trial)) transaction.jobs = trial.jobs;
     }
     return undefined;
@@ -184,6 +192,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
       error: 'TransactionIsDestructive',
       message: `Transaction for ${anchor.script.name}/${type} is destructive (${name} has '${queued}' job queued, but '${wanted}' is included in transaction).`,
     });
+
     for (const [{ script, job }, wanted] of jobs) {
       if (this.#isShuttingDown && wanted === 'start') return refusal('shutdown.target', 'start', 'stop');
       if (mode === 'fail' && job?.type && job.type !== wanted) return refusal(script.name, job.type, wanted);

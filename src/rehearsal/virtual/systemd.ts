@@ -1,4 +1,4 @@
-/** As much of systemd as a rehearsal needs. test/harnesses/simulation adds what only tests need. */
+/** Simulates as much of systemd as a rehearsal needs. test/harnesses/simulation adds what only tests need. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
 import {
@@ -14,7 +14,7 @@ import type { VirtualClock } from './clock.ts';
 import { noSuchUnit, VirtualManager, type JobType } from './jobs.ts';
 import type { VirtualUnit } from './unit.ts';
 
-/** A request that came in over the interface, when it got to systemd. */
+/** A request that muster sent, with the time at which systemd received it. */
 export interface VirtualRequest {
   readonly at: Milliseconds;
   readonly method: 'start' | 'stop' | 'cancel' | 'resetFailed' | 'enable' | 'disable' | 'reload';
@@ -22,21 +22,21 @@ export interface VirtualRequest {
   readonly subject: string;
 }
 
-/** systemd on the virtual clock, with what happens to it from outside. */
+/** systemd on the virtual clock, with methods that cause events from outside. */
 export interface VirtualSystemd extends Systemd {
-  /** All that was asked of it that changes something, in order. */
+  /** All requests that change something, in order. */
   readonly requests: VirtualRequest[];
-  /** Those of `units` that are active, whether the bus works or not. */
+  /** Returns those of `units` that are active, whether the bus works or not. */
   activeUnits(units: readonly string[]): readonly string[];
-  /** What an administrator does with systemctl: replaces the jobs in the way. */
+  /** Starts or stops a unit as an administrator does with systemctl, which replaces conflicting jobs. */
   readonly administrator: { start(unit: string): void; stop(unit: string): void };
-  /** It comes up, or goes, without a job, as mounts and devices do. */
+  /** These make a unit active or inactive without a job, as happens to mounts and devices. */
   appear(unit: string): void;
   vanish(unit: string): void;
   fail(unit: string): void;
-  /** Somebody takes a name on the bus, or lets go of it. */
+  /** Lets another program take or release a name on the bus. */
   readonly names: { set(name: string, owned: boolean): void };
-  /** From now on signals are lost and calls wait. */
+  /** Takes the bus away, so that signals are lost and calls wait. */
   loseBus(): void;
   restoreBus(): void;
   shutDown(): void;
@@ -48,11 +48,12 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
   return serve(manager, new VirtualBus(clock));
 }
 
-/** The manager as a caller sees it through the bus. */
+/** Returns the manager as a caller sees it through the bus. */
 export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd & { readUnitsAgain(): void } {
   const requests: VirtualRequest[] = [];
   const owned = new Set<string>();
   const awaited = new Set<{ id: number; name: string; ended: PromiseWithResolvers<JobEnd> }>();
+
   const unitNamed = (name: string) => manager.find(name) ?? manager.create({ name, loadState: 'not-found' });
   const stateOf = (name: string) => unitNamed(name).state(name);
   const unitWatches = createWatches(bus, stateOf, isSameState);
@@ -65,7 +66,8 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   manager.on('changed', unit => unitWatches.changed(name => manager.find(name) === unit, asSignalled));
   manager.on('removed', (id, result) => {
     for (const wait of [...awaited].filter(wait => wait.id === id)) {
-      // As the last signals had it, where systemd forgets the unit right after; else as it is when it is read.
+      // If systemd forgets the unit right after the job, the result has the unit's state from the last signals.
+      // Otherwise it has the state at the time of reading.
       const last = details(wait.name);
       bus.deliver(() => {
         awaited.delete(wait);
@@ -87,6 +89,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
     note(type, name);
+
     if (!isUnitName(name)) return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
     const unit = manager.find(name);
     if (!unit) return { refused: noSuchUnit(name) };
@@ -119,7 +122,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     unit: name => bus.ready('unit').then(() => details(name)),
     settings: name => bus.ready('settings').then(() => details(name).service),
     order: (name, direction) => bus.ready('order').then(() => details(name)[direction]),
-    // Only the real one has anything to do ahead of a start.
+    // Only the client of the real systemd has anything to prepare before a start.
     expectStarts: () => undefined,
     start: (name, signal) => request('start', name, signal),
     follow: name => bus.ready('follow').then(() => follow(name)),
@@ -181,7 +184,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
       bus.isUp = true;
       unitWatches.readAll();
       nameWatches.readAll();
-      // Of jobs that ended while the bus was away, only their units can tell.
+      // If a job ended while the bus was away, only its unit's state shows the result.
       for (const wait of [...awaited].filter(({ id }) => !manager.job(id))) {
         awaited.delete(wait);
         wait.ended.resolve({ result: 'lost', unit: details(wait.name) });
@@ -193,7 +196,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   };
 }
 
-/** The way between the virtual systemd and its caller. */
+/** Carries calls and signals between the virtual systemd and its caller. */
 export class VirtualBus {
   isUp = true;
   protected readonly clock: VirtualClock;
@@ -219,7 +222,7 @@ export class VirtualBus {
     });
   }
 
-  /** Lets the calls that wait go on, or fail. */
+  /** Lets the waiting calls continue, or rejects them with `error`. */
   release(error?: SystemdError): void {
     for (const settle of this.#waiting) settle(error);
   }
@@ -233,11 +236,14 @@ export class VirtualBus {
   }
 }
 
-/** Who watches which unit or name, and what each was told last: nothing is told twice. */
+/**
+ * Keeps the watchers of units or bus names, and the last state that each received. No watcher gets the same state twice
+ * in a row.
+ */
 interface Watches<T> {
-  readonly add: (name: string, tell: (state: T) => void, signal: AbortSignal) => void;
+  readonly add: (name: string, listener: (state: T) => void, signal: AbortSignal) => void;
   readonly changed: (concerns: (name: string) => boolean, asSignalled?: (state: T, last?: T) => T) => void;
-  /** Everything may be different: after a reload, or after signals were lost. */
+  /** Reads every watched state again, because anything may have changed after a reload or after lost signals. */
   readonly readAll: () => void;
   readonly close: () => void;
 }
@@ -246,7 +252,7 @@ function createWatches<T>(bus: VirtualBus, read: (name: string) => T, isSame: (a
   type Watch = { readonly name: string; readonly listener: (state: T) => void; last?: T };
   const watches = new Set<Watch>();
 
-  function tell(watch: Watch, state = read(watch.name)): void {
+  function notify(watch: Watch, state = read(watch.name)): void {
     if (!bus.isUp || !watches.has(watch) || (watch.last !== undefined && isSame(watch.last, state))) return;
     watch.last = state;
     watch.listener(state);
@@ -258,16 +264,16 @@ function createWatches<T>(bus: VirtualBus, read: (name: string) => T, isSame: (a
       const watch = { name, listener };
       watches.add(watch);
       signal.addEventListener('abort', () => watches.delete(watch), { once: true });
-      queueMicrotask(() => tell(watch));
+      queueMicrotask(() => notify(watch));
     },
     changed(concerns, asSignalled = state => state) {
       for (const watch of watches) {
         if (watch.last === undefined || !concerns(watch.name)) continue;
         const state = read(watch.name);
-        bus.deliver(() => tell(watch, asSignalled(state, watch.last)));
+        bus.deliver(() => notify(watch, asSignalled(state, watch.last)));
       }
     },
-    readAll: () => watches.forEach(watch => tell(watch)),
+    readAll: () => watches.forEach(watch => notify(watch)),
     close: () => watches.clear(),
   };
 }

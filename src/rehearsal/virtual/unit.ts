@@ -1,47 +1,53 @@
-/** A unit of the virtual systemd: its script, its starts, stops and deaths, and what systemd reports of it. */
+/** Simulates one unit of the virtual systemd: its starts, stops and deaths, and what systemd reports about it. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { decodeDetails } from '../../systemd/properties.ts';
 import type { ActiveState, LoadState, QueuedJob, UnitDetails, UnitState } from '../../systemd/systemd.ts';
 import { unitType } from '../../systemd/unit-name.ts';
 import type { VirtualClock } from './clock.ts';
 
-/** How a process ended. */
+/** The exit status or signal with which a process ended. */
 export type Death = { readonly exitStatus?: number; readonly signal?: number };
 /** Ends the job that asked for a start or a stop. */
 export type Settle = (result: string) => void;
 
-/** How one start goes. */
+/** The script that one start of a unit follows. */
 export interface StartScript {
-  /** Time in `activating`. Default 0. Type=simple has none of its own: there it is that of an ExecStartPre=. */
+  /**
+   * The time in `activating`, 0 by default. Type=simple spends no time there, so for it this is the time of an
+   * ExecStartPre=.
+   */
   readonly takes?: Milliseconds;
-  /** Default `active`, which for a oneshot is finished. `never` ends by the unit's `timeoutStart` only. */
+  /**
+   * The result of the start. The default is `active`, which means finished for a oneshot. With `never`, only the unit's
+   * `timeoutStart` ends the start.
+   */
   readonly ends?: 'active' | 'never' | { readonly exitStatus: number } | { readonly signal: number };
-  /** What becomes of it once active. */
+  /** The death of the main process, and how long after becoming active it happens. */
   readonly dies?: Death & { readonly after: Milliseconds };
 }
 
-/** What a unit file says, and how the starts of the unit go. */
+/** The settings of a unit file, and the scripts for the unit's starts. */
 export interface VirtualUnit {
   readonly name: string;
   readonly loadState?: LoadState;
   readonly initially?: 'active';
-  /** Of services. Default `notify`. */
+  /** The Type= of a service. The default is `notify`. */
   readonly type?: 'simple' | 'exec' | 'forking' | 'notify' | 'oneshot';
-  /** The first start, the second, …; the last one is that of all further ones. */
+  /** The scripts for the first start, the second and so on. The last script also serves all further starts. */
   readonly starts?: readonly StartScript[];
   readonly after?: readonly string[];
   readonly requires?: readonly string[];
   readonly wants?: readonly string[];
-  /** `type` is `ConditionPathExists` and the like. */
+  /** The unit's conditions. `type` is a name such as `ConditionPathExists`. */
   readonly conditions?: readonly { readonly type: string; readonly parameter: string; readonly negated?: boolean }[];
-  /** Default: for ever for a oneshot, else 90 s. */
+  /** The start timeout. By default a oneshot has none, and other units have 90 s. */
   readonly timeoutStart?: Milliseconds;
   readonly timeoutStop?: Milliseconds;
 }
 
 export interface World {
   readonly clock: VirtualClock;
-  /** Tells everybody who watches. */
+  /** Notifies everybody who watches the unit. */
   changed(unit: LiveUnit): void;
 }
 
@@ -65,12 +71,12 @@ export class LiveUnit {
   /** systemd forgets these two when it collects the unit. */
   protected past = { ...blank };
   protected process = { ...neverRan };
-  /** Chooses the script of the next start. */
+  /** The number of starts so far, which chooses the script of the next start. */
   protected starts = 0;
   protected invocations = 0;
-  /** Who waits for the start that is under way. */
+  /** The callbacks that wait for the start in progress. */
   protected starting: Settle[] = [];
-  /** These cancel what is to happen next: the end of its start, its death. */
+  /** These functions cancel the unit's scheduled events, such as the end of its start or its death. */
   readonly #plans = new Set<() => void>();
 
   constructor(world: World, script: VirtualUnit) {
@@ -113,19 +119,19 @@ export class LiveUnit {
     else this.terminate(settle);
   }
 
-  /** It is failed from now on, whatever it was doing. */
+  /** Puts the unit into `failed`, whatever it was doing. */
   fail(death: Death, result = death.signal === undefined ? 'exit-code' : 'signal'): void {
     this.exit(death, result);
     this.enter('failed');
     this.settleStart('failed');
   }
 
-  /** The main process of an active unit ends. */
+  /** Ends the main process of an active unit. */
   die(death: Death): void {
     this.fail(death);
   }
 
-  /** It comes or goes without a job: mounts and devices do. */
+  /** Changes the unit's state without a job, as happens to mounts and devices. */
   set(activeState: 'active' | 'inactive'): void {
     this.forgetPlans();
     this.enter(activeState);
@@ -134,11 +140,11 @@ export class LiveUnit {
   resetFailed(): void {
     if (this.activeState !== 'failed') return;
     this.process.result = 'success';
-    // Never in the same microsecond as the failure.
+    // The reset never gets the same microsecond as the failure.
     this.enter('inactive', 'dead', this.stamp() + 0.001);
   }
 
-  /** systemd forgets the past of a unit that is inactive and that nobody refers to. True if it did. */
+  /** systemd forgets the past of a unit that is inactive and that nobody refers to. Returns true if that happened. */
   collect(all: readonly LiveUnit[]): boolean {
     const isIdle = this.activeState === 'inactive' && !this.job && this.#plans.size === 0;
     if (!isIdle || all.some(other => other.refersTo(this))) return false;
@@ -152,7 +158,10 @@ export class LiveUnit {
     return { name, id: script.name, loadState: script.loadState ?? 'loaded', activeState, subState, job };
   }
 
-  /** `all` is every unit there is: dependencies are told from both ends. */
+  /**
+   * Returns the unit's properties. `all` must hold every unit, because systemd reports a dependency at both of its
+   * ends.
+   */
   details(name: string, all: readonly LiveUnit[]): UnitDetails {
     const { name: id, loadState = 'loaded', after = [], requires = [], wants = [], conditions = [] } = this.script;
     const { type = 'notify', timeoutStop: timeoutStopMs = 90_000 } = this.script;
@@ -160,6 +169,7 @@ export class LiveUnit {
       all.filter(({ script }) => script[key]?.includes(id)).map(({ script }) => script.name);
     const result = this.past.conditionAt > 0 ? 'met' : 'untested';
     const service = id.endsWith('.service') ? blank.service : undefined;
+
     return {
       ...this.past,
       ...this.state(name),
@@ -174,7 +184,7 @@ export class LiveUnit {
     };
   }
 
-  /** It was started before the clock began. */
+  /** Puts the unit into a state that it reached before the clock began. */
   protected beginAs(activeState: ActiveState): void {
     this.activeState = activeState;
     this.subState = this.#subStateOf(activeState);
@@ -190,10 +200,12 @@ export class LiveUnit {
     const lastPid = 1000 + name.length * 100 + this.invocations;
     Object.assign(this.past, { conditionAt: this.stamp(), conditionResult: true, assertResult: true });
     this.process = { ...neverRan, restarts: this.process.restarts, lastPid, mainPid: type === 'simple' ? 0 : lastPid };
+
     if (takes === 0 && ends === 'active' && (type === 'simple' || !name.endsWith('.service'))) {
       this.started(start);
       return;
     }
+
     this.enter('activating', type === 'simple' ? 'start-pre' : 'start');
     const limit = this.#startTimeout();
     if (ends === 'never' || takes > limit) this.plan(limit, () => this.fail({ signal: 15 }, 'timeout'));
@@ -250,7 +262,7 @@ export class LiveUnit {
     this.#plans.clear();
   }
 
-  /** The present moment as systemd stamps it: never 0, which means never. */
+  /** Returns the present time as a timestamp of systemd. It is never 0, because 0 means never. */
   protected stamp(): Milliseconds {
     return Math.max(this.world.clock.now(), 0.001);
   }
@@ -267,7 +279,10 @@ export class LiveUnit {
   }
 }
 
-/** 32 hex digits that differ between units and between invocations, and are the same in every run of a scenario. */
+/**
+ * Returns 32 hex digits that differ between units and between invocations. They are the same in every run of a
+ * scenario.
+ */
 function invocationId(name: string, invocation: number): string {
   let hash = 2166136261;
   for (const character of name) hash = Math.imul(hash ^ character.charCodeAt(0), 16777619) >>> 0;

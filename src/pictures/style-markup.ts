@@ -2,8 +2,8 @@
 import { Markup } from './markup.ts';
 
 /**
- * The colours of pictures. Text has a contrast of at least 4.5 to what it stands on, bars have 3 to the paper, and what they mean
- * shows in their pattern as well; the hues are told apart by the colour-blind (after Okabe and Ito).
+ * The colours of the light scheme. Text has a contrast of at least 4.5 to its background, and bars have 3 to the paper.
+ * A bar's pattern shows its meaning too. Colour-blind readers can distinguish the hues, which follow Okabe and Ito.
  */
 export const light = {
   paper: '#ffffff',
@@ -16,7 +16,7 @@ export const light = {
   bad: '#b13a00',
   doubtful: '#7d5700',
   grey: '#66707a',
-  /** Of text on a bar. */
+  /** The colour of text on a bar. */
   onBar: '#ffffff',
 };
 
@@ -36,7 +36,7 @@ export const dark: Palette = {
   onBar: '#0f1419',
 };
 
-/** Plain rules for each scheme: programs that know no variables draw it as well. */
+/** The style sheet of the SVG. Each scheme has plain rules, so that programs without CSS variables can draw it too. */
 export const svgStyle = new Markup(`
 text { font-family: system-ui, "Segoe UI", "DejaVu Sans", sans-serif; font-size: 12px }
 .word { font-size: 24px; font-weight: 700 } .strong { font-weight: 700; font-size: 13px } .small { font-size: 11px }
@@ -66,7 +66,7 @@ function rules({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey
 .gate { stroke: ${ink}; stroke-width: 1.5 } .limit { stroke: ${bad}; stroke-width: 1.5; stroke-dasharray: 6 3 } .event { stroke: ${doubtful}; stroke-width: 1.5; stroke-dasharray: 2 2 }`;
 }
 
-/** Of the page around the picture. */
+/** The style sheet of the HTML page around the picture. */
 export const htmlStyle = new Markup(`
 :root { color-scheme: light dark; ${variables(light)} }
 @media screen and (prefers-color-scheme: dark) { :root { ${variables(dark)} } }
