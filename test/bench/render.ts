@@ -17,8 +17,7 @@ export function renderEntry({ name, title, error, series, checks }: BenchEntry):
       ...(atMost === null ? [] : [`<= ${formatFigure(atMost, unit)}`]),
       ...(atLeast === null ? [] : [`>= ${formatFigure(atLeast, unit)}`]),
     ];
-    const verdict = passed === null ? '' : passed ? 'ok' : 'FAIL';
-    return row(`${verdict.padEnd(4)}  ${what}`, formatFigure(value, unit), limits.join(', '));
+    return row(`${resultWord(passed).padEnd(4)}  ${what}`, formatFigure(value, unit), limits.join(', '));
   });
   const table = contestants.length > 0 ? [row('', 'median', 'p99', 'runs'), ...contestants] : [];
   return `${[head, ...table, ...verdicts].join('\n')}\n`;
@@ -50,7 +49,16 @@ function row(name: string, ...figures: string[]): string {
 }
 
 export function formatFigure(value: number, unit: Unit): string {
-  const digits = unit === 'count' || Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
-  const number = String(Number(value.toFixed(digits)));
+  const number = String(Number(value.toFixed(digitsOf(value, unit))));
   return { ms: `${number} ms`, MB: `${number} MB`, '%': `${number} %`, times: `${number} x`, count: number }[unit];
+}
+
+function digitsOf(value: number, unit: Unit): number {
+  if (unit === 'count' || Math.abs(value) >= 100) return 0;
+  return Math.abs(value) >= 10 ? 1 : 2;
+}
+
+function resultWord(passed: boolean | null): string {
+  if (passed === null) return '';
+  return passed ? 'ok' : 'FAIL';
 }

@@ -114,13 +114,10 @@ function heldUpBy({ prerequisites, services, durationMs }: Report): string {
 
 /** `late, waited 120s`, `met at 80s, lost twice` */
 function wait({ state, waitedMs, watchedMs, metMs, lost }: ReportedPrerequisite): string {
-  const what =
-    metMs !== null
-      ? `met at ${seconds(metMs)}`
-      : watchedMs === null
-        ? `${state}, not looked at`
-        : `${state}, waited ${seconds(waitedMs)}`;
-  return lost > 0 ? `${what}, lost ${lost === 1 ? 'once' : `${lost} times`}` : what;
+  const unmet = watchedMs === null ? `${state}, not looked at` : `${state}, waited ${seconds(waitedMs)}`;
+  const what = metMs === null ? unmet : `met at ${seconds(metMs)}`;
+  if (lost === 0) return what;
+  return `${what}, lost ${lost === 1 ? 'once' : `${lost} times`}`;
 }
 
 /** `requested at 0s and 1.4s, ready at 3.7s`, `requested at 0s, failed: killed by signal 9`, `skipped` */
@@ -128,8 +125,9 @@ function life({ state, attempts, readyMs, requestedMs, detail }: ReportedService
   if (requestedMs === null) return state;
   const requests = attempts.map(attempt => seconds(attempt.requestedMs)).join(' and ');
   const ready = readyMs === null ? '' : `, ready at ${seconds(readyMs)}`;
-  const end = state === 'ready' ? '' : state === 'failed' ? `, failed: ${detail}` : `, ${state}`;
-  return `requested at ${requests}${ready}${end}`;
+  const story = `requested at ${requests}${ready}`;
+  if (state === 'ready') return story;
+  return state === 'failed' ? `${story}, failed: ${detail}` : `${story}, ${state}`;
 }
 
 function seconds(time: number): string {

@@ -78,8 +78,7 @@ export class FullUnit extends plain.LiveUnit {
     super(world, plainScript(file));
     const { loadState, initially } = file;
     this.file = file;
-    this.unitFileState =
-      file.unitFileState ?? (loadState === 'masked' ? 'masked' : loadState === 'not-found' ? '' : 'disabled');
+    this.unitFileState = file.unitFileState ?? usualFileState(loadState);
     if (initially === 'stopping') this.beginAs('deactivating');
     if (initially !== 'failed') return;
     this.beginAs('failed');
@@ -245,19 +244,30 @@ export class FullUnit extends plain.LiveUnit {
     const { conditionAt, conditionResult } = this.past;
     const fails = this.file.starts?.some(({ ends }) => ends === 'condition-unmet') ?? false;
     const written = this.file.conditions ?? (fails ? [{ type: 'ConditionPathExists', parameter: '/nonexistent' }] : []);
+    const resultOf = (index: number): UnitCondition['result'] => {
+      if (conditionAt === 0) return 'untested';
+      if (conditionResult) return 'met';
+      return index === 0 ? 'unmet' : 'untested';
+    };
     return written.map(({ type, parameter, negated = false }, i) => ({
       type,
       parameter,
       negated,
       triggering: false,
-      result: conditionAt === 0 ? 'untested' : conditionResult ? 'met' : i === 0 ? 'unmet' : 'untested',
+      result: resultOf(i),
     }));
   }
 
   #asserts(): UnitCondition[] {
     const { conditionAt, conditionResult, assertResult } = this.past;
     if (!this.file.starts?.some(({ ends }) => ends === 'assert-unmet')) return [];
-    const result = conditionAt === 0 || !conditionResult ? 'untested' : assertResult ? 'met' : 'unmet';
+    const tested = assertResult ? 'met' : 'unmet';
+    const result = conditionAt === 0 || !conditionResult ? 'untested' : tested;
     return [{ type: 'AssertPathExists', parameter: '/nonexistent', negated: false, triggering: false, result }];
   }
+}
+
+function usualFileState(loadState: VirtualUnit['loadState']): string {
+  if (loadState === 'masked') return 'masked';
+  return loadState === 'not-found' ? '' : 'disabled';
 }
