@@ -60,6 +60,9 @@ export default tseslint.config(
       ],
     },
   },
+  { files: ['src/**/*.ts', 'test/**/*.ts'], rules: { 'no-nested-ternary': 'error' } },
+  // A switch counts as one path. A flat table may switch the rule off, and then says why.
+  { files: ['src/**/*.ts'], rules: { complexity: ['error', { max: 15, variant: 'modified' }] } },
   // What needs types costs half a minute for src alone: the tests are left to the compiler there.
   { files: ['test/**', '**/*.mjs'], ...tseslint.configs.disableTypeChecked },
   {
