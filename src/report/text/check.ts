@@ -8,7 +8,7 @@ import { addFindings } from './report.ts';
 import { padEnd, widthOf } from './wrap.ts';
 
 /** The result of one check of one prerequisite. */
-export interface Checked extends Omit<Observation, 'why'> {
+export interface Checked extends Omit<Observation, 'reasonCode'> {
   readonly name: string;
   readonly kind: string;
   readonly description?: string;
