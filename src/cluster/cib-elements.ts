@@ -1,4 +1,4 @@
-/** Parses the XML of a CIB into a tree of elements. */
+/** Parses Pacemaker's XML configuration, the CIB, into a tree of elements. */
 import { XMLParser } from 'fast-xml-parser';
 
 export interface Element {
@@ -15,7 +15,10 @@ export function cibElements(text: string): Element[] | undefined {
   return document.some(({ name }) => name === 'cib') ? document.flatMap(elementsWithin) : undefined;
 }
 
-/** The parser returns each element with its children as a list under its name, and its attributes under `:@`. */
+/**
+ * Converts the output of XMLParser into `Element` objects. XMLParser puts an element's children under its tag name, and
+ * its attributes under `:@`.
+ */
 function elementsOf(parsed: unknown): Element[] {
   if (!Array.isArray(parsed)) return [];
   return parsed.map(({ ':@': attributes, ...element }: { ':@'?: Record<string, string> }) => {
@@ -44,7 +47,10 @@ export function optionsOf(all: readonly Element[]): Map<string, string> {
   return pairs(named(all, 'cluster_property_set').toSorted(byWeight));
 }
 
-/** Pacemaker takes an option from its own set first, then from the one with the highest score. That set sorts last. */
+/**
+ * Sorts the sets of cluster properties so that the one Pacemaker prefers comes last and overrides the others. It
+ * prefers `cib-bootstrap-options`, then the highest score.
+ */
 function byWeight(one: Element, other: Element): number {
   const isOwn = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
   return isOwn(one) - isOwn(other) || scoreOf(one.get('score')) - scoreOf(other.get('score'));

@@ -54,7 +54,8 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   const disabled = new Set(tops.flatMap(top => disabledIn(top, isOffByDefault)));
 
   const primitives = named(all, 'primitive').map(own => {
-    // A template provides the settings that a resource leaves out.
+    // A resource may refer to a `<template>` in the CIB, which supplies the agent and parameters that the resource
+    // leaves out.
     const template = templates.get(own.get('template')) ?? own;
     const get = (name: string) => own.get(name) || template.get(name);
     const agent = ['class', 'provider', 'type'].map(get).filter(Boolean).join(':');
@@ -76,7 +77,10 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   };
 }
 
-/** Pacemaker runs the containers of a bundle with the agent of their engine. */
+/**
+ * Returns a resource for a bundle's containers, with the agent that Pacemaker runs them with: `ocf:heartbeat:docker` or
+ * `ocf:heartbeat:podman`.
+ */
 function containersOf(bundle: Element): Resource[] {
   const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
   const isDisabled = isStopped(bundle) ?? false;
@@ -111,7 +115,8 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
   const byId = new Map(named(all, ...resourceElements).map(each => [each.get('id'), primitivesIn(each)]));
   const order = new Map<string, string[]>();
   const add = (first: string, then: string) => {
-    // A group has its own order, so its last member stands for it as the first, and its first member as the follower.
+    // If an order constraint names groups, it links the last member of the earlier group to the first member of the
+    // later one. Each group orders its own members.
     const [from, to] = [byId.get(first)?.at(-1), byId.get(then)?.[0]];
     if (from !== undefined && to !== undefined) order.set(from, [...(order.get(from) ?? []), to]);
   };
@@ -131,7 +136,9 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
   return order;
 }
 
-/** Pacemaker reads only the first letters of a unit, so `2minutes` is valid. */
+/**
+ * The time units of Pacemaker, in milliseconds. Pacemaker reads only a unit's first letters, so `2minutes` is valid.
+ */
 const units: readonly (readonly [RegExp, Milliseconds])[] = [
   [/^(?:s|$)/i, 1000],
   [/^ms/i, 1],

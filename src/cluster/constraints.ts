@@ -4,7 +4,7 @@
 import { pacemakerFlag } from './cib.ts';
 import { infinity, named, pairs, resourceElements, scoreOf, elementsWithin, type Element } from './cib-elements.ts';
 
-/** A resource cannot run without this other one. */
+/** Another resource that a resource needs in order to run, because of a group, a colocation or an order constraint. */
 export interface Dependency {
   readonly on: string;
   readonly role: ResourceRole;
@@ -19,7 +19,7 @@ export interface Location {
   /** The node attributes that the rules of the constraint test. */
   readonly attributes: readonly string[];
   readonly hasDates: boolean;
-  /** crm_mon may name a ban by the id of its rule. */
+  /** The ids of the constraint's rules. crm_mon may report a ban under a rule's id instead of the constraint's. */
   readonly ruleIds: readonly string[];
 }
 
@@ -32,7 +32,10 @@ export interface Constraints {
   readonly dependencies: ReadonlyMap<string, readonly Dependency[]>;
   /** Maps each resource to those that it must not share a node with. */
   readonly rivals: ReadonlyMap<string, readonly string[]>;
-  /** A constraint with `rsc-pattern` is under {@link anyResource}. */
+  /**
+   * The location constraints of each resource. Those with an `rsc-pattern` instead of a resource id are under the key
+   * `*` ({@link anyResource}).
+   */
   readonly locations: ReadonlyMap<string, readonly Location[]>;
   readonly tickets: ReadonlyMap<string, readonly TicketNeed[]>;
 }
@@ -41,7 +44,10 @@ export const anyResource = '*';
 
 export type ResourceRole = 'promoted' | 'unpromoted' | 'any';
 
-/** Pacemaker said `Master` and `Slave` before 2.1. An order names the action that leads to the role. */
+/**
+ * Normalises a role name from the CIB or crm_mon. It also accepts `Master` and `Slave` from before Pacemaker 2.1, and
+ * the action `promote` of order constraints.
+ */
 export function roleOf(word: string): ResourceRole {
   if (/^(promoted?|master)$/i.test(word)) return 'promoted';
   return /^(unpromoted|slave)$/i.test(word) ? 'unpromoted' : 'any';
@@ -64,7 +70,8 @@ export function constraintsOf(all: readonly Element[]): Constraints {
   };
   const demands = (each: readonly Pair[], needsSameNode: boolean) =>
     each.flatMap(([dependent, primary]) => {
-      // A constraint on the promoted role keeps a resource from its promotion, but not from its start.
+      // A constraint on a resource's promoted role only restricts its promotion. The resource can still start, so this
+      // is no dependency.
       if (dependent.role === 'promoted') return [];
       const needs = primary.ids.flatMap(membersOf).map(on => ({ on, role: primary.role, needsSameNode }));
       return dependent.ids.flatMap(id => needs.map(need => [id, need] as const));
@@ -88,7 +95,10 @@ export function constraintsOf(all: readonly Element[]): Constraints {
   };
 }
 
-/** A constraint may name a tag or a template in the place of their resources. */
+/**
+ * Returns a function that expands the id of a tag or template into the ids of its resources, because a constraint may
+ * name either.
+ */
 function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly string[] {
   const idsOf = (elements: readonly Element[]) => elements.map(each => each.get('id'));
   const tags = new Map(named(all, 'tag').map(tag => [tag.get('id'), idsOf(tag.children)]));
@@ -98,7 +108,9 @@ function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly str
 
 const side = (id: string, role: ResourceRole = 'any'): Side => ({ ids: [id], role });
 
-/** Pairs each side with the one before it. */
+/**
+ * Turns a sequence of resources or resource sets into pairs of neighbours: `[a, b, c]` becomes `[b, a]` and `[c, b]`.
+ */
 function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[] {
   return sides.flatMap((earlier, place) => {
     const later = sides[place + 1];
@@ -114,11 +126,14 @@ function groupPairs(group: Element): Pair[] {
 
 interface ResourceSet extends Side {
   readonly isSequential: boolean;
-  /** With `require-all=false`, one of its members is enough for what follows. */
+  /** False if the set has `require-all=false`. One running member is then enough for the next set to start. */
   readonly needsAll: boolean;
 }
 
-/** A set that orders stops or demotions keeps nothing from its start, so it counts as empty. */
+/**
+ * Reads the resource sets of a constraint. A set with the action `stop` or `demote` counts as empty, because it never
+ * prevents a start.
+ */
 function setsOf(constraint: Element): ResourceSet[] {
   return named(constraint.children, 'resource_set').map(set => {
     const references = ['stop', 'demote'].includes(set.get('action')) ? [] : named(set.children, 'resource_ref');
@@ -136,14 +151,20 @@ function pairsInSets(constraint: Element): Pair[] {
   return sequential.flatMap(({ ids, role }) => inTurn(ids.map(id => side(id, role))));
 }
 
-/** In a colocation, each set follows the set after it, although its members follow those before them. */
+/**
+ * Returns the pairs of a colocation constraint as `[dependent, needed]`. Each resource set depends on the next set, but
+ * within a set each member depends on the previous one.
+ */
 function colocationPairs(constraint: Element): Pair[] {
   if (constraint.get('rsc') === '') return [...pairsInSets(constraint), ...inTurn(setsOf(constraint).toReversed())];
   const sideOf = (key: string) => side(constraint.get(key), roleOf(constraint.get(`${key}-role`)));
   return [[sideOf('rsc'), sideOf('with-rsc')]];
 }
 
-/** The members of one set all keep away from each other. */
+/**
+ * Returns the pairs of resources that a colocation with the score -INFINITY keeps on different nodes. Within a resource
+ * set, that applies to every two members.
+ */
 function rivalPairs(constraint: Element): Pair[] {
   const inSets = setsOf(constraint).map((set): Pair => [set, set]);
   return [...colocationPairs(constraint), ...inSets];
@@ -187,7 +208,8 @@ function ticketsIn(constraint: Element): (readonly [string, TicketNeed])[] {
   const own = side(constraint.get('rsc'), roleOf(constraint.get('rsc-role')));
   const sides = constraint.get('rsc') === '' ? setsOf(constraint) : [own];
   const ticket = constraint.get('ticket');
-  // With the default policy, Pacemaker stops the whole clone at a site without the ticket.
+  // With the default `loss-policy`, `stop`, a site without the ticket stops the whole clone, even if the constraint
+  // names only the promoted role.
   const stopsAll = ['', 'stop'].includes(constraint.get('loss-policy'));
   return sides.flatMap(({ ids, role }) =>
     ids.map(id => [id, { ticket, onlyToPromote: role === 'promoted' && !stopsAll }] as const),

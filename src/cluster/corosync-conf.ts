@@ -6,7 +6,10 @@ import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 
 export const usualConf = '/etc/corosync/corosync.conf';
 
-/** Since version 3, `-c` in the options of corosync names another file. */
+/**
+ * Returns the path of corosync.conf. Since corosync 3, `-c` in COROSYNC_OPTIONS can name a file other than
+ * /etc/corosync/corosync.conf.
+ */
 export async function corosyncConfPath(files: Pick<Files, 'read'>): Promise<string> {
   const { values } = await daemonSettings('corosync', files).catch(() => noSettings);
   return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
@@ -18,13 +21,14 @@ export async function readCorosyncConf(files: Pick<Files, 'read'>, limit?: numbe
 }
 
 interface ConfSection {
-  /** The name of the section, after those of the sections around it, such as `nodelist.node`. */
+  /** The dotted name of the section, including the sections that enclose it, such as `nodelist.node`. */
   readonly path: string;
   readonly values: ReadonlyMap<string, string>;
 }
 
 /**
- * corosync refuses a longer section path. Without this limit, a file that only opens sections would fill the memory.
+ * The most characters in a dotted section name such as `nodelist.node`, as in corosync. Without this limit, endlessly
+ * nested sections would fill the memory.
  */
 const longestPath = 255;
 
@@ -48,8 +52,8 @@ export function confSections(conf: string): readonly ConfSection[] {
 }
 
 /**
- * True unless a brace is missing or a line has no known form. In such a file, `confSections` puts settings into the
- * wrong sections.
+ * True if the braces of corosync.conf balance and every line has a known form. Otherwise `confSections` may put
+ * settings into the wrong sections.
  */
 export function isWellFormed(conf: string): boolean {
   let depth = 0;
@@ -63,18 +67,24 @@ export function isWellFormed(conf: string): boolean {
   return depth === 0;
 }
 
-/** Returns the `bindnetaddr` of each ring of corosync 2: a network's address, or an address in it. Skips names. */
+/**
+ * Returns the `bindnetaddr` of each ring in a corosync 2 file, which is a network address or an address in that
+ * network. Host names are skipped.
+ */
 export function bindNetworks(conf: string): readonly string[] {
   const rings = confSections(conf).filter(({ path }) => path === 'totem.interface');
   return rings.flatMap(({ values }) => canonicalAddress(values.get('bindnetaddr') ?? '') ?? []);
 }
 
-/** Each node may have its own `bindnetaddr`, and with IPv6 and corosync 2 its own `nodeid` in the totem section. */
+/**
+ * The settings of corosync.conf that may differ between nodes, so muster ignores them when it compares the nodes'
+ * files.
+ */
 const ownKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
 
 /**
- * Returns the sorted names of the settings in which two files differ, such as `quorum.two_node`. It omits the values,
- * because one may be a key. It ignores `logging`, which concerns no other node.
+ * Returns the sorted names of the settings in which two copies of corosync.conf differ, such as `quorum.two_node`. It
+ * omits the values, which may be secret, and `logging`, which concerns no other node.
  */
 export function differingKeys(one: string, other: string): readonly string[] {
   const [here, there] = [lines(one), lines(other)];
@@ -83,8 +93,8 @@ export function differingKeys(one: string, other: string): readonly string[] {
 }
 
 /**
- * Maps each line, with its section, to the name of its setting. A key such as `nodeid` distinguishes sections of the
- * same name.
+ * Prepares corosync.conf for comparison: maps a string of section, key and value to the setting's dotted name. The
+ * string includes `nodeid` or the like, to tell sections of the same name apart.
  */
 function lines(conf: string): ReadonlyMap<string, string> {
   const sections = confSections(conf).filter(({ path }) => !path.startsWith('logging'));
@@ -118,8 +128,8 @@ export interface RingEnd {
 const usualPort = 5405;
 
 /**
- * Without `mcastport`, corosync 3 adds the number of the link to 5405. The rings of corosync 2 (`rrp_mode`) share one
- * port.
+ * Returns the host and UDP port of a node on each ring. Without `mcastport`, corosync 3 uses 5405 plus the link number,
+ * and corosync 2 (`rrp_mode`) uses 5405 for all.
  */
 export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
   const sections = confSections(conf);
@@ -152,7 +162,8 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
 }
 
 /**
- * Without a nodelist, each ring of corosync 2 may list the addresses of all nodes. Those of the first ring are enough.
+ * Reads the nodes from the `memberaddr` lines that corosync 2 allows instead of a nodelist. Every ring lists all nodes,
+ * so it reads only the first ring.
  */
 function members(sections: readonly ConfSection[]): readonly ClusterNode[] {
   const listed = sections.slice(sections.findIndex(({ path }) => path === 'totem.interface') + 1);
@@ -164,8 +175,8 @@ function members(sections: readonly ConfSection[]): readonly ClusterNode[] {
 }
 
 /**
- * Finds the node that corosync takes for this one. It tries the whole host name, then the name without its last parts,
- * one by one, and at last both names without their domain.
+ * Finds this host among the nodes of corosync.conf, as corosync does. For `a.b.c` it tries `a.b.c`, `a.b` and `a`, and
+ * then any node name that begins with `a.`.
  */
 export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): ClusterNode | undefined {
   if (hostname === '') return undefined;
@@ -198,7 +209,8 @@ export function quorumOptions(conf: string): QuorumOptions {
   const sections = confSections(conf);
   const quorum = new Map(sections.filter(({ path }) => path === 'quorum').flatMap(({ values }) => [...values]));
   const device = sections.find(({ path }) => path === 'quorum.device')?.values;
-  // With multicast, the file of corosync 2 only says how many votes there are.
+  // A corosync 2 file for multicast lists no nodes, so muster counts them as `expected_votes` minus the votes of the
+  // quorum device.
   const votes = Number(quorum.get('expected_votes') ?? 0) - Number(device?.get('votes') ?? 0);
   const hasDevice = (device?.get('model') ?? '') !== '';
 

@@ -5,15 +5,16 @@ import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { installHints } from './remedies.ts';
 
-// The parser makes keys of attributes and elements alike. These schemas turn them into what muster works with.
+// The XML parser turns both attributes and child elements into object keys. The zod schemas below convert that raw
+// object into typed cluster state.
 
 const optional = z.optional(z.string());
 const text = z._default(z.string(), '');
 const flag = mapped(optional, value => value === 'true');
 const list = <Item extends z.ZodMiniType>(item: Item) => z._default(z.array(item), []);
 /**
- * Accepts an element that is missing or empty, which the parser returns as empty text. A new CIB has `<nodes/>` for
- * some seconds.
+ * Builds the schema of an XML element that may be missing or empty, which the parser returns as `''`. A new cluster
+ * reports `<nodes/>` for some seconds.
  */
 const element = <Shape extends z.core.$ZodShape>(shape: Shape) => z.pipe(emptyAsObject, z.object(shape));
 const emptyAsObject = mapped(z._default(z.unknown(), ''), (value): unknown => (value === '' ? {} : value));
@@ -78,7 +79,10 @@ export interface ClusterResource extends Readonly<z.infer<typeof primitive>> {
   readonly isCloned: boolean;
 }
 
-/** A group, clone, bundle or replica, or the list of all resources. Containers nest as deep as pacemaker allows. */
+/**
+ * An element of crm_mon's XML that holds resources: a group, clone, bundle or replica, or the top-level list. These
+ * elements can be nested.
+ */
 interface Container extends Record<'group' | 'clone' | 'bundle' | 'replica', readonly Container[]> {
   readonly id?: string | undefined;
   readonly resource: readonly z.infer<typeof primitive>[];
@@ -110,13 +114,15 @@ const crmNode = z.object({
   online: flag,
   pending: flag,
   unclean: flag,
-  /** The value is `true` for a node that has not left in order and was not fenced. */
+  /**
+   * The string `true` if Pacemaker expects the node to be up, because it has neither shut down cleanly nor been fenced.
+   */
   expected_up: optional,
   standby: flag,
   /** True if a resource with `on-fail=standby` has failed on the node. */
   standby_onfail: flag,
   maintenance: flag,
-  /** The resource that runs a guest node. */
+  /** For a guest node, the id of the resource that runs its virtual machine or container. */
   id_as_resource: optional,
   /** The node's health, since pacemaker 2.1.3. It is `red` or `yellow` only if node-health-strategy uses it. */
   health: optional,
@@ -125,7 +131,10 @@ export type CrmNode = z.infer<typeof crmNode>;
 
 /** An operation of a resource that has failed. */
 export interface Failure {
-  /** The key of the operation, such as `vip_start_0`. An operation of an old CIB has only an id. */
+  /**
+   * The key of the failed operation, such as `vip_start_0`. If crm_mon gives no key, as with an old configuration, this
+   * is the operation's id.
+   */
   readonly operation: string;
   readonly resource: string;
   /** The action that failed, such as `start`, `stop`, `monitor` or `probe`. */
@@ -135,7 +144,7 @@ export interface Failure {
   readonly reason: string;
 }
 
-/** Instances of a clone are numbered: `web:1`. */
+/** Removes the instance number from the id of a cloned resource: `web:1` becomes `web`. */
 export const withoutNumber = (id: string): string => id.replace(/:\d+$/, '');
 
 const failure = mapped(
@@ -149,13 +158,17 @@ const failure = mapped(
       resource: withoutNumber(resource),
       action: action === 'monitor' && interval === '0' ? 'probe' : action,
       node,
-      // Before Pacemaker 2.1.3, only the status shows a timeout.
+      // Before Pacemaker 2.1.3, a timed-out operation has no `exitreason`, so muster recognises it by the `status`
+      // attribute.
       reason: exitreason.replace(/^none$/, '') || (status === 'Timed Out' ? 'it timed out' : exitstatus),
     };
   },
 );
 
-/** A location constraint that gives a node a negative score now. Pacemaker has evaluated its rules. */
+/**
+ * The schema of a ban in crm_mon's XML: a location constraint that currently gives a resource a negative score on a
+ * node.
+ */
 const ban = z.object({ id: text, resource: text, node: text, master_only: flag, 'promoted-only': flag });
 
 const options = element({
@@ -186,7 +199,8 @@ const crmMon = mapped(document, whole => {
   const { current_dc, cluster_options: options } = summary;
   const dc = current_dc?.present ? current_dc.name : undefined;
   const fences = options['stonith-enabled'] !== 'false' && options['fencing-enabled'] !== 'false';
-  // Without a DC, crm_mon reports every node as unclean. Without fencing, a node can stay unclean.
+  // An unclean node is going to be fenced only if fencing is on and a coordinator (DC) is elected. Before that
+  // election, crm_mon calls every node unclean.
   const wanted = dc === undefined || !fences ? [] : nodes.node.filter(({ unclean }) => unclean).map(({ name }) => name);
   const fencing = (status: string) => fence_history.fence_event.filter(event => event.status === status);
   const pending = fencing('pending').flatMap(({ target }) => target ?? []);
@@ -206,7 +220,10 @@ const crmMon = mapped(document, whole => {
     failures: failures.failure,
     /** The bans of resources from nodes, except those that only forbid a promotion. */
     bans: bans.ban.filter(one => !one.master_only && !one['promoted-only']),
-    /** Nodes that wait for an unfencing that has failed. crm_mon leaves out a failure that a success has followed. */
+    /**
+     * The nodes whose unfencing (fence action `on`, which restores access to storage) has failed. crm_mon omits a
+     * failure once a later attempt has succeeded.
+     */
     notUnfenced: fencing('failed').flatMap(({ target = [], action }) => (action === 'on' ? target : [])),
     /** Nodes that are to be fenced, or whose fencing is under way. */
     toBeFenced: [...new Set([...wanted, ...pending])],
@@ -223,19 +240,19 @@ const crmMon = mapped(document, whole => {
 export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, string>>;
 
 /**
- * Explains an answer without nodes. crm_mon gives one just after the start, and for good if corosync has died under
- * pacemaker.
+ * Explains why crm_mon reports an error and no nodes. That happens briefly after pacemaker starts, and permanently if
+ * corosync has died while pacemaker runs.
  */
 function withoutCluster(error: string): string {
-  // Pacemaker 2.0 reports nothing until its fencer is up.
+  // With Pacemaker 2.0, crm_mon reports only a `stonith-history` error until the daemon pacemaker-fenced is up.
   if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
   if (/schema|valid/i.test(error)) return `pacemaker is running, but crm_mon cannot read its configuration: ${error}`;
   return `pacemaker is running, but has no connection to the cluster: ${error}`;
 }
 
 /**
- * The reason why crm_mon gave no view. The status is `unmet` if pacemaker does not answer, and `unknown` if muster
- * could not ask it.
+ * The reason why muster got no cluster state from crm_mon. The status is `unmet` if pacemaker does not answer, and
+ * `unknown` if muster could not ask it.
  */
 interface CrmProblem {
   readonly status: 'unmet' | 'unknown';
@@ -248,7 +265,8 @@ export const crmMonCommand = ['crm_mon', '--one-shot', '--inactive', '--output-a
 
 /** Calls crm_mon once. Rejects only on abort. */
 export async function askCrmMon(ports: Tools, signal: AbortSignal, timeout = 10_000): Promise<CrmView | CrmProblem> {
-  // An instance of a resource takes about 700 bytes, so 300 nodes with five each have 1.4 MB.
+  // The output limit is high, because crm_mon prints about 700 bytes per resource instance: 1.4 MB for 300 nodes with
+  // five each.
   return readCrmMon(await ports.commands.run(crmMonCommand, { timeout, signal, maxOutput: 64 * 1024 * 1024 }));
 }
 
@@ -267,7 +285,10 @@ const refusals: Readonly<Partial<Record<number, { readonly reason: string; reado
   64: { reason: 'crm_mon does not know --output-as=xml', hint: 'muster needs pacemaker 2.0.3 or newer' },
 };
 
-/** crm_mon exits with 0 even if the cluster behind it is gone, so only the nodes that it lists count. */
+/**
+ * Turns the output of crm_mon into the cluster state, or a reason why there is none. Exit status 0 is not enough,
+ * because crm_mon also returns it when the cluster is gone.
+ */
 export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandResult): CrmView | CrmProblem {
   if (spawnError !== undefined)
     return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: installHints.crmTools };
@@ -282,7 +303,7 @@ export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandRe
   return data ?? { status: 'unknown', reason: 'crm_mon printed something other than its XML' };
 }
 
-/** These elements may occur once or several times in any parent, so the parser must always return them as lists. */
+/** The XML elements of crm_mon that can repeat. The parser must return them as arrays even if only one occurs. */
 const lists = new Set([
   'node',
   'resource',
@@ -294,7 +315,10 @@ const lists = new Set([
   'error',
 ]);
 
-/** Returns the root element, or undefined if the text is not XML. dbus-next brings this parser along anyway. */
+/**
+ * Parses crm_mon's XML and returns the root element, or undefined if the text is not XML. The parser adds no
+ * dependency, because the package dbus-next already needs it.
+ */
 function parseXml(xml: string): unknown {
   const isArray = (name: string, _path: unknown, _leaf: boolean, isAttribute: boolean) =>
     !isAttribute && lists.has(name);

@@ -1,4 +1,7 @@
-/** Finds the lockspaces of dlm on this node, and their users. */
+/**
+ * Finds the lockspaces of dlm, the kernel's distributed lock manager, and the mounts and volumes that use them on this
+ * node.
+ */
 import { shortList } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
@@ -7,9 +10,9 @@ import type { Resource } from './cib.ts';
 const lockspaceFolder = '/sys/kernel/dlm';
 
 /**
- * Reports lockspaces that dlm_controld has left behind. The kernel keeps a lockspace when dlm_controld ends, as it does
- * with corosync. Only a reboot removes it, and the agent of dlm resets a node on which it finds one. Returns undefined
- * if there is none, or if muster cannot check.
+ * Reports lockspaces that remain in the kernel after dlm_controld has ended, for example with corosync. Only a reboot
+ * removes them, and dlm's resource agent resets a node on which it finds one. Returns undefined if there are none, or
+ * if muster cannot check.
  */
 export async function abandonedLockspace(files: Files): Promise<Obstacle | undefined> {
   try {
@@ -36,7 +39,8 @@ async function mayControldRun(files: Files): Promise<boolean> {
   if (noted !== undefined && (await nameOf(noted.trim())) === 'dlm_controld') return true;
 
   const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
-  // With the mount option hidepid, a user does not see the processes of root.
+  // If PID 1 is invisible, /proc is mounted with hidepid and hides root's processes. muster then assumes that
+  // dlm_controld runs.
   if (!pids.includes('1')) return true;
   return (await Promise.all(pids.map(nameOf))).includes('dlm_controld');
 }
@@ -54,7 +58,8 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   const directories = await Promise.all(
     ofAgent('Filesystem').map(({ parameters }) => files.realPath(parameters.get('directory') ?? '/')),
   );
-  // Only newer agents unmount the bind mounts of their file system, so these count too.
+  // Every GFS2 or OCFS2 mount that is not the directory of a Filesystem resource would remain. That includes bind
+  // mounts, because only newer agents unmount them.
   const users = mounts.filter(({ path }) => !directories.includes(path)).map(({ path }) => `the mount ${path}`);
 
   const ofMounts = await lockspacesOf(mounts, files);
@@ -62,7 +67,8 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   const hasArray = [...ofAgent('Raid1'), ...ofAgent('mdraid')].length > 0;
 
   for (const name of lockspaces.toSorted()) {
-    // OCFS2 and clustered MD name their lockspace after a UUID, each in its own form.
+    // OCFS2 and clustered MD RAID name their lockspaces after a UUID: 32 upper-case digits for OCFS2, lower case with
+    // hyphens for MD.
     const isKnown =
       ofMounts.includes(name) ||
       (hasOcfs2 && /^[0-9A-F]{32}$/.test(name)) ||
@@ -93,8 +99,8 @@ async function clusterMounts(files: Files): Promise<ClusterMount[]> {
 }
 
 /**
- * Returns the lockspaces of the visible GFS2 mounts. A GFS2 also keeps its lockspace after `umount --lazy`, and while a
- * container still has it.
+ * Returns the lockspace names of the GFS2 file systems in `mounts`. /sys/fs/gfs2 may list more, such as one that was
+ * lazily unmounted or that a container still uses.
  */
 async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
   const names: string[] = [];
@@ -105,7 +111,10 @@ async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Prom
   return names;
 }
 
-/** The agent of lvmlockd stops the lockspace of a group, unless a volume of it is still active. */
+/**
+ * Lists the active logical volumes of a volume group that no LVM-activate resource manages. They keep lvmlockd's agent
+ * from stopping the group's lockspace.
+ */
 async function volumesBeside(activators: readonly Resource[], group: string, files: Files): Promise<string[]> {
   const ofGroup = activators.filter(({ parameters }) => parameters.get('vgname') === group);
   const isOfResource = (volume: string) =>

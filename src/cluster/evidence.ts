@@ -1,22 +1,31 @@
-/** Defines the evidence about a node whose cluster did not come up. It is plain data, as in the report. */
+/**
+ * Defines the unit states, logs and tool output that muster collects when the cluster does not come up. They are plain
+ * data, which goes into the report.
+ */
 import type { ReasonCode } from '../lib/reason-code.ts';
 import type { FailedCommand } from '../systemd/systemd.ts';
 import type { CrmView } from './crm-mon.ts';
 
 export interface Evidence {
-  /** The reason why the run ends, and the unit or prerequisite at fault. `culprit` is empty if none is at fault. */
+  /**
+   * The message that says why `muster up` failed. `culprit` is the unit or prerequisite at fault, or empty if there is
+   * none.
+   */
   readonly reason: string;
   readonly culprit: string;
-  /** The services of the run, and sbd, qdevice and dlm if the node has them. */
+  /**
+   * The state and log of each service that muster starts, and of sbd, corosync-qdevice and dlm if the node has them.
+   */
   readonly units: readonly UnitEvidence[];
   readonly outputs: readonly OutputEvidence[];
 }
 
 /**
- * The evidence that causes are matched against. muster's own reasons match by their code, so their words can change.
+ * The collected evidence, with extra fields for recognising the cause of a failure. muster's own errors are recognised
+ * by `reasonCode`, so their wording can change.
  */
 export interface Case extends Evidence {
-  /** The code of the reason why the run ends. */
+  /** The stable code for why `muster up` failed, such as `not-quorate`. */
   readonly reasonCode?: ReasonCode | undefined;
   /** The commands that did not answer in time. */
   readonly silent?: readonly string[];
@@ -50,7 +59,7 @@ export interface OutputEvidence {
   /** The reason why the tool has no exit status, such as a hang or a missing program. It is empty otherwise. */
   readonly problem: string;
   readonly lines: readonly string[];
-  /** The number of lines that were left out. */
+  /** The number of lines that muster cut from the end of the tool's output. */
   readonly cut: number;
 }
 
@@ -60,9 +69,9 @@ export interface Question extends Pick<Case, 'reason' | 'reasonCode' | 'culprit'
   readonly since: Date;
 }
 
-/** The evidence and the cause of a failed start. The remedy is in the `advice` of the run. */
+/** The evidence and the cause of a failed start. The remedy is not here, but in the `advice` field of the report. */
 export interface Diagnosis extends Evidence {
-  /** The first cause of the catalogue that fits, or null if none does. */
+  /** The first of muster's known causes of failure that fits the evidence, or null if none does. */
   readonly cause: FoundCause | null;
 }
 
@@ -70,7 +79,10 @@ export interface FoundCause {
   /** The stable code of the cause, in kebab-case. */
   readonly code: string;
   readonly message: string;
-  /** The effect of the cause. The field is called `why` because that is its key in the JSON report. */
+  /**
+   * What the fault does to the node or the cluster. The field is called `why` because that is its key in the JSON
+   * report.
+   */
   readonly why: string;
   /** The log line, command output or unit state that proves the cause. */
   readonly seen: string;
@@ -89,9 +101,9 @@ export interface Repair {
  */
 export type Rerun = 'up' | 'restart' | 'none';
 
-/** The known facts about a node whose services run. */
+/** What muster already knows when it looks for remaining problems on a node whose services all run. */
 export interface Running {
   readonly units: readonly string[];
-  /** The answer of pacemaker at the last check. */
+  /** The cluster state that crm_mon reported at the last check, if any. */
   readonly view: CrmView | undefined;
 }

@@ -20,7 +20,7 @@ export function readFstab(text: string): Mount[] {
   });
 }
 
-/** fstab and the kernel's table of mounts write a space as `\040`. */
+/** Decodes octal escapes, such as `\040` for a space, which /etc/fstab and /proc/self/mountinfo use in paths. */
 export function unescapeOctal(word: string): string {
   return word.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
@@ -45,16 +45,19 @@ export function deviceOf(source: string): string | undefined {
   return `/dev/disk/by-${folder}/${nameByUdev(label)}`;
 }
 
-/** udev escapes characters that a device name must not contain: `my\x20data`. */
+/** Escapes a file system label as udev does for its links under /dev/disk: `my data` becomes `my\x20data`. */
 export function nameByUdev(label: string): string {
   const escape = (sign: string) => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
 export interface Server {
-  /** A name or an address, without brackets. */
+  /** The file server's host name or IP address. An IPv6 address has no brackets. */
   readonly host: string;
-  /** The TCP port that shows that the server works, or undefined if no single port does. */
+  /**
+   * The TCP port on which muster can check the file server, such as 2049 for NFS. It is undefined if the file system
+   * has no single such port.
+   */
   readonly port: string | undefined;
 }
 
@@ -64,14 +67,16 @@ export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Ser
   if (/^(cifs|smb3)$/.test(type)) return share === undefined ? [] : [{ host: share, port: '445' }];
   if (source.startsWith('/') || deviceOf(source) !== undefined) return [];
 
-  // Lustre writes `10.0.0.1@tcp:10.0.0.2@tcp:/fs`, Ceph `mon1:6789,mon2:/`, and Gluster also `host:volume`.
+  // The servers stand before `:/` in the source, as in `10.0.0.1@tcp:10.0.0.2@tcp:/fs` (Lustre) or `mon1:6789,mon2:/`
+  // (Ceph). Gluster also allows `host:volume`.
   const before = /^(.+?):\//.exec(source)?.[1] ?? (type.endsWith('glusterfs') ? source.replace(/:[^:]*$/, '') : '');
   const words = [...before.matchAll(/\[([\dA-Fa-f:.]+)\]|([\w.-]+)(?:@\w+)?/g)].map(
     ([, six, name]) => six ?? name ?? '',
   );
   const hosts = words.filter(word => !/^\d+$/.test(word));
 
-  // NFS 3 asks the portmapper for its ports, but the server listens on this one as well.
+  // Port 2049 suits every NFS version. NFS 3 clients ask the portmapper for ports, but the server listens on 2049 as
+  // well.
   const isNfs = /^nfs4?$/.test(type) || (type === '' && !before.includes('@'));
   return hosts.map(host => ({ host, port: isNfs ? '2049' : undefined }));
 }

@@ -3,10 +3,10 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Network } from '../ports.ts';
 
-/** `hosts` is the text of /etc/hosts, in which letter case does not matter. */
+/** Returns the addresses that `hosts`, the text of /etc/hosts, lists for a name. Letter case does not matter. */
 export function addressesInHosts(name: string, hosts: string): string[] {
   const wanted = name.toLowerCase();
-  // Most lines of a long file are about other hosts.
+  // For speed with a long /etc/hosts, only the lines that contain the name are split into fields.
   const lines = hosts
     .toLowerCase()
     .split('\n')
@@ -17,7 +17,7 @@ export function addressesInHosts(name: string, hosts: string): string[] {
 
 /** Returns `host` itself if it is an address, or else its addresses in /etc/hosts, in canonical form. */
 export function knownAddresses(host: string, hosts: string): string[] {
-  // The number of an interface may change with the next boot, so an address is taken without its `%…`.
+  // Drop the zone of an IPv6 address, such as `%2`, because the number of an interface may change with the next boot.
   const literal = canonicalAddress(host.replace(/%.*/, ''));
   if (literal !== undefined) return [literal];
   return addressesInHosts(host, hosts).flatMap(address => canonicalAddress(address) ?? []);

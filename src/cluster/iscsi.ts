@@ -3,7 +3,10 @@ import type { Files } from '../ports.ts';
 
 /** Debian and Ubuntu log in with open-iscsi.service, and all other distributions with iscsi.service. */
 export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
-/** RHEL enables iscsi-starter.service, which starts the login unit. */
+/**
+ * The units that, if enabled, log in to iSCSI targets at boot. RHEL enables iscsi-starter.service, which starts
+ * iscsi.service.
+ */
 export const loginStarters = [...loginUnits, 'iscsi-starter.service'];
 
 export interface IscsiSession {
@@ -20,7 +23,8 @@ const sessionFolder = '/sys/class/iscsi_session';
 /** Lists the iSCSI sessions of the kernel. Throws if the list cannot be read. */
 export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promise<IscsiSession[]> {
   const sessionOf = async (name: string): Promise<IscsiSession> => {
-    // A session has no attributes before its login, and may be gone at any moment.
+    // A sysfs file of a session that cannot be read counts as empty. The session may not have logged in yet, or may
+    // just have ended.
     const read = async (file: string) => (await files.read(`${sessionFolder}/${name}/${file}`).catch(() => '')) ?? '';
     const [target, state, hasDisk] = await Promise.all([read('targetname'), read('state'), showsDisk(name, files)]);
     return {
@@ -34,7 +38,10 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
   return Promise.all(((await files.list(sessionFolder)) ?? []).toSorted().map(sessionOf));
 }
 
-/** A disk is `device/target2:0:0/2:0:0:1/block`. The controller of an array, often LUN 0, has no `block`. */
+/**
+ * True if sysfs shows a disk for the iSCSI session, such as `device/target2:0:0/2:0:0:1/block`. An array's controller,
+ * often LUN 0, has no `block` folder and does not count.
+ */
 async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<boolean> {
   const below = async (folder: string, form: RegExp): Promise<string[]> => {
     const names = (await files.list(folder).catch(() => undefined)) ?? [];
@@ -47,13 +54,18 @@ async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<b
 
 export interface IscsiTarget {
   readonly name: string;
-  /** The addresses or host names of the portals that the login unit uses. It uses none if all are manual. */
+  /**
+   * The addresses or host names of the target's portals that open-iscsi logs in to at boot. It is empty if all are set
+   * to manual login.
+   */
   readonly hosts: readonly string[];
 }
 
 export const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
 
-/** Returns the targets that the login unit logs in to. Throws if a folder cannot be read, which needs root. */
+/**
+ * Returns the iSCSI targets that open-iscsi logs in to at boot. Throws if its records cannot be read, which needs root.
+ */
 export async function automaticTargets(files: Pick<Files, 'list' | 'read' | 'type'>): Promise<IscsiTarget[]> {
   return (await iscsiRecords(files)).filter(({ hosts }) => hosts.length > 0);
 }
@@ -70,8 +82,8 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
 }
 
 /**
- * Each portal is named `ADDRESS,PORT,GROUP` and has one record for each interface, or is a record `ADDRESS,PORT`
- * itself.
+ * Returns the hosts of a target's portals that have automatic login. open-iscsi stores a portal as a folder
+ * `ADDRESS,PORT,GROUP` with one file per interface, or as one file `ADDRESS,PORT`.
  */
 async function automaticPortals(target: string, files: Pick<Files, 'list' | 'read' | 'type'>): Promise<string[]> {
   const hosts: string[] = [];
@@ -85,5 +97,8 @@ async function automaticPortals(target: string, files: Pick<Files, 'list' | 'rea
   return hosts.sort();
 }
 
-/** Either key is enough for open-iscsi. With `onboot`, the initramfs has logged in already. */
+/**
+ * Matches an open-iscsi record that logs in at boot: `node.startup` or `node.conn[0].startup` is `automatic` or
+ * `onboot`. With `onboot`, the initramfs does the login.
+ */
 const isAutomatic = /^node\.(conn\[0\]\.)?startup *= *(automatic|onboot)/m;

@@ -1,4 +1,7 @@
-/** Asks the running cluster for what crm_mon does not show: its whole CIB, and whether its DC is busy. */
+/**
+ * Asks the running cluster for what crm_mon does not show: its whole configuration (CIB), and whether its coordinating
+ * node (DC) has actions pending.
+ */
 import type { Milliseconds } from '../lib/duration.ts';
 import { pacemakerFlag } from './cib.ts';
 import {
@@ -17,17 +20,29 @@ export interface LiveCib extends Constraints {
   readonly options: ReadonlyMap<string, string>;
   /** The meta attributes that each resource sets itself. */
   readonly meta: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** The resources that ask for capacity of a node. */
+  /**
+   * The ids of the resources with `utilization` attributes, which claim a share of a node's capacity, such as CPU or
+   * memory.
+   */
   readonly withUtilization: ReadonlySet<string>;
-  /** The tickets that this site holds, and that are not in standby. */
+  /**
+   * The tickets that are granted to this site and not in standby. In a multi-site cluster, a ticket permits one site to
+   * run certain resources.
+   */
   readonly heldTickets: ReadonlySet<string>;
   /** The names of the node attributes that last through a reboot. */
   readonly permanentAttributes: ReadonlySet<string>;
   /** The nodes whose standby lasts only until their next boot. */
   readonly inStandbyUntilReboot: ReadonlySet<string>;
-  /** Probes that ban a resource from a node. Since Pacemaker 2.1.3, crm_mon does not list them as failures. */
+  /**
+   * Pacemaker's initial checks of a resource (probes) that failed so that the resource may not run on that node. Since
+   * Pacemaker 2.1.3, crm_mon does not list them as failures.
+   */
   readonly failedProbes: readonly Failure[];
-  /** The node for which `shutdown-lock` keeps each resource. crm_mon of Pacemaker 2.0 does not say that. */
+  /**
+   * Maps a resource to the shut-down node for which the option `shutdown-lock` reserves it. It comes from the CIB,
+   * because crm_mon of Pacemaker 2.0 does not show it.
+   */
   readonly lockedTo: ReadonlyMap<string, string>;
   /** The time on the wall clock at which each resource was last started. */
   readonly startedAt: ReadonlyMap<string, Milliseconds>;
@@ -66,7 +81,10 @@ export function readLiveCib(text: string): LiveCib | undefined {
   };
 }
 
-/** True if the DC has done all that it can do. A stopped resource then stays stopped. */
+/**
+ * True if the cluster's coordinating node (DC) has no actions pending. A resource that is stopped then is not about to
+ * start.
+ */
 export async function isDcIdle(dc: string, { commands }: Tools, signal: AbortSignal): Promise<boolean> {
   const { stdout } = await commands.run(['crmadmin', '--status', dc], { timeout: timeout / 2, signal });
   return /\bS_IDLE\b/.test(stdout);
@@ -108,7 +126,10 @@ function operationsOn(state: Element): Operation[] {
   );
 }
 
-/** These exit statuses of an agent ban its resource from the node. */
+/**
+ * The exit statuses of a resource agent after which Pacemaker no longer runs the resource on that node, with their
+ * meaning.
+ */
 const hardErrors: Readonly<Partial<Record<string, string>>> = { 2: 'invalid parameter', 5: 'not installed' };
 
 function asFailedProbe({ node, resource, result }: Operation): Failure[] {

@@ -12,7 +12,8 @@ const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 export function isSince(line: string, since: Date): boolean {
   const [, month = '', day = '', time = ''] = /^(\w{3}) +(\d+) ([\d:]{8})/.exec(line) ?? [];
   if (!months.includes(month)) return false;
-  // January comes after December.
+  // The log line has no year, so months are compared modulo 12. Up to five months after `since` counts as later, also
+  // across New Year.
   const monthsLater = (months.indexOf(month) - since.getMonth() + 12) % 12;
   if (monthsLater > 0) return monthsLater < 6;
   return `${day.padStart(2, '0')} ${time}` >= since.toLocaleString('sv-SE').slice('2026-12-'.length);
@@ -35,16 +36,20 @@ async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | und
 
 interface OwnFile {
   readonly path: string | typeof corosyncLogFile;
-  /** Matches the lines that matter. Its group is the line as the journal would have it. */
+  /**
+   * Matches the relevant lines of a daemon's own log file. Its capture group is the message as the journal would show
+   * it.
+   */
   readonly form: RegExp;
   readonly isSince: typeof isSince;
 }
 
 /** These daemons log the reason for their exit only in a file of their own. */
 const ownFiles: Readonly<Record<string, OwnFile>> = {
-  // A line reads `Dec 21 09:14:03 [412] n1 corosync error   [MAIN  ] parse error`. corosync 3 adds parts of a second.
+  // A line of corosync's log file reads `Dec 21 09:14:03 [412] n1 corosync error [MAIN ] parse error`. corosync 3 adds
+  // fractions of a second to the time.
   [corosync]: { path: corosyncLogFile, form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/, isSince },
-  // Since Pacemaker 2.1.6, this daemon logs nothing to the journal.
+  // Since Pacemaker 2.1.6, pacemaker-remoted logs nothing to the journal.
   [pacemakerRemote]: {
     path: '/var/log/pacemaker/pacemaker.log',
     form: /\bpacemaker-remoted *\[\d+\] .*?\t((?:warning|error|crit): .*)/,
@@ -53,12 +58,13 @@ const ownFiles: Readonly<Record<string, OwnFile>> = {
   'pcsd.service': {
     path: '/var/log/pcsd/pcsd.log',
     form: /^(\w, \[\S+ #\d+\] +(?:ERROR|FATAL) -- :(?:.*\S)?)/s,
-    // pcsd logs local time without a zone: `E, [2026-11-22T11:40:48.402`. The Swedish locale uses the same format.
+    // pcsd logs local time without a zone: `E, [2026-11-22T11:40:48.402`. The locale sv-SE formats `since` in the same
+    // order, so the two compare as strings.
     isSince: (line, since) => line.slice('E, ['.length).replace('T', ' ') >= since.toLocaleString('sv-SE'),
   },
 };
 
-/** One run of a unit. */
+/** Identifies one run of a systemd unit, from its start to its end, so that muster reads only that run's log. */
 export interface Invocation {
   readonly unit: string;
   /** systemd's invocation id, or an empty string if it is unknown. */
@@ -68,11 +74,14 @@ export interface Invocation {
   /** The id of the main process, which may have exited, or 0 if it is unknown. */
   readonly pid?: number;
   /**
-   * The time before which lines belong to another run. Without it, muster does not read the daemon's own file. It also
-   * limits the journal if `id` is unknown.
+   * Log lines before this time belong to an earlier run and are skipped, in the journal only if `id` is unknown.
+   * Without `since`, muster does not read the daemon's own log file.
    */
   readonly since?: Date;
-  /** True if the unit has failed. systemd logs each failure, so the log is not complete without that line. */
+  /**
+   * True if the unit has failed. muster then expects systemd's `Failed with result` line, and reads the journal again
+   * if that is still missing.
+   */
   readonly hasFailed?: boolean;
 }
 
@@ -85,9 +94,8 @@ export function invocationOf({ name, invocationId, activeState, service }: UnitD
 const mostReadings = 10;
 
 /**
- * Reads the log of a unit that has just ended, again if needed, because systemd may report the end before the journal
- * has the last lines. `journalctl --sync` is not used: with a disk that hangs, systemd 257 could then log nothing at
- * all.
+ * Reads the log of a unit that has just ended, and retries because the last lines may reach the journal late. It avoids
+ * `journalctl --sync`, which can stop all logging in systemd 257 if a disk hangs.
  */
 export async function lastLog(
   ports: LogPorts & Pick<Ports, 'clock'>,
@@ -105,7 +113,8 @@ export async function lastLog(
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayGrow) break;
 
-    // The time of a read shows how busy the node is.
+    // Pause before the next try for ten times as long as journalctl took, at most 100ms. A slow read means a busy node,
+    // whose journal lags more.
     const pause = isBehind ? Math.min(100, 10 * (ports.clock.now() - began)) : 0;
     if (pause > 0) await ports.clock.sleep(pause, signal);
   }
@@ -113,9 +122,9 @@ export async function lastLog(
 }
 
 /**
- * Returns the last log lines of one invocation: the unit's own, systemd's about it, and then those in the daemon's
- * file. There are no lines if nothing can be read. `isWhole` is true if the journal could be read, even if it is empty.
- * Time and size are bounded.
+ * Returns the last log lines of one run of a unit, from the journal and then from the daemon's own log file. `isWhole`
+ * is true if the journal could be read, even if it is empty. Time and size are limited, and an unreadable log gives no
+ * lines.
  */
 export async function readLog(
   ports: LogPorts,
@@ -126,10 +135,12 @@ export async function readLog(
   const options = { timeout, signal, maxOutput: 128 * 1024 };
 
   const boot = bootId?.replaceAll('-', '');
-  // In a container, if a drop-in gives muster a /proc of its own, journalctl takes another boot for the current one.
+  // Pass the boot id if it is known. In a container where muster's unit has its own /proc, a plain `journalctl --boot`
+  // picks the wrong boot.
   const thisBoot = boot === undefined ? '--boot' : `--boot=${boot}`;
   const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
-  // On a busy node, the journal cannot identify the unit of a process that exits right after its last line.
+  // Match by process id too. On a busy node, journald cannot tell the unit of a process that exits right after its last
+  // line.
   const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`];
   const match =
     id === '' ? ['--unit', unit, during] : [`_SYSTEMD_INVOCATION_ID=${id}`, '+', `INVOCATION_ID=${id}`, ...ofProcess];
@@ -160,7 +171,10 @@ export async function linesInOwnFile(
   return lines.flatMap(line => file.form.exec(line)?.[1] ?? []);
 }
 
-/** The names under which daemons log by syslog(3). */
+/**
+ * The syslog identifiers of each unit's daemons. muster uses them to find journal lines that journald could not assign
+ * to the unit.
+ */
 const identifiers: Readonly<Record<string, readonly string[]>> = {
   [corosync]: ['corosync'],
   [qdevice]: ['corosync-qdevice'],
@@ -170,15 +184,17 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Finds the lines that `readLog` misses, because their process had exited when the journal took them. Such a line has
- * no invocation id. From standard output it still has its unit, and from syslog(3) only the name of the daemon.
+ * Builds the journalctl command for lines that `readLog` misses, because their process exited before journald could add
+ * the invocation id. It matches them by unit or by syslog identifier.
  */
 export function strayLinesCommand(unit: UnitDetails, since: Date, clock: Clock): string[] {
   const { id, subState, inactiveExitAt, service } = unit;
-  // An earlier attempt may have failed for another reason. With Restart=, systemd's time is that of the last exit.
+  // Search only from the unit's last start, because an earlier attempt may have failed for another reason. After an
+  // automatic restart, systemd's timestamp is that of the last exit, so it is not used.
   const isStartKnown = inactiveExitAt > 0 && service?.restarts === 0 && !subState.startsWith('auto-restart');
   const started = isStartKnown ? clock.wallTime().getTime() - (clock.now() - inactiveExitAt) : 0;
-  // `corosync -t` logs under the name of the daemon, too.
+  // If corosync's main process has not exited, do not search by the syslog name `corosync`, because the check `corosync
+  // -t` logs under it too.
   const names = id === corosync && service?.mainExitCode === 0 ? [] : (identifiers[id] ?? []);
   const match = [`_SYSTEMD_UNIT=${id}`, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`])];
   return journalctl(200, `--since=@${Math.max(secondsOf(since), Math.floor(started / 1000))}`, ...match);
@@ -197,8 +213,8 @@ export function linesOf(text: string): string[] {
 }
 
 /**
- * Returns the reason that a daemon gives for its exit in its last log lines, or undefined if it gives none. An exit
- * status alone sends an administrator to the journal, and pcsd's reason is not even there.
+ * Extracts from a daemon's last log lines why it exited, or returns undefined if they do not say. This spares the
+ * administrator a search through the logs.
  */
 export function ownWords(unit: string, log: readonly string[]): string | undefined {
   const ofDaemon = known[unit];
@@ -235,8 +251,9 @@ export async function askLastWords(
 }
 
 /**
- * True if the daemon usually gives a reason but has not yet, because the journal may be late. A killed daemon gives
- * none. pacemaker gives one only with exit status 100, which systemd does not count as a failure.
+ * True if a daemon's reason for exiting may still reach the journal, so that reading again is worthwhile. False if the
+ * daemon was killed. For pacemaker it is false once systemd logs a failed exit, because pacemaker gives a reason only
+ * with status 100, a success to systemd.
  */
 export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
   if (known[unit] === undefined || ownWords(unit, log) !== undefined) return false;
@@ -244,7 +261,10 @@ export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
   return !log.some(line => hasNone.test(line));
 }
 
-/** Lines of systemd begin with the name of the unit, or with what systemd does to it. */
+/**
+ * Matches the log lines that systemd itself writes about a unit. They begin with the unit's name, or with words such as
+ * `Starting` or `Failed to start`.
+ */
 const systemdSays =
   /^(?:\S+\.(?:service|mount|socket|swap): |St(?:art|opp)(?:ing|ed) |Mounting |Failed to (?:start|mount|listen) )/;
 const systemdEnds = /^\S+\.\w+: (?:Failed with result|Deactivated|Succeeded)/;
@@ -257,18 +277,21 @@ const known: Readonly<Record<string, (log: readonly string[]) => string | undefi
   [corosync]: log => {
     const own = log.filter(line => !systemdSays.test(line));
     const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));
-    // Without its ring address or port, corosync exits without logging that it does.
+    // If corosync cannot bind its ring address or port, it logs no `exiting with status` line, so muster looks for
+    // those errors directly.
     const last = own[exits - 1] ?? own.findLast(line => endsAtOnce.test(line)) ?? '';
     const ofService = /^\s*\[SERV *\] Service engine \S+ failed to load for reason '(.*)'/.exec(last)?.[1];
     return ofService ?? /^\s*\[(?:MAIN|TOTEM) *\] (.*)$/.exec(last)?.[1]?.trim();
   },
-  // The reason is the last line of corosync-qdevice. On a busy machine, it may follow systemd's lines about the exit.
+  // corosync-qdevice gives the reason for its exit in its last log line. On a busy machine, that line may come after
+  // systemd's lines about the exit.
   [qdevice]: log => {
     if (!log.some(line => line.startsWith('corosync-qdevice.service: Main process exited'))) return undefined;
     const line = log.findLast(each => !systemdSays.test(each));
     return line?.trim().replace(/\.$/, '');
   },
-  // Exit status 100 counts as success, and systemd forgets how a successful unit ended if nothing refers to it.
+  // Only the log shows pacemaker's fatal exit with status 100. systemd counts that status as success, and may forget
+  // how a successful unit ended.
   [pacemaker]: log => {
     const last = log.findLast(line => !/^(?:pacemaker\.service: |Stopp(?:ing|ed) )/.test(line));
     return /\b(Shutting down and staying down after fatal error)\s*$/.exec(last ?? '')?.[1];

@@ -1,33 +1,43 @@
-/** Summarises all nodes as this one sees them, with the result that muster has published for each. It does no I/O. */
+/**
+ * Builds an overview of all cluster nodes from crm_mon: each node's state, and the outcome of `muster up` that it
+ * stored in node attributes. It does no I/O.
+ */
 import { shortList } from '../lib/text.ts';
 import type { CrmNode, CrmView } from './crm-mon.ts';
 
-/** Programs rely on this format, so keys may be added, but never renamed or removed. */
+/**
+ * The JSON overview of all cluster nodes. Other programs rely on this format, so keys may be added, but never renamed
+ * or removed.
+ */
 export interface ClusterOverview {
   readonly schema: 'muster.cluster/1';
-  /** The name of the DC, or null if none has been elected or it is unknown. */
+  /** The name of the node that coordinates the cluster (DC), or null if none has been elected or it is unknown. */
   readonly dc: string | null;
   readonly nodes: readonly NodeOverview[];
-  /** One line for each thing that muster cannot see, with the reason. */
+  /** Sentences that say what is missing from the overview and why, such as the result of a node that is offline. */
   readonly unseen: readonly string[];
 }
 
 export interface NodeOverview {
   readonly node: string;
   readonly state: 'online' | 'standby' | 'maintenance' | 'pending' | 'OFFLINE' | 'UNCLEAN';
-  /** The outcome of the last run, `starting` during a run, or null if the node has published nothing. */
+  /**
+   * The outcome of the node's last `muster up`, or `starting` while that runs. It is null if the node has not shared
+   * one with the cluster (`publish: true`).
+   */
   readonly outcome: string | null;
   readonly degraded: boolean | null;
   /** The names of the prerequisites that are not met. */
   readonly unmet: readonly string[];
-  /** The time at which the node published its result, in ISO 8601. */
+  /** The time at which the node wrote the outcome of `muster up` to its node attributes, in ISO 8601. */
   readonly publishedAt: string | null;
 }
 
 export function overviewOf(view: CrmView): ClusterOverview {
   const nodes = view.nodes.map(node => describeNode(node, view));
 
-  // Remote nodes publish no result, and the container of a bundle has no muster at all.
+  // A missing outcome of `muster up` is normal for remote nodes and bundle containers, which never publish one, so the
+  // overview does not mention it.
   const remote = new Set(view.nodes.filter(({ type }) => type === 'remote').map(({ name }) => name));
   const silent = nodes.filter(({ node, outcome }) => outcome === null && !remote.has(node));
   const away = silent.filter(({ state }) => state === 'OFFLINE' || state === 'UNCLEAN').map(({ node }) => node);
@@ -59,7 +69,10 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
   };
 }
 
-/** Before the first DC crm_mon calls every node unclean. */
+/**
+ * Returns the one word that describes a node in the overview. `unclean` counts only after a coordinator (DC) is
+ * elected, because crm_mon calls every node unclean until then.
+ */
 function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview['state'] {
   if (node.unclean && dc !== undefined) return 'UNCLEAN';
   if (node.pending) return 'pending';
@@ -74,12 +87,13 @@ function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview[
  */
 export const attributes = {
   /**
-   * The value is `1` if a prerequisite is unmet or the run ended degraded, and else `0`. Location rules can test it.
+   * The node attribute that is `1` if a prerequisite is unmet or `muster up` ended with the outcome `degraded`, and
+   * else `0`. Pacemaker's location rules can test it.
    */
   degraded: 'muster-degraded',
   /** The names of the unmet prerequisites, separated by commas. The attribute is absent if all are met. */
   unmet: 'muster-unmet',
-  /** The value is `starting` during the run, and then its outcome. */
+  /** The node attribute that holds `starting` while `muster up` runs, and then its outcome. */
   outcome: 'muster-outcome',
   /** The time at which muster wrote these attributes, in ISO 8601. */
   time: 'muster-time',

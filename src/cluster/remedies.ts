@@ -3,7 +3,10 @@ import type { Files } from '../ports.ts';
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
 
-/** pcs makes new certificates for all nodes when it adds the device. */
+/**
+ * The remedy for bad certificates of the quorum device. It removes and adds the device, because pcs then makes new
+ * certificates for all nodes.
+ */
 export const renewQuorumDevice =
   'remove the quorum device and add it again: pcs quorum device remove; pcs quorum device add model net host=HOST algorithm=ffsplit';
 
@@ -18,7 +21,10 @@ export const allowAllResources = 'crm_attribute --name stop-all-resources --dele
 export const getCorosyncConf =
   'copy /etc/corosync/corosync.conf from a working node; for a new cluster: pcs cluster setup NAME NODE NODE';
 
-/** Debian's installer writes `127.0.1.1 NAME`, and that line wins over a correct one. */
+/**
+ * The remedy for a node name that resolves to a loopback address. Debian's installer writes `127.0.1.1 NAME` to
+ * /etc/hosts, and that line wins over a correct one.
+ */
 export const correctHosts =
   'remove the name from the lines of /etc/hosts that begin with 127 or ::1, and keep or add a line with its ring address';
 
@@ -50,11 +56,12 @@ export const installHints = {
   qdevice: 'install the package corosync-qdevice',
 } as const;
 
-// muster names commands of pcs. Where only crmsh is installed, as on SLES, it names those of crmsh instead.
+// muster's remedies suggest pcs commands. Where only crmsh is installed, as on SLES, the code below replaces them with
+// crmsh commands.
 
 /**
- * Maps commands of pcs to those of crmsh, for tasks that no program of corosync or pacemaker does as briefly. If two
- * commands begin alike, the longer one must come first.
+ * Maps each pcs command in muster's remedies to its crmsh equivalent. If two commands begin alike, the longer one must
+ * come first, because the first match wins.
  */
 const inCrmsh: Readonly<Record<string, string>> = {
   'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',

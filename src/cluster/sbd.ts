@@ -14,7 +14,10 @@ export function sbdDisksOf(settings: SbdSettings): string[] {
   return [...new Set(paths.filter(path => path.startsWith('/')))];
 }
 
-/** Returns how long sbd sleeps before it starts. `msgwait` stands for the timeout of that name on its disk. */
+/**
+ * Returns how long SBD_DELAY_START makes sbd sleep before it starts. The result `'msgwait'` means that the delay is the
+ * msgwait timeout stored on the sbd disk.
+ */
 export function startDelayOf(settings: SbdSettings): Milliseconds | 'msgwait' {
   const text = settings.get('SBD_DELAY_START') ?? 'no';
   const isWanted = pacemakerFlag(text);
@@ -25,7 +28,10 @@ export function startDelayOf(settings: SbdSettings): Milliseconds | 'msgwait' {
   return 2 * (/^\d+$/.test(watchdog) ? Number(watchdog) * 1000 : defaultWatchdogTimeout);
 }
 
-/** Reads `msgwait` from the first disk that answers, as sbd does. Returns undefined if none does, as without root. */
+/**
+ * Reads the msgwait timeout, which sbd waits for a fencing message to arrive, from the first sbd disk that answers.
+ * Returns undefined if none does, for example without root.
+ */
 export async function askMsgwait(
   settings: SbdSettings,
   commands: Commands,
@@ -37,5 +43,8 @@ export async function askMsgwait(
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }
 
-/** With SBD_STARTMODE=clean, sbd logs this and exits until an administrator clears the message. */
+/**
+ * Matches what sbd logs if its disk holds a fencing message for this node. With SBD_STARTMODE=clean, sbd then refuses
+ * to start until an administrator clears the message.
+ */
 export const foundFencingMessage = /Found fencing message - aborting start-up/;

@@ -4,8 +4,8 @@ import { deadTimeOf, isFencingOn, pacemakerFlag, type Cib } from './cib.ts';
 import type { QuorumOptions } from './corosync-conf.ts';
 
 /**
- * After dc-deadtime, a partition fences every node that it has not seen, if it has quorum or is set to ignore quorum.
- * Without a CIB on this node, the defaults of Pacemaker count.
+ * True if the other nodes would fence a node that has not joined within Pacemaker's `dc-deadtime`. They do so if they
+ * have quorum without it, or ignore quorum. If this node has no cib.xml, muster assumes Pacemaker's defaults.
  */
 export function fencesLateNodes({ nodes, waitForAll }: QuorumOptions, cib: Cib | undefined): boolean {
   if (nodes < 2) return false;
@@ -14,7 +14,10 @@ export function fencesLateNodes({ nodes, waitForAll }: QuorumOptions, cib: Cib |
   return !waitForAll || cib.options.get('no-quorum-policy') === 'ignore';
 }
 
-/** A node that starts this much later than its peers still joins before they fence it. */
+/**
+ * Returns how much later than its peers a node may start without being fenced: half of `dc-deadtime`, but between 1 and
+ * 10 seconds.
+ */
 export function safeDelay(cib: Cib | undefined): Milliseconds {
   const seconds = Math.floor(deadTimeOf(cib) / 2000);
   return 1000 * Math.min(10, Math.max(1, seconds));

@@ -1,26 +1,38 @@
-/** The units of the cluster stack. */
+/**
+ * Names the systemd units of corosync, pacemaker and related services, and tells their roles in a node's list of
+ * services.
+ */
 
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
 export const pcsd = 'pcsd.service';
-/** A remote node runs this instead of corosync and pacemaker. The members connect to it, and it has no vote. */
+/**
+ * The service that a remote node runs instead of corosync and pacemaker. Full cluster nodes connect to it to run
+ * resources there, and it has no quorum vote.
+ */
 export const pacemakerRemote = 'pacemaker_remote.service';
 /** This service casts the vote of the quorum device. A node works without it, but has one vote less. */
 export const qdevice = 'corosync-qdevice.service';
 /** A member of the cluster runs sbd.service, and a remote node runs sbd_remote.service. */
 export const sbds = ['sbd.service', 'sbd_remote.service'];
 
-/** Whoever starts one of these makes the node part of its cluster. */
+/** Starting any of these units makes the node part of its cluster. */
 export const clusterDaemons = [corosync, pacemaker, pacemakerRemote];
 
 export type Services = readonly { readonly unit: string }[];
 
-/** Returns the unit that runs the resources of this node. */
+/**
+ * Returns the unit that runs cluster resources on this node: pacemaker_remote.service if it is among the services, or
+ * else pacemaker.service.
+ */
 export function managerOf({ services }: { readonly services: Services }): string {
   return services.some(({ unit }) => unit === pacemakerRemote) ? pacemakerRemote : pacemaker;
 }
 
-/** Returns the daemon that must be enabled for the cluster to start at boot. `crm cluster disable` touches no other. */
+/**
+ * Returns the unit that must be enabled for the cluster to start at boot: pacemaker, or else pacemaker_remote or
+ * corosync. `crm cluster disable` disables only that unit.
+ */
 export function lastOfTheCluster(units: readonly string[]): string | undefined {
   return [pacemaker, pacemakerRemote, corosync].find(unit => units.includes(unit));
 }
@@ -32,7 +44,10 @@ export function behindTheCluster<Service extends Services[number]>(services: rea
   return last === undefined ? [] : services.slice(units.indexOf(last) + 1);
 }
 
-/** pacemaker pulls this target in and is ordered after it. Sites and agents order it after what resources need. */
+/**
+ * The systemd target that pacemaker.service wants and starts after. Administrators and resource agents order it after
+ * the units that cluster resources need, such as storage.
+ */
 export const agentDepsTarget = 'resource-agents-deps.target';
 
 export const timeDaemons = 'chrony chronyd ntpsec ntpd ntp openntpd timemaster phc2sys systemd-timesyncd'

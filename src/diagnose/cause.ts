@@ -1,9 +1,15 @@
-/** Defines a cause of a failure, and the matchers from which causes are built. */
+/**
+ * Defines the form of a known cause of a failed cluster start, and the matchers that recognise a cause in logs and tool
+ * output.
+ */
 import type { Case, Evidence, FoundCause, OutputEvidence, Repair, UnitEvidence } from '../cluster/evidence.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from '../cluster/units.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 
-/** One entry of the catalogue. In `message` and `remedy`, `{name}` stands for the entry `name` of `Sign.words`. */
+/**
+ * One known cause of a failed start, with its message and remedy. Both texts may hold placeholders such as `{file}`,
+ * which the matcher `find` fills.
+ */
 export interface Cause extends Pick<FoundCause, 'code' | 'message'>, Repair {
   readonly effect: string;
   /** muster tries this cause only if one of these units has failed. */
@@ -11,25 +17,34 @@ export interface Cause extends Pick<FoundCause, 'code' | 'message'>, Repair {
   readonly find: Find;
 }
 
-/** Searches the collected evidence, and reads nothing else. Returns undefined if the cause does not fit. */
+/**
+ * A matcher, which looks for one cause of failure in the logs and tool output that muster has already collected.
+ * Returns the proof, or undefined if the cause does not fit.
+ */
 export type Find = (evidence: Case) => Sign | undefined;
 
 interface Sign extends Pick<FoundCause, 'seen'> {
-  /** The values for the placeholders of the cause. `{unit}` is the failed unit, unless a value here replaces it. */
+  /**
+   * The values for placeholders such as `{file}` in the message and remedy. `{unit}` is the failed unit, unless a value
+   * here replaces it.
+   */
   readonly words?: Readonly<Record<string, string>>;
 }
 
-/** The fields that most causes of one table have in common. */
+/** The default fields for a group of related causes of failure, so that each cause need not repeat them. */
 type CauseDefaults = Pick<Cause, 'appliesTo' | 'rerun'> & Partial<Pick<Cause, 'effect'>>;
 
-/** A cause as a table writes it. The key is its code, and the defaults of the table fill the optional fields. */
+/** One cause of failure as it is passed to `causes()`. The defaults of its group fill the optional fields. */
 interface CauseDefinition extends Pick<Cause, 'message' | 'remedy' | 'find'> {
   readonly effect?: string;
   readonly appliesTo?: Cause['appliesTo'];
   readonly rerun?: Cause['rerun'];
 }
 
-/** Lists the causes of a table in its order. Each cause needs an effect, from the defaults or of its own. */
+/**
+ * Turns an object that maps codes to causes of failure into a list, in the same order. Each cause needs an `effect`
+ * text, of its own or from `defaults`.
+ */
 export function causes(defaults: Required<CauseDefaults>, table: Record<string, CauseDefinition>): Cause[];
 export function causes(defaults: CauseDefaults, table: Record<string, CauseDefinition & { effect: string }>): Cause[];
 export function causes(defaults: CauseDefaults, table: Record<string, CauseDefinition>): Partial<Cause>[] {
@@ -39,7 +54,10 @@ export function causes(defaults: CauseDefaults, table: Record<string, CauseDefin
 const cluster = [corosync, qdevice, ...sbds, pacemaker, pacemakerRemote, 'dlm.service', 'corosync-config'];
 export const ofCluster = { appliesTo: cluster, rerun: 'restart' } as const;
 
-/** Finds the last line that matches. The named groups of the pattern become the values of placeholders. */
+/**
+ * Finds the last line that matches `pattern`, as proof of a cause. Named groups of the pattern fill placeholders such
+ * as `{file}` in the cause's message and remedy.
+ */
 export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
   const line = lines.findLast(each => pattern.test(each));
   return line === undefined ? undefined : { seen: from + line.trim(), words: { ...pattern.exec(line)?.groups } };
@@ -57,7 +75,7 @@ export function outputOf({ outputs }: Evidence, tool: string): OutputEvidence | 
   return outputs.find(({ command }) => command.startsWith(tool));
 }
 
-/** Matches if the run ends with one of these reason codes. */
+/** Builds a matcher that fits if `muster up` failed with one of these reason codes, such as `not-quorate`. */
 export function endsFor(...codes: readonly ReasonCode[]): Find {
   return ({ reasonCode, reason }) =>
     reasonCode !== undefined && codes.includes(reasonCode) ? { seen: reason } : undefined;
@@ -65,7 +83,10 @@ export function endsFor(...codes: readonly ReasonCode[]): Find {
 
 export const endsWithoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-member');
 
-/** Matches if `test` returns a description for the unit that made the run end. */
+/**
+ * Builds a matcher that passes the state of the unit at fault to the callback `test`. It fits if `test` returns a text,
+ * such as `exited with status 127`.
+ */
 export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {
   return ({ culprit, units }) => {
     const unit = units.find(each => each.unit === culprit);
@@ -81,7 +102,10 @@ export function anyOf(...finds: readonly Find[]): Find {
   return evidence => finds.reduce<Sign | undefined>((sign, find) => sign ?? find(evidence), undefined);
 }
 
-/** A test passes if it returns true or a sign. */
+/**
+ * A condition on the collected evidence, for `when` and `unless`. It holds if it returns true or a match, so any
+ * matcher can serve as one.
+ */
 type Test = (evidence: Case) => boolean | Sign | undefined;
 
 export function when(test: Test, find: Find): Find {

@@ -9,7 +9,10 @@ import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 
-/** systemd and each tool get a time limit, because the tools of a stopped corosync never end. */
+/**
+ * The time limit for asking systemd for the state of a unit. Tools get `toolLimit`, because those of corosync hang
+ * while the daemon is suspended.
+ */
 const answerLimit: Milliseconds = 1500;
 export const toolLimit: Milliseconds = 3000;
 const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
@@ -20,7 +23,7 @@ const logLimits = { timeout: toolLimit, lines: 400 };
 const noLog: { readonly lines: readonly string[] } = { lines: [] };
 const longestLine = 240;
 
-/** Some clusters run these services besides those in the prerequisites file. */
+/** Services whose state and log muster also collects after a failure, even if muster.yaml does not list them. */
 const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
 
 type Argv = readonly string[];
@@ -37,7 +40,10 @@ interface Search extends Question {
   readonly signal: AbortSignal;
 }
 
-/** Collects the states, logs and outputs. It never rejects, but records which tools did not answer. */
+/**
+ * Collects the states and logs of the cluster's units, and the output of tools such as crm_mon. It never rejects, but
+ * records which tools did not answer.
+ */
 export async function collectEvidence(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
   const { reason, reasonCode, culprit, services } = question;
   const search = { ...question, ports, signal };
@@ -60,23 +66,29 @@ export async function collectEvidence(ports: Ports, question: Question, signal: 
   };
 }
 
-/** Reads what the kernel has denied or killed since the run began. */
+/**
+ * Reads the AppArmor and SELinux denials, out-of-memory kills and segfaults that were logged since `muster up` began.
+ */
 async function kernelLog(search: Search): Promise<OutputEvidence[]> {
   const exists = async (path: string) => (await search.ports.files.read(path).catch(() => undefined)) !== undefined;
-  // The kernel log of a container is that of the host and of all other containers, whose daemons have the same names.
+  // In a container, muster skips the kernel log. It is shared with the host and other containers, whose daemons have
+  // the same names.
   if (await exists('/run/systemd/container')) return [];
 
   const since = secondsOf(search.since);
-  // With --grep, exit status 1 means that no line matches.
+  // `journalctl --grep` exits with status 1 if no line matches, which is no error here.
   const grep = '--grep=apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
   const dmesg = ['journalctl', '--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', `--since=@${since}`];
-  // A permissive SELinux only reports a denial and allows the access. It says so at the end of a long line.
+  // Drop SELinux denials marked `permissive=1`, because the access was allowed. The mark is at the end, so this must
+  // happen before long lines are cut.
   const enforced = (lines: string[]) => lines.filter(line => !line.includes('permissive=1'));
 
-  // With auditd (RHEL and relatives), denials are only in its log. `recent` means ten minutes.
+  // With auditd (RHEL and relatives), SELinux denials are only in the audit log. `ausearch --start recent` searches its
+  // last ten minutes.
   const isAudited = await exists('/etc/audit/auditd.conf');
   const ausearch = ['ausearch', '--input-logs', '--message', 'AVC,USER_AVC', '--start', 'recent'];
-  // The audit log writes its times as `msg=audit(1766085600.123:42)`.
+  // ausearch may return denials from before `muster up` began. This drops them by their timestamp, written as
+  // `msg=audit(1766085600.123:42)`.
   const isNewDenial = (line: string) => /denied/i.test(line) && Number(/\bmsg=audit\((\d+)/.exec(line)?.[1]) >= since;
 
   return Promise.all([
@@ -85,7 +97,10 @@ async function kernelLog(search: Search): Promise<OutputEvidence[]> {
   ]);
 }
 
-/** Reads the state and log of a unit. For a companion that was never started, it reads no log and returns undefined. */
+/**
+ * Reads the state and log of a unit. Returns undefined for an optional unit, such as sbd, that is not in muster.yaml
+ * and was never started.
+ */
 async function collectUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
   const { ports, signal, since, services } = search;
   const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(() => undefined);
@@ -95,7 +110,8 @@ async function collectUnit(search: Search, unit: string): Promise<UnitEvidence |
   if (details === undefined) return { ...state, log: [] };
 
   const [{ lines: log }, stray] = await Promise.all([
-    // systemd forgets a unit that ended successfully, and pacemaker's exit status 100 counts as success.
+    // The invocation id may be empty, so `since` limits the log too. systemd forgets the id after a successful exit,
+    // and pacemaker's fatal status 100 counts as one.
     readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
     state.activeState === 'active' ? undefined : run(search, strayLinesCommand(details, since, ports.clock)),
   ]);
@@ -123,7 +139,10 @@ function stateOf(unit: string, details: UnitDetails | undefined): StateEvidence 
   };
 }
 
-/** Returns how the last main process ended. systemd's exit code is 1 for an exit, and higher for a signal. */
+/**
+ * Returns the exit status of a service's last main process, or the signal that killed it. systemd's ExecMainCode is 1
+ * for an exit, and higher for a signal.
+ */
 function exitOf(service: UnitDetails['service']): Pick<UnitEvidence, 'exitStatus' | 'signal'> {
   if (service?.mainPid !== 0) return { exitStatus: null, signal: null };
   const { mainExitCode, mainExitStatus } = service;
@@ -170,13 +189,14 @@ const chatter = new RegExp(
 );
 
 /**
- * A shortened log keeps this many first lines, because the cause is near the beginning. Its last lines show the exit.
+ * When muster shortens a unit's log for the report, it keeps this many lines from the top, where the cause usually is.
+ * The rest comes from the end, which shows the exit.
  */
 const firstLines = 15;
 
 /**
- * Removes the lines of healthy starts, and repeated lines that differ only in numbers. Otherwise a daemon that keeps
- * restarting would hide its reason. Keeps 40 lines at most.
+ * Shortens a unit's log to at most 40 lines. It drops routine start-up lines and repeats that differ only in numbers,
+ * because they would bury the error of a restarting daemon.
  */
 export function digest(log: readonly string[]): string[] {
   const seen = new Set<string>();

@@ -1,4 +1,7 @@
-/** Collects the evidence after a failure, and finds the first cause that fits. */
+/**
+ * Diagnoses a failed cluster start: collects unit states, logs and tool output, and finds the first known cause that
+ * fits them.
+ */
 import type { Case, Diagnosis, FoundCause, Question, Repair } from '../cluster/evidence.ts';
 import type { Ports } from '../ports.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
@@ -11,7 +14,10 @@ import { withOwnNames } from './own-names.ts';
 
 type Answer = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
 
-/** Collects the evidence and finds the cause. Its time and size are bounded, and it rejects only on abort. */
+/**
+ * Collects unit states, logs and tool output after a failed start, and returns them with the cause and its remedy. Time
+ * and size are limited, and it rejects only on abort.
+ */
 export async function diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Answer> {
   const collected = await collectEvidence(ports, question, signal);
   signal.throwIfAborted();
@@ -27,10 +33,13 @@ export async function diagnose(ports: Ports, question: Question, signal: AbortSi
   };
 }
 
-/** Returns the first cause that fits. The catalogue begins with the causes that explain most. */
+/**
+ * Returns the first known cause of failure that fits the collected logs and states, with its placeholders filled.
+ * Returns undefined if none fits.
+ */
 export function recognise(evidence: Case): (FoundCause & Repair) | undefined {
   const { culprit } = evidence;
-  // Without a culprit, systemd itself failed, and no cause explains that.
+  // If no unit or prerequisite is at fault, systemd itself failed, and none of the known causes covers that.
   if (culprit === '') return undefined;
 
   for (const { code, appliesTo, message, effect, remedy, rerun, find } of catalogue) {
@@ -39,7 +48,8 @@ export function recognise(evidence: Case): (FoundCause & Repair) | undefined {
 
     const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.words };
     const fill = (text: string) => text.replace(/\{(\w+)\}/g, (place, name: string) => words[name] ?? place);
-    // Any cause may drive a unit with Restart= into its start limit. systemd then refuses the start after the repair.
+    // Whatever the cause, a unit with Restart= may have hit its start limit. The remedy then adds `systemctl
+    // reset-failed`, or systemd would refuse the next start.
     const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
     const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${shellQuote(culprit)}` : '';
     return { code, message: fill(message), why: effect, seen: sign.seen, remedy: fill(remedy + reset), rerun };

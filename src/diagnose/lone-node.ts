@@ -1,6 +1,6 @@
 /**
- * Explains why a node is alone although no peer is at fault. The reason is its corosync.conf, its quorum device, or a
- * cluster that gave it up.
+ * Explains why a node is alone although no peer is at fault. corosync may use a loopback address, the quorum server may
+ * drop it, or no cluster connects to its pacemaker_remote.
  */
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
 import type { CrmView } from '../cluster/crm-mon.ts';
@@ -18,8 +18,8 @@ import { isRemoteConnected } from '../services/pacemaker-remote.ts';
 const timeout: Milliseconds = 3000;
 
 /**
- * Reports a node that is alone on a loopback address by mistake. A deliberate cluster of one node has a name of its
- * own, and has never known another node.
+ * Warns if corosync runs alone on a loopback address by mistake. That is so if corosync.conf is still Debian's sample
+ * file, or if pacemaker knows other nodes.
  */
 export async function onSampleFile(
   { address }: QuorumAfter,
@@ -43,8 +43,8 @@ export async function onSampleFile(
 }
 
 /**
- * corosync-qdevice logs one of these each time that a connection breaks, often without the reason. It logs other lines
- * for a server that is off.
+ * Matches what corosync-qdevice logs when the quorum server accepts its connection and then drops it. A server that is
+ * switched off causes other lines.
  */
 const hangsUp = /Disconnecting from server|certificate verification failure/;
 
@@ -57,7 +57,7 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
 
   const connection = deviceConnection(answer);
   if (!connection || connection.state.startsWith('Connected')) return undefined;
-  // One such line may come from a restart of the server.
+  // muster requires two logged disconnects, because a single one may come from a restart of the quorum server.
   if (lines.filter(line => hangsUp.test(line)).length < 2) return undefined;
 
   const host = connection.server.replace(/:\d+$/, '');
@@ -73,7 +73,10 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
   };
 }
 
-/** A cluster that waits for this node tries to connect every few seconds. */
+/**
+ * How long pacemaker_remote may run without a connection from the cluster before muster warns. A cluster that expects
+ * this node tries to connect every few seconds.
+ */
 const connectsWithin: Milliseconds = 30_000;
 
 export async function unconnectedRemote({ systemd, files, clock }: Ports): Promise<Obstacle | undefined> {
@@ -81,7 +84,8 @@ export async function unconnectedRemote({ systemd, files, clock }: Ports): Promi
   const { activeEnterAt } = await systemd.details(pacemakerRemote);
   if (clock.now() - activeEnterAt < connectsWithin) return undefined;
 
-  // The connection resource has the name of the node, which is usually its short host name.
+  // The remedy must name the cluster resource that connects to this remote node. That has the node's name, which is
+  // usually the short host name.
   const [name = 'NODE'] = /^[\w-]+/.exec((await files.read('/proc/sys/kernel/hostname')) ?? '') ?? [];
   const command = `pcs resource cleanup ${name}`;
   const message =

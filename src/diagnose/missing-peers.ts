@@ -30,28 +30,31 @@ interface Peer {
 
 interface Scene {
   readonly votes: QuorumAfter;
-  /** True if corosync waits until it has seen all nodes once. */
+  /** True if corosync withholds quorum until it has seen all nodes once (`wait_for_all`). */
   readonly waits: boolean;
   readonly view: CrmView | undefined;
   readonly peers: readonly Peer[];
   readonly conf: string;
 }
 
-/** A fencing proves only for this long that a node is off, because somebody may switch it on again. */
+/**
+ * For this long after a node was fenced, muster trusts that it is still off. Later, somebody may have switched it on
+ * again.
+ */
 const proofLasts: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const removeNode = 'pcs cluster node remove NODE --skip-offline --force';
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
 interface Views {
-  /** The latest answer of pacemaker, if the caller has asked it. */
+  /** The cluster state that the caller last read from crm_mon, if any. */
   readonly view: CrmView | undefined;
   readonly askView: () => Promise<CrmView | undefined>;
 }
 
 /**
- * Finds the obstacles that missing peers cause. In a healthy cluster it asks only corosync, because crm_mon takes ten
- * times as long.
+ * Returns warnings, with remedies, about other nodes that are missing from the cluster. In a healthy cluster it asks
+ * only corosync, because crm_mon takes ten times as long.
  */
 export async function missingPeers(
   { view: last, askView }: Views,
@@ -73,8 +76,8 @@ export async function missingPeers(
     const ofPeers = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
     const found = [ofNode, ofPeers].filter(one => one !== undefined);
-    // The search takes seconds, in which a node that boots at the same time often joins. muster then searches once
-    // more.
+    // Probing the missing peers takes seconds, in which a booting peer often joins. If the vote count has changed
+    // meanwhile, muster checks once more.
     if (!ofPeers || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
   }
 }
@@ -96,7 +99,8 @@ async function searchPeers(
 }
 
 /**
- * With `two_node`, each node may have quorum alone. That is harmless if the other one has left in order or was fenced.
+ * True if the absent node of a two-node cluster may be running a cluster of its own (split brain). With `two_node`,
+ * each has quorum alone, which is harmless only after a clean leave or fencing.
  */
 async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, signal: AbortSignal): Promise<boolean> {
   const { votes, view } = scene;
@@ -121,7 +125,8 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
   const listed = clusterNodes(conf);
 
-  // corosync 2 needs neither a nodelist nor IDs in it, and pacemaker may not know a node that it has never seen.
+  // muster takes the nodes from corosync.conf, because pacemaker may not know one that it has never seen. Pacemaker's
+  // list is the fallback, because corosync 2 needs no nodelist or node IDs.
   const hasIds = listed.length > 0 && listed.every(({ id }) => id !== undefined);
   const named = (name: string) =>
     listed.find(({ names }) => names.includes(name)) ?? { name, names: [], addresses: [name] };
@@ -142,7 +147,7 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   return Promise.all(asked);
 }
 
-/** Builds the obstacle for a rehearsal, in which this node is one of two and the other one is not a member. */
+/** Builds the no-quorum warning for a simulated boot of a two-node cluster in which the other node is absent. */
 export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
@@ -231,8 +236,8 @@ function unfenced(nodes: CrmView['nodes']): Obstacle {
 }
 
 /**
- * A node that is back before its fencing has ended may be shown as online and clean. It still counts as ready, because
- * the history can keep a pending entry that nobody works on.
+ * Warns about a node that pacemaker shows as online while its fencing is still pending. The warning does not block,
+ * because the fencing history can keep a stale pending entry.
  */
 function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
   const names = namesOf(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
@@ -243,7 +248,10 @@ function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
   return { code: 'fencing-pending', severity: 'warning', effect, blocks: false, message, remedy };
 }
 
-/** Reports peers that fencing has switched off. No other obstacle advises to continue without the other nodes. */
+/**
+ * Reports that all missing peers were fenced and are off. Only then does muster advise forcing quorum without them,
+ * because they cannot be running resources.
+ */
 function fenced({ votes, waits, peers }: Scene): Found | undefined {
   if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
   const steps = waits ? ['pcs quorum unblock'] : [];
@@ -263,7 +271,10 @@ function silent({ peers, view, conf }: Scene): Found {
   return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 
-/** These causes look like a firewall, but corosync's log or the interfaces show the real fault. */
+/**
+ * The codes of faults that make a peer look blocked by a firewall. If corosync's log or the interfaces prove one, its
+ * remedy replaces the firewall advice.
+ */
 const exactCauses = [
   'peers-have-another-key',
   'ring-mtu',
@@ -293,7 +304,10 @@ function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
   return nodes.map(({ name }) => `stonith_admin --fence ${shellQuote(name)}`).join(' && ');
 }
 
-/** Without `mcastport`, knet takes one port for each of its eight links. */
+/**
+ * Lists the UDP ports that a firewall must open for corosync: 5405-5412, the defaults of its eight links, and any other
+ * `mcastport` in corosync.conf.
+ */
 function portsOf(conf: string): string {
   const own = confSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
   return joinNames([...new Set(['5405-5412', ...own.filter(port => Number(port) < 5405 || Number(port) > 5412)])]);

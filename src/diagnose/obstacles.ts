@@ -15,7 +15,10 @@ import { stoppedResources } from './resources/stopped-resources.ts';
 
 const timeout: Milliseconds = 2000;
 
-/** Finds the obstacles within a bounded time. It never rejects, but leaves out what it cannot check. */
+/**
+ * Finds problems of a node whose daemons all run, such as missing peers, stopped resources or a full disk. It has a
+ * time limit, never rejects, and leaves out what it cannot check.
+ */
 export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
   const { units } = running;
   const ofDisk = async () => {
@@ -34,7 +37,10 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
   return Promise.all(found.map(one => withOwnTool(one, ports)));
 }
 
-/** Checks the peers before the resources. Without quorum or during a fencing, stopped resources are only the effect. */
+/**
+ * Looks for missing peers, and then for stopped resources. It skips the resources without quorum or during a fencing,
+ * because they are then stopped only as a consequence.
+ */
 async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
   let { view } = running;
   const askView = async (): Promise<CrmView | undefined> => {
@@ -58,8 +64,9 @@ async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstac
 }
 
 /**
- * Reports a CIB that pacemaker no longer saves. That needs both the log line and an older epoch on disk. The line stays
- * after a repair, and `cibadmin --bump` raises the epoch without a write.
+ * Warns if pacemaker no longer saves its configuration (CIB): it logged `Disabling disk writes`, and cib.xml has an
+ * older epoch than the live CIB. Either sign alone misleads, because the line outlasts a repair and `cibadmin --bump`
+ * raises the epoch without a write.
  */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;

@@ -8,7 +8,10 @@ import type { Ports } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 
-/** Each pattern matches a placeholder in capitals within its command. Its function returns the replacement. */
+/**
+ * Pairs each placeholder in a suggested command, such as DEVICE in `sbd -d DEVICE`, with a function that looks up its
+ * value on this node.
+ */
 const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string[]>])[] = [
   [/(?<=\bsbd )-d DEVICE/g, sbdDisks],
   [/(?<=\bping (?:-M do -s \d+ )?)ADDRESS/g, peerAddress],

@@ -25,7 +25,10 @@ import {
 
 const noStart = { ...ofCluster, effect: 'corosync does not start, so this node cannot join the cluster' };
 
-/** Searches the log of corosync, and then the output of `corosync -t`, which is in the reason of the run. */
+/**
+ * Searches the log of corosync for `pattern`, and then muster's own failure message, which may quote the output of
+ * `corosync -t`.
+ */
 function corosyncSays(pattern: RegExp): Find {
   return anyOf(logged(corosync, pattern), ({ reason }) => lastMatch([reason], pattern));
 }
@@ -43,7 +46,10 @@ const isSilent: Find = evidence => {
 const compareMtu =
   'compare the MTU on all nodes and switches: ip link; find the largest packet that passes (plus 28 bytes of headers): ping -M do -s 1472 ADDRESS; set the same MTU everywhere, at least 1280';
 
-/** Problems with corosync.conf and the cluster key come first, then those of the node and of corosync itself. */
+/**
+ * The causes of a corosync that does not start or work. muster tries problems of corosync.conf and the authkey first,
+ * then those of the node and the daemon.
+ */
 export const corosyncCauses = causes(noStart, {
   'authkey-missing': {
     message: 'the cluster key {file} is missing',
@@ -202,19 +208,28 @@ export const corosyncCauses = causes(noStart, {
 
 const notTogether = anyOf(endsWithoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
 
-/** corosync logs every pause. A pause explains the failure only if corosync failed or the nodes are not together. */
+/**
+ * Matches corosync's warning that it got no CPU time. That can be harmless, so it counts only if corosync failed or the
+ * nodes formed no cluster.
+ */
 const starved = when(
   evidence => evidence.culprit === corosync || notTogether(evidence),
   logged(corosync, /main process was not scheduled .* for [\d.]+ ms/),
 );
 
-// corosync-cfgtool prints the colon after `nodeid` since corosync 3.1.1.
+// The colon after `nodeid` is optional in these patterns, because corosync-cfgtool prints it only since corosync 3.1.1.
 const peerConnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+connected/);
 const peerDisconnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+disconnected/);
-/** With the transports of corosync 2, corosync-cfgtool lists no peers. Only the membership shows that none is there. */
+/**
+ * Matches if this node is cut off from a peer. With corosync 2's transports, corosync-cfgtool lists no peers, so
+ * `Nodes: 1` from corosync-quorumtool counts too.
+ */
 const alone = anyOf(peerDisconnected, unless(peerConnected, printed('corosync-quorumtool', /^Nodes:\s+1$/)));
 
-/** corosync 2 also logs `invalid digest` for the empty datagram with which a peer's muster asks whether it runs. */
+/**
+ * Matches `invalid digest` in corosync's log, which suggests that a peer has another authkey. It does not count beside
+ * `message is too short`, because corosync 2 logs both for muster's own empty probe packets.
+ */
 const badDigest = unless(logged(corosync, /message is too short/), logged(corosync, /invalid digest/));
 
 export const keyCauses = causes(ofCluster, {
@@ -234,7 +249,10 @@ export const keyCauses = causes(ofCluster, {
   },
 });
 
-/** Most of these causes match only if the run ends for lack of quorum, because a single node works without quorum. */
+/**
+ * The causes of a node that lacks quorum or loses its peers. Most match only if `muster up` failed for lack of quorum,
+ * because a node can start without it.
+ */
 export const quorumCauses = causes(ofCluster, {
   'ring-address-lost': {
     message: 'this node has lost its ring address {address}',
@@ -287,10 +305,11 @@ export const quorumCauses = causes(ofCluster, {
 
 function lostAddress(evidence: Evidence): ReturnType<Find> {
   const links = outputOf(evidence, 'corosync-cfgtool')?.lines ?? [];
-  // Since 3.1.1 the tool names the transport, and with udp and udpu it shows the address of a peer.
+  // With the transports udp and udpu, corosync-cfgtool shows a peer's address instead of this node's, so muster cannot
+  // check it. The output names the transport since 3.1.1.
   if (links.some(line => /^Local node ID \d+, transport (?!knet\b)/.test(line))) return undefined;
 
-  // corosync 2 calls the ring address `id`.
+  // corosync-cfgtool prints this node's ring address as `addr = …`, or in corosync 2 as `id = …`.
   const address = links.map(line => /^\s*(?:addr|id)\s*=\s*(\S+)/.exec(line)?.[1]).find(Boolean);
   const { lines = [], cut = 0 } = outputOf(evidence, 'ip') ?? {};
   if (!address || lines.length === 0 || cut > 0 || lines.some(line => line.includes(` ${address}/`))) return undefined;

@@ -19,15 +19,21 @@ import {
 const runsNothing = 'pacemaker is running, but this node has not joined the cluster and runs no resources';
 const notOnline = { ...ofCluster, effect: runsNothing };
 const cib = '/var/lib/pacemaker/cib';
-/** The stop comes first, because systemd would otherwise restart the killed pacemaker. */
+/**
+ * The shell command that remedies suggest for killing pacemaker. It runs `systemctl stop` first, because systemd would
+ * otherwise restart the killed daemon.
+ */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
 /**
- * A misnamed pacemaker must not ask for its shutdown. The peers would keep that request, and obey it after the next
- * start.
+ * The command that suspends a pacemaker with a wrong node name before it is killed. Otherwise it would announce its
+ * shutdown, and the peers would shut it down after its next start.
  */
 const freezePacemaker = 'systemctl kill -s STOP pacemaker';
 const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`;
-/** pacemaker names a daemon that failed for good only in a warning: `had fatal failure`. */
+/**
+ * The remedy that searches pacemaker.log for errors. It also greps for `fatal`, because pacemaker names a daemon that
+ * failed permanently only in the warning `had fatal failure`.
+ */
 const fixPacemakerError =
   'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
 
@@ -42,7 +48,8 @@ export const pacemakerFileCauses = causes(notOnline, {
   'hacluster-missing': {
     message: 'the user hacluster does not exist',
     effect: 'pacemaker runs its daemons as this user and does not start without it',
-    // A reinstallation does not help, because dpkg refuses all work while this user is missing.
+    // The remedy creates the user hacluster by hand. Reinstalling pacemaker would fail, because dpkg refuses all work
+    // while that user is missing.
     remedy:
       'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
     find: anyOf(pacemakerSays(/Cluster user \S+ does not exist/), exited(pacemaker, 67, ' (no user)')),
@@ -64,9 +71,11 @@ export const pacemakerFileCauses = causes(notOnline, {
   },
   'cib-corrupt': {
     message: "this node's copy of the cluster configuration (CIB) is damaged",
-    // A running pacemaker may write the files again, and it rejects a backup beside the checksum of another copy.
+    // The remedy stops pacemaker first, because it may write the damaged files again. The checksum files move too,
+    // because pacemaker would reject a restored backup that does not match them.
     remedy: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
-    // A new node has no copy yet, and pacemaker logs `Primary configuration corrupt or unusable` there too.
+    // The pattern leaves out `Primary configuration corrupt or unusable`, because pacemaker also logs that on a new
+    // node that has no cib.xml yet.
     find: pacemakerSays(
       /cib\.xml(?: is corrupt|:\d+: parser error)|Cluster configuration file \S+ is corrupt|Archiv(?:ing|ed) unusable file \S+|Archived \S+ and \S+ in \S+ after digest mismatch|assert(?:ion)? at cib_ops/,
     ),
@@ -146,12 +155,13 @@ export const pacemakerCauses = causes(notOnline, {
     message: "one of pacemaker's daemons does not answer",
     remedy: resumeOrFindLoad('$(pgrep ^pacemaker)'),
     find: anyOf(
-      // pacemaker logs this also for a daemon that was only slow to start.
+      // pacemaker also logs `is unresponsive to ipc` for a daemon that was only slow to start. So muster ignores the
+      // line if the start failed over quorum, fencing or joining.
       unless(
         anyOf(endsWithoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
         pacemakerSays(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
-      // A working controller lists the nodes two seconds after its start.
+      // A working pacemaker-controld lists the nodes two seconds after its start, so an empty list means that it hangs.
       endsFor('no-nodes'),
     ),
   },
@@ -176,7 +186,8 @@ export const pacemakerCauses = causes(notOnline, {
     effect: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
     remedy: `compare the names: crm_node --list; crm_node --name; grep name: /etc/corosync/corosync.conf; restore the name, the same on all nodes; with a \`name:\` for each node in corosync.conf, the host name no longer matters; ${endMisnamed}`,
     rerun: 'up',
-    // Pacemaker 3 lists the node under its new name, but the DC does not let it join.
+    // Pacemaker 3 lists a renamed node under its new name, but as offline, because the cluster's coordinator (DC) does
+    // not let it join.
     find: anyOf(endsFor('not-listed'), when(endsFor('offline'), pacemakerSays(/Could not obtain a node name for/))),
   },
   'joining-slowly': {

@@ -90,12 +90,18 @@ export const companionCauses = causes(withoutSbd, {
   },
 });
 
-/** Errors that sbd logged at its start do not matter once it is running. */
+/**
+ * Searches the log of sbd for `pattern`, but only if sbd is not active. Errors from its start do not matter once it
+ * runs.
+ */
 function sbdSays(pattern: RegExp): Find {
   return anyOf(...sbds.map(sbd => unless(isActive(sbd), logged(sbd, pattern))));
 }
 
-/** A missing vote matters only if this node lacks quorum or corosync-qdevice itself failed. */
+/**
+ * Searches the log of corosync-qdevice for `pattern`. Its errors only cost a vote, so they count only if this node
+ * lacks quorum or that service itself failed.
+ */
 function qdeviceSays(pattern: RegExp): Find {
   return when(evidence => evidence.culprit === qdevice || endsWithoutQuorum(evidence), logged(qdevice, pattern));
 }
@@ -166,7 +172,10 @@ const notUp = {
   rerun: 'up',
 } as const;
 
-/** The kernel's names for the processes of a unit, if they differ from the unit's. They have at most 15 characters. */
+/**
+ * Patterns for the process names that the kernel logs for a unit, where they differ from the unit's name. The kernel
+ * cuts them to 15 characters.
+ */
 const processNames: Readonly<Record<string, string>> = {
   'pacemaker.service': '(?:pacemakerd|pacemaker-\\w+)',
   'pacemaker_remote.service': 'pacemaker-remot',
@@ -174,13 +183,16 @@ const processNames: Readonly<Record<string, string>> = {
   'dlm.service': 'dlm_controld',
 };
 
-/** Matches the denied program, not the file, because other programs may be denied files of the cluster. */
+/**
+ * Matches an AppArmor or SELinux denial for a process of the failed unit. It compares the process name, not the file,
+ * because unrelated programs may be denied access to cluster files.
+ */
 const denied: Find = ({ culprit, units, outputs }) => {
   if (units.find(({ unit }) => unit === culprit)?.activeState !== 'failed') return undefined;
   const name = processNames[culprit] ?? culprit.replace(/\.service$/, '').slice(0, 15);
-  // With auditd, the lines of the kernel are in its log.
+  // Denials are in the kernel's journal, or in the output of ausearch if auditd runs.
   const log = outputs.flatMap(({ command, lines }) => (/^(?:journalctl|ausearch) /.test(command) ? lines : []));
-  // The name is in brackets until the process executes its program.
+  // systemd names a new process `(name)` until it executes the service's program, so the pattern allows parentheses.
   return lastMatch(log, new RegExp(`(?:apparmor="DENIED"|avc: +denied).*\\bcomm="\\(?${name}\\)?"`), 'kernel: ');
 };
 
@@ -202,7 +214,8 @@ function ofSystemd(code: DownCode, own?: Partial<Cause>): Record<string, Pick<Ca
 export const systemdCauses = causes(notUp, {
   ...ofSystemd('unit-masked', {
     effect: 'systemd refuses to start a masked unit',
-    // Without the option, systemctl leaves such a mask in place and reports no error.
+    // The remedy mentions --runtime, because a plain `systemctl unmask` leaves a mask in /run in place and reports no
+    // error.
     remedy:
       'find out who masked it and why; to unmask it (add --runtime if it is masked in /run): systemctl unmask {unit}',
   }),

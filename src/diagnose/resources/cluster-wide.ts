@@ -41,7 +41,10 @@ export function isInStandby({ standby, pending, standby_onfail }: CrmNode): bool
   return standby && !pending && !standby_onfail;
 }
 
-/** pcs ends only a permanent standby. One node is enough for the resources to start. */
+/**
+ * Returns the command that ends the standby of these nodes. pcs cannot end a standby that lasts until reboot, so
+ * crm_standby then frees one node, which lets resources start.
+ */
 function leaveStandby(names: readonly string[], { cib }: Scene): string {
   const [first = ''] = names;
   if (!names.every(name => cib.inStandbyUntilReboot.has(name))) return 'pcs node unstandby --all';

@@ -9,9 +9,15 @@ import { factsOf, primariesOf, type Scene } from './scene.ts';
 
 export type Exclusion = { readonly node: string } & (
   | { readonly by: 'failure'; readonly failure: Failure }
-  /** `move` is a constraint that `pcs resource ban` or `move` has left. `plan` is a rule on the time or the site. */
+  /**
+   * A location constraint bans the node. `move` comes from `pcs resource ban` or `move`, `plan` depends on the time or
+   * site, `rule` on a changing node attribute, and `location` is fixed.
+   */
   | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
-  /** A colocation ties the resource to a partner on another node, or keeps it from a rival on this node. */
+  /**
+   * A colocation constraint excludes the node. The resource must run with a `partner` that is elsewhere, or apart from
+   * a `rival` that is here.
+   */
   | { readonly by: 'partner' | 'rival'; readonly other: string }
   | { readonly by: 'opt-in' | 'standby' | 'maintenance' | 'offline' | 'health' | 'unfencing' }
 );
@@ -27,11 +33,13 @@ export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene
   if (lasting) return lasting;
   if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
 
-  // One failed start or probe is enough for a ban. After other failures, Pacemaker usually retries on that node.
+  // One failed start or initial check (probe) makes Pacemaker keep a resource off that node. After other failures, it
+  // usually retries there.
   const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
   const failure = failures.find(({ action }) => action === 'start' || action === 'probe' || host.standby_onfail);
   if (failure) return { node, by: 'failure', failure };
-  // A node in standby has also lost its clones and the attributes that they set, so its state comes first.
+  // The node's state is checked before colocations and attribute rules. Standby stops the node's clones and removes
+  // their attributes, so those constraints would wrongly get the blame.
   return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
 }
 
@@ -52,12 +60,16 @@ function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[
 function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 'rule' | 'plan' | 'location' {
   if (id.startsWith('cli-')) return 'move';
   if (hasDates || attributes.some(name => siteAttributes.includes(name))) return 'plan';
-  // Pacemaker's own attributes, such as `#uname`, and those that an administrator has set do not change by themselves.
+  // A rule is a fixed ban if it tests only built-in node attributes, such as `#uname`, or permanent ones. Neither kind
+  // changes by itself.
   const isFixed = (name: string) => name.startsWith('#') || cib.permanentAttributes.has(name);
   return attributes.every(isFixed) ? 'location' : 'rule';
 }
 
-/** With `symmetric-cluster=false`, a resource runs only where a constraint allows it. A rule may allow any node. */
+/**
+ * True if the resource is eligible for this node. With `symmetric-cluster=false`, that takes a location constraint that
+ * names the node or has a rule, which muster assumes to match.
+ */
 function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
   const needsMember =
     resource.isFenceDevice || resource.instances.some(({ agent }) => agent === 'ocf:pacemaker:remote');
@@ -69,7 +81,8 @@ function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): bool
 function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
   const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
-    // A resource in a bundle runs on the bundle's own node, so its role cannot be matched with a host.
+    // For a resource in a bundle, any role counts. crm_mon shows its role on the container's own node, not on the host
+    // that runs the container.
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
   };
 

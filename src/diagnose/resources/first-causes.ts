@@ -1,4 +1,7 @@
-/** Traces the resources that run nowhere back to those that the others wait for. It does no I/O. */
+/**
+ * Finds the root causes among stopped cluster resources: those that are stopped for a reason of their own, and not
+ * because they depend on another. It does no I/O.
+ */
 import type { CrmNode } from '../../cluster/crm-mon.ts';
 import { clusterWideReason, isInStandby } from './cluster-wide.ts';
 import { exclusionOf, type Exclusion } from './exclusions.ts';
@@ -8,7 +11,7 @@ import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scen
 
 export interface FirstCause {
   readonly reason: Reason;
-  /** The ids of the resources that this reason stops. */
+  /** The ids of the cluster resources that are stopped directly because of `reason`. */
   readonly resources: readonly string[];
   /** The number of other resources that wait for the stopped ones. */
   readonly followers: number;
@@ -38,14 +41,16 @@ export function firstCauses(scene: Scene): FirstCause[] {
   };
   for (const [resource, reason] of reasons) blame(resource, reason);
 
-  // The remaining resources wait in a circle, as with an order in one direction and a colocation in the other.
+  // Stopped resources that are still unexplained depend on each other in a cycle, such as an order constraint one way
+  // and a colocation the other.
   for (const resource of open) {
     const reason = reasonOf(resource, scene);
     if (reason) blame(resource, reason);
   }
   for (const resource of open) blame(resource, undefined);
 
-  // muster does not know every way to tie a resource to one node, so a node in standby may be the whole reason.
+  // While a node is in standby, muster does not report stopped resources that it cannot explain. They may be tied to
+  // that node in a way that it does not recognise.
   const sure = scene.hosts.some(isInStandby) ? found.filter(({ reason }) => reason) : found;
   return [...Map.groupBy(sure, ({ reason }) => reason?.message).values()].map(alike => ({
     reason: alike[0]?.reason ?? noReason,
@@ -57,7 +62,10 @@ export function firstCauses(scene: Scene): FirstCause[] {
 
 type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
 
-/** Returns a function that removes resources from `open`, with all that wait for them, and counts the removed ones. */
+/**
+ * Returns a function that removes resources, and all that depend on them, from `open`, the set of stopped resources
+ * still to explain. That function returns how many it removed.
+ */
 function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));
   const followersOf = Map.groupBy(pairs, ({ primary }) => primary);
@@ -70,7 +78,8 @@ function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly
 
 function stoppedPrimariesOf(resource: WholeResource, scene: Scene): WholeResource[] {
   const primaries = primariesOf(resource, scene).map(([primary]) => primary);
-  // Pacemaker makes up a connection resource for each guest node, with the name of that node.
+  // A guest node (a VM) depends on the resource that runs it. Pacemaker represents the guest by an implicit resource
+  // with the node's name.
   const guest = scene.hosts.find(({ name }) => name === resource.id)?.id_as_resource ?? [];
   const ofNodes = [guest, connectionsFor(resource, scene)].flat().flatMap(name => scene.byName.get(name) ?? []);
   return [...primaries, ...ofNodes].filter(({ runsNowhere }) => runsNowhere);
@@ -78,7 +87,10 @@ function stoppedPrimariesOf(resource: WholeResource, scene: Scene): WholeResourc
 
 const lasting: readonly (Exclusion['by'] | undefined)[] = ['location', 'opt-in', 'plan'];
 
-/** A resource that may run only on remote or guest nodes waits for the resources that bring those online. */
+/**
+ * If a resource may run only on remote or guest nodes that are offline, returns the ids of the resources that bring
+ * those nodes online.
+ */
 function connectionsFor(resource: WholeResource, scene: Scene): string[] {
   const isAway = ({ type, online }: CrmNode) => type === 'remote' && !online;
   if (!scene.hosts.some(isAway)) return [];
@@ -87,8 +99,8 @@ function connectionsFor(resource: WholeResource, scene: Scene): string[] {
 }
 
 /**
- * True if the resource is disabled, or this site lacks its ticket. Also true if it follows a promotion that is switched
- * off in such a way.
+ * True if the resource is stopped on purpose: it is disabled, or this site of a multi-site cluster lacks its ticket.
+ * Also true if it needs a promoted clone whose promotion is deliberately prevented.
  */
 function isMeantToStop(resource: WholeResource, scene: Scene): boolean {
   const { cib } = scene;

@@ -25,7 +25,8 @@ export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof
   if (hold) return hold;
   if (everywhere) return everywhere;
 
-  // An error in the parameters or `on-fail=stop` ends a resource on all nodes after one failure.
+  // A failure on one node can be the whole reason: with invalid parameters or `on-fail=stop`, Pacemaker keeps the
+  // resource stopped on all nodes.
   if (failures.length > 0) return failed(resource, failures, 'idle');
   return withoutCapacity(resource, scene);
 }
@@ -67,7 +68,10 @@ function describeFailures(failures: readonly Failure[]): string {
   return shortList(sentences, 2, '; ');
 }
 
-/** pcs has another verb for fence devices. */
+/**
+ * Returns the command that clears a resource's failures. Fence devices get crm_resource, because pcs handles them under
+ * another subcommand.
+ */
 function cleanupOf({ id, isFenceDevice }: WholeResource): string {
   return isFenceDevice
     ? `crm_resource --cleanup --resource ${shellQuote(id)}`
@@ -80,7 +84,10 @@ function failed(resource: WholeResource, failures: readonly Failure[], proof: Re
   return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
 }
 
-/** A cleanup makes Pacemaker probe again, so it starts no second copy beside one that did not stop. */
+/**
+ * Explains a failed resource that Pacemaker does not recover, because it is blocked or unmanaged. The suggested cleanup
+ * is safe, because Pacemaker checks whether the resource still runs before starting another copy.
+ */
 function blocked(resource: WholeResource, failures: readonly Failure[], scene: Scene): Reason {
   const reason = failed(resource, failures, 'always');
   const isOnHold = !resource.instances.some(({ blocked }) => blocked) || scene.view.maintenanceMode;
@@ -108,7 +115,8 @@ function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): R
   const id = withMeta('is-managed', false);
   if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${shellQuote(id)}`);
 
-  // Pacemaker manages no resource that has a history on a node in maintenance.
+  // If no setting of the resource makes it unmanaged, a node in maintenance may. Pacemaker stops managing every
+  // resource with recorded operations on such a node.
   const node = view.nodes.find(({ maintenance }) => maintenance)?.name;
   if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${shellQuote(node)}`);
   return left('the defaults make resources unmanaged', 'crm_attribute --type rsc_defaults --name is-managed --delete');
@@ -122,7 +130,8 @@ function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
   return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
 }
 
-// The next functions explain a resource that lacks a promotion or capacity.
+// The next functions explain a resource that is stopped because a clone it needs is promoted nowhere, or because no
+// node has capacity left.
 
 function notPromoted(primary: WholeResource, scene: Scene): Reason {
   const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
@@ -141,9 +150,12 @@ function withoutCapacity({ id, names }: WholeResource, { cib }: Scene): Reason |
   return reasonWith('resource-no-node', message, [words, 'crm_simulate --live-check --show-utilization'], 'idle');
 }
 
-// The rest of this file explains a resource that every node excludes.
+// The rest of this file explains a resource that is allowed on none of the nodes.
 
-/** The exclusion that is easiest to repair, and least likely to be intended, comes first. */
+/**
+ * If the nodes refuse a resource for different reasons, muster reports the one that comes first here. Reasons that are
+ * easy to repair and probably unintended come first.
+ */
 const ranking: readonly Exclusion['by'][] = [
   ...(['failure', 'move', 'rule', 'unfencing', 'health', 'maintenance', 'standby', 'plan'] as const),
   ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),

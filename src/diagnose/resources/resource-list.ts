@@ -35,10 +35,15 @@ export function wholeResources({ resources }: CrmView): WholeResource[] {
   }));
 }
 
-/** The replicas of a bundle have only numbers. */
+/**
+ * False for a name of digits only. crm_mon numbers the replicas of a bundle, and those numbers are not resource ids.
+ */
 const isId = (name: string): boolean => !/^\d+$/.test(name);
 
-/** A replica of a bundle needs all its parts. */
+/**
+ * True if any instance of a resource runs, or is starting or stopping. A replica of a bundle runs only if all its
+ * resources, such as container and address, do.
+ */
 function isAlive(instances: readonly ClusterResource[]): boolean {
   if (instances.some(isChanging)) return true;
   const replicas = Map.groupBy(instances, (each, place) => each.replica ?? place);
@@ -49,7 +54,10 @@ export function isChanging({ role }: ClusterResource): boolean {
   return role.endsWith('ing');
 }
 
-/** Pacemaker recovers a failed resource by itself, unless it is blocked or unmanaged. */
+/**
+ * True if the instance runs on some node. A failed instance counts too, because Pacemaker will recover it, unless it is
+ * blocked or unmanaged.
+ */
 function isActive({ nodes, failed, blocked, managed }: ClusterResource): boolean {
   return nodes.length > 0 && !(failed && (blocked || !managed));
 }

@@ -1,4 +1,7 @@
-/** Holds the facts about a cluster in which some resource runs nowhere, and defines the form of a reason. */
+/**
+ * Defines the snapshot of the cluster from which muster explains stopped resources, and the form of such an
+ * explanation.
+ */
 import type { Dependency } from '../../cluster/constraints.ts';
 import type { CrmNode, CrmView, Failure } from '../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../cluster/live-cib.ts';
@@ -9,13 +12,13 @@ export interface Scene {
   readonly view: CrmView;
   readonly cib: LiveCib;
   readonly resources: readonly WholeResource[];
-  /** The resources that an id stands for. */
+  /** Maps the id of a resource, group, clone or bundle to the resources that it covers. */
   readonly byName: ReadonlyMap<string, readonly WholeResource[]>;
-  /** The nodes that may run resources. The node of a bundle runs only what is in that bundle. */
+  /** The nodes that may run resources. It leaves out the containers of bundles, which Pacemaker also lists as nodes. */
   readonly hosts: readonly CrmNode[];
   /** The failed operations, by the id of their resource. */
   readonly failures: ReadonlyMap<string, readonly Failure[]>;
-  /** The bans, by the id of their resource. */
+  /** The location constraints that currently keep a resource off a node, by the id of that resource. */
   readonly bans: ReadonlyMap<string, CrmView['bans']>;
 }
 
@@ -35,7 +38,10 @@ export function sceneOf(view: CrmView, cib: LiveCib, resources: readonly WholeRe
   };
 }
 
-/** Returns the entries of a table for a resource, and for the groups, clones and bundles that contain it. */
+/**
+ * Looks up a resource in a map keyed by resource id, such as the map of failures. Includes the entries of the groups,
+ * clones and bundles that contain it.
+ */
 export function factsOf<Fact>({ names }: WholeResource, table: ReadonlyMap<string, readonly Fact[]>): Fact[] {
   return names.flatMap(name => table.get(name) ?? []);
 }
@@ -49,9 +55,9 @@ export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (r
 }
 
 /**
- * Says when muster may report a reason. `always` marks a plain fact, and `idle` needs a DC that has nothing left to do.
- * `settled` also needs some time after the start of a clone, because clones set the attributes and scores for rules and
- * promotions.
+ * Says when muster may report why a resource is stopped: `always`, or only once Pacemaker has no actions pending
+ * (`idle`). `settled` also waits a minute after a clone has started, because its agent may still set attributes and
+ * promotion scores.
  */
 export type Proof = 'always' | 'idle' | 'settled';
 
@@ -65,5 +71,5 @@ export interface Reason {
   readonly proof: Proof;
 }
 
-/** An administrator wants the resource to be stopped. */
+/** Returned in place of a reason if an administrator wants the resource to be stopped, so that muster does not warn. */
 export const onPurpose = 'on-purpose';

@@ -1,4 +1,6 @@
-/** Finds the obstacles for resources that should run and run nowhere. If all run, it asks the cluster nothing. */
+/**
+ * Builds the warnings about cluster resources that should run but run on no node. If all run, it calls no cluster tool.
+ */
 import { askCrmMon, type CrmView } from '../../cluster/crm-mon.ts';
 import { askLiveCib, isDcIdle, type LiveCib } from '../../cluster/live-cib.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -9,10 +11,16 @@ import { firstCauses, type FirstCause } from './first-causes.ts';
 import { stoppedOf, wholeResources } from './resource-list.ts';
 import { sceneOf, type Proof, type Scene } from './scene.ts';
 
-/** Agents set their attributes and promotion scores within a few monitors after their start. */
+/**
+ * How long muster gives a newly started clone to set its node attributes and promotion scores. Its agent does so within
+ * a few monitor operations.
+ */
 const settlesWithin: Milliseconds = 60_000;
 
-/** Returns one obstacle for each first cause of the stopped resources. It rejects only on abort. */
+/**
+ * Returns one warning for each root cause of stopped resources, not one for each resource that depends on them. It
+ * rejects only on abort.
+ */
 export async function stoppedResources(
   view: CrmView,
   ports: Pick<Ports, 'commands' | 'clock'>,
@@ -26,7 +34,8 @@ export async function stoppedResources(
   const now = ports.clock.wallTime().getTime();
   if (obstaclesOf(view, cib, { isIdle, now }).length === 0) return [];
 
-  // The DC may be idle because it has just started the resource. So a resource must be stopped in both readings.
+  // Pacemaker may be idle because it has just started the resource. So muster runs crm_mon again, and trusts the idle
+  // state only if the same resources are still stopped.
   const again = await askCrmMon(ports, signal, 4000);
   if ('reason' in again) return [];
   return obstaclesOf(again, cib, { isIdle: isIdle && stoppedIds(again) === stopped, now });
@@ -52,7 +61,8 @@ export function obstaclesOf(view: CrmView, cib: LiveCib, { isIdle, now }: Moment
   const nothingRuns = isIdle && services.every(({ runsNowhere }) => runsNowhere);
   const stopsService = ({ resources }: FirstCause) => services.some(({ id }) => resources.includes(id));
   return causes.map(cause => {
-    // Maintenance means that somebody is at work, and the services may run outside of the cluster.
+    // Resources that are stopped during maintenance are no outage, because an administrator may be running the services
+    // outside the cluster.
     const isOutage = cause.isClusterWide || (nothingRuns && cause.reason.code !== 'maintenance-left-on');
     return asObstacle(cause, isOutage && stopsService(cause));
   });
