@@ -1,4 +1,7 @@
-/** Runs once when the executable is built. Each start of the executable continues from this state of the memory. */
+/**
+ * The entry point of the single-file executable. It loads muster's modules once at build time into a V8 startup
+ * snapshot, from which each start of the executable resumes.
+ */
 import { startupSnapshot } from 'node:v8';
 import { loadVerbs } from './cli/program.ts';
 import { runProcess } from './run-process.ts';

@@ -39,8 +39,9 @@ export interface CommandOptions {
   /** The number of bytes to keep of each output stream, by default 1 MiB. The rest is read and dropped. */
   readonly maxOutput?: number;
   /**
-   * True if the command runs as a unit of its own, outside the sandbox of the boot unit. This is for the
-   * administrator's programs, and for those that must do more than read. Without a sandbox it makes no difference.
+   * True if the command runs in a systemd unit of its own, outside the sandbox in which muster runs at boot. The
+   * administrator's programs need this, as do commands that must do more than read. It has no effect if muster is not
+   * sandboxed.
    */
   readonly outside?: boolean;
 }
@@ -71,8 +72,8 @@ export interface FileEntry {
   /** The time of the wall clock at which the content last changed. */
   readonly modifiedAt: Milliseconds;
   /**
-   * The time at which the file was created or changed in any way. It can be later than `modifiedAt`, because files of
-   * packages keep the time of their build.
+   * The time at which the file was created or changed in any way (ctime). It can be later than `modifiedAt`, because a
+   * file installed from a package keeps its build time as mtime.
    */
   readonly changedAt: Milliseconds;
 }
@@ -85,7 +86,9 @@ export interface Space {
   readonly hasInodes: boolean;
 }
 
-/** Paths are absolute. A missing path is no error and gives undefined. Any other error of the system is thrown. */
+/**
+ * Access to the file system. Paths are absolute. A missing path gives undefined, and any other system error is thrown.
+ */
 export interface Files {
   /** Reads at most `limit` bytes, by default 1 MiB. It decodes them as UTF-8 unless `decode` is given. */
   read(path: string, limit?: number, decode?: (bytes: Buffer) => string): Promise<string | undefined>;
@@ -102,17 +105,18 @@ export interface Files {
   /** Returns the path with all symbolic links resolved. */
   realPath(path: string): Promise<string | undefined>;
   /**
-   * Calls back at first, and whenever `path` may have been created, removed, replaced, written or given other
-   * permissions, until abort. The folders above may be missing or replaced. It may call too often, but never too seldom
-   * on a file system that reports its events. A last name `*` stands for all names in its folder. `mounts: false` saves
-   * the process that watches mounts. It is for muster's own folders, because nothing is mounted over them.
+   * Calls `changed` once at the start and whenever `path` may have been created, removed, replaced, written or given
+   * other permissions, until `signal` aborts. Parent folders may be missing or replaced, and a final `*` stands for all
+   * names in a folder. It may call needlessly, but misses no change if the file system reports events. `mounts: false`
+   * avoids starting the process that watches mounts, for muster's own folders, which nothing is mounted over.
    */
   watch(path: string, changed: () => void, signal: AbortSignal, options?: { readonly mounts: false }): void;
   /** Calls back whenever something may have been mounted, remounted or unmounted anywhere, until abort. */
   watchMounts(changed: () => void, signal: AbortSignal): void;
   /**
-   * Replaces a file as a whole: a reader, a crash and a power cut meet the old content or the new one. It is on the
-   * disk when this resolves. Creates the folders above, readable by all. Default mode: 0644.
+   * Replaces a file atomically, so that a reader, even after a power cut, finds either the old or the new content. The
+   * content is on disk when the promise resolves. Missing parent folders are created readable by all, and the default
+   * mode is 0644.
    */
   write(path: string, text: string, mode?: number): Promise<void>;
   /** Works like `write`, with the content of another file. */
@@ -128,8 +132,8 @@ export interface NetworkFailure {
   /** The reason in words, for people. */
   readonly reason: string;
   /**
-   * The reason as a code, if any decision depends on it. With several addresses, one refusal is enough for `refused`.
-   * Any other code must be true of all addresses.
+   * The reason as a code, if muster's logic depends on it. If a host name has several addresses, one refused connection
+   * is enough for `refused`. Any other code must be true of all addresses.
    */
   readonly reasonCode?: NetworkReasonCode | undefined;
 }
@@ -148,7 +152,7 @@ export interface HttpRequest {
   /** The method, by default GET. No request has a body. */
   readonly method?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** The only authorities to trust, as PEM text. Without it, those of the system apply. */
+  /** The only certificate authorities to trust, as PEM text. Without it, the system's authorities apply. */
   readonly ca: string | undefined;
   /** True if the body is needed. Otherwise the body stays empty, and the request ends as soon as the status arrives. */
   readonly wantsBody: boolean;
@@ -188,8 +192,9 @@ export interface Network {
     signal: AbortSignal,
   ): Promise<Connection>;
   /**
-   * Sends an empty UDP datagram to an address, and says how that failed: `refused` if nobody listens, and `silent` if
-   * nothing comes back. With `every`, it sends more of them until the timeout. Throws only on abort.
+   * Probes a UDP port with an empty datagram. The result is `refused` if the host reports that nobody listens, and
+   * `silent` if nothing comes back. With `every`, it repeats the datagram at that interval until the timeout. Throws
+   * only on abort.
    */
   knock(
     target: { readonly address: string; readonly port: number; readonly every?: Milliseconds },
@@ -197,8 +202,8 @@ export interface Network {
     signal: AbortSignal,
   ): Promise<NetworkFailure>;
   /**
-   * Sends a GET over HTTP on a unix socket, or over TLS to a local port without verifying the certificate. A string is
-   * the reason for a failure. Throws only on abort.
+   * Sends an HTTP GET to a unix socket, or over TLS to a local port without verifying the certificate. Returns the HTTP
+   * status, or a string that says why the request failed. Throws only on abort.
    */
   getLocal(
     target: { readonly socket: string } | { readonly tlsPort: number; readonly host: string },

@@ -9,24 +9,31 @@ import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
 import { labelled } from './messages/catalogue.ts';
 
-/** The bundler defines this constant. It is absent when muster runs from source. */
+/**
+ * The bundler replaces MUSTER_VERSION with muster's version at build time. It is undefined when muster runs from
+ * source.
+ */
 declare const MUSTER_VERSION: string | undefined;
 const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-source';
 
 /**
- * A check of a hanging mount blocks its thread. Node's default of four would soon be used up, and more cost nothing.
+ * The size of Node's thread pool. Each check of a hanging mount blocks one thread, so the default of four would soon be
+ * used up. More threads cost nothing.
  */
 const threads = '16';
 
 /** Runs the command line that this process was started with, and ends the process. */
 export async function runProcess(): Promise<void> {
   process.env['UV_THREADPOOL_SIZE'] ??= threads;
-  // Hundreds of checks may listen to one abort signal. Before version 24, Node would warn of a leak on stderr.
+  // Remove Node's limit on listeners, because hundreds of prerequisite checks may listen to one abort signal. Node
+  // before version 24 would print a leak warning for that.
   setMaxListeners(0);
-  // The status is 1 until muster sets its own, because Node would exit with 0 as soon as nothing is left to wait for.
+  // Preset the exit status to 1. Otherwise Node would report success if its event loop ran empty before muster had
+  // finished.
   process.exitCode = 1;
 
-  // A reader that goes away (`muster up | head`), or a full disk, must not end a run half-way.
+  // Catch write errors on stdout and stderr. A closed pipe (`muster up | head`) or a full disk must not abort a cluster
+  // start half-way.
   process.stderr.on('error', () => undefined);
   let written = true;
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
@@ -40,34 +47,41 @@ export async function runProcess(): Promise<void> {
   const exitCode = await runCli(process.argv.slice(2), context, version).catch((error: unknown) => {
     const trace = error instanceof Error ? error.stack : String(error);
     process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
-    // At boot this status makes systemd restart muster, because the next attempt may not hit the bug.
+    // After an unexpected exception at boot, exit with `restartStatus`, which makes systemd restart muster. The next
+    // attempt may not hit the bug.
     return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
 
   // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
   const end = () => process.stderr.write('', () => exit(written ? exitCode : exitCode || 1));
-  // An error of stdout reaches its listener a moment later than it reaches the callback.
+  // Node calls the write callback before it emits stdout's `error` event. `setImmediate` waits for that event, so that
+  // a failed write changes the exit status.
   process.stdout.write('', () => setImmediate(end));
 }
 
 /**
- * `process.exit` waits for all threads, and nothing wakes one that asks a dead NFS server. So a shell replaces this
- * program then, and ends with the same status.
+ * Ends the process even if a thread is stuck, for example on a dead NFS server. `process.exit` would wait for that
+ * thread, so muster then uses `execve` to become a shell that exits with `code`.
  */
 function exit(code: number): void {
   const hasBusyThread = process.getActiveResourcesInfo().some(name => /^(FSReq|GetAddrInfo)/.test(name));
-  // Node has `execve` from 22.15 on. With an older Node, the exit waits for the mount.
+  // Node has `process.execve` from 22.15 on. An older Node falls back to `process.exit`, which hangs until the stuck
+  // file access or name lookup returns.
   const { execve } = process as { execve?: (file: string, args: readonly string[], environment: object) => never };
   if (hasBusyThread) execve?.('/bin/sh', ['sh', '-c', 'exit "$1"', 'sh', String(code)], {});
   process.exit(code);
 }
 
-/** `progress` takes the place of a stderr that could hold the run up. */
+/**
+ * Connects muster's commands to stdin, stdout and stderr. If given, `progress` is a non-blocking writer that replaces
+ * stderr, so that a slow reader cannot delay the cluster start.
+ */
 function createConsole(progress: Output | undefined): Console {
   const result = (text: string) => void process.stdout.write(text);
   return {
-    // The result waits until all progress is written, because both may go to the same reader.
+    // Write to stdout only after all queued progress messages have reached stderr. Both streams may go to the same
+    // reader, who must see them in order.
     out: progress ? text => void progress.drained().then(() => result(text)) : result,
     err: progress?.write ?? (text => void process.stderr.write(text)),
     outIsOpen: () => process.stdout.writable,
@@ -94,7 +108,10 @@ async function confirm(question: string): Promise<boolean> {
   return /^y(es)?$/i.test(answer.trim());
 }
 
-/** systemd sets JOURNAL_STREAM to the device and inode of the stream that it connected to the journal. */
+/**
+ * Checks whether a file descriptor leads to the journal. systemd sets JOURNAL_STREAM to the device and inode of the
+ * stream that it connected there.
+ */
 function isJournal(descriptor: number): boolean {
   const stream = process.env['JOURNAL_STREAM'];
   if (stream === undefined) return false;

@@ -1,19 +1,22 @@
 /**
- * Finds the prerequisites that only services after pacemaker require. muster waits for these when the cluster is up,
- * and for all others before corosync. It never waits between corosync and pacemaker, because a node that votes and
- * cannot act may be fenced.
+ * Finds the prerequisites that only services listed after pacemaker require. muster waits for these once the cluster is
+ * up, and for all others before corosync. It never waits between corosync and pacemaker, because a node that votes but
+ * runs no pacemaker may be fenced.
  */
 import { behindTheCluster } from '../cluster/units.ts';
 import type { Config, Service } from './config.ts';
 
-/** Returns the services after pacemaker. Only these wait for prerequisites of their own. */
+/**
+ * Returns the services that are listed after pacemaker, such as pcsd. Only these can wait for prerequisites of their
+ * own without delaying corosync.
+ */
 export function servicesBehindTheCluster({ services }: Config): readonly Service[] {
   return behindTheCluster(services);
 }
 
 /**
- * Returns the prerequisites that only services after pacemaker require, each with the units that wait for it. A
- * prerequisite is left out if another one needs it before corosync.
+ * Maps each prerequisite that only services listed after pacemaker require to those services. A prerequisite is left
+ * out if one that must be met before corosync names it in `after`.
  */
 export function behindTheGate(config: Config): ReadonlyMap<string, readonly string[]> {
   const behind = servicesBehindTheCluster(config);
@@ -24,7 +27,8 @@ export function behindTheGate(config: Config): ReadonlyMap<string, readonly stri
   for (const { name, spec } of config.prerequisites)
     if (spec.kind === 'corosync-config' || waitingFor(name).length === 0) atTheGate.add(name);
 
-  // Before corosync, muster also waits for everything in their `after`. The loop visits the names that it adds, too.
+  // If muster waits for a prerequisite before corosync, it must also wait for those in its `after` list. The loop also
+  // visits the names that it adds, so it follows whole chains.
   const edges = new Map(config.prerequisites.map(({ name, after }) => [name, after]));
   for (const name of atTheGate) for (const earlier of edges.get(name) ?? []) atTheGate.add(earlier);
   return new Map([...edges.keys()].filter(name => !atTheGate.has(name)).map(name => [name, waitingFor(name)]));

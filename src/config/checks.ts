@@ -1,4 +1,7 @@
-/** Checks the rules that span several entries, after the file and its drop-ins have been merged. */
+/**
+ * Checks the rules that span several entries of muster.yaml, such as cycles in `after`. It runs after the drop-in files
+ * have been merged in.
+ */
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { leavesOf } from '../kinds/spec.ts';
 import { writeDuration } from '../lib/duration.ts';
@@ -18,7 +21,10 @@ export interface Merged {
   readonly prerequisites: readonly DeclaredPrerequisite[];
   /** The valid services, in start order. */
   readonly services: readonly Service[];
-  /** The services that a file names, valid or not, in start order. */
+  /**
+   * The entries under `services` in muster.yaml and its drop-ins, in start order. Entries with invalid settings are
+   * included, so that their names are checked too.
+   */
   readonly units: readonly DeclaredService[];
 }
 
@@ -26,7 +32,10 @@ const mostListed = 20;
 const mostCycles = 5;
 const longestShown = 12;
 const membersOnly = [corosync, qdevice, pacemaker];
-/** muster starts these in their order, or they start each other. None may start before the prerequisites are met. */
+/**
+ * The cluster's own units. A prerequisite must not start them with `start: true`, because the cluster may start only
+ * after all prerequisites are met.
+ */
 const clusterUnits = [...membersOnly, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
 export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): void {
@@ -34,12 +43,15 @@ export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): voi
   for (const check of [checkCycles, checkOrder, checkRole, checkNeeded, checkStable, checkStarts]) check(merged);
 }
 
-/** Reports a problem at the place of the mention. Does nothing if the mention is undefined. */
+/**
+ * Reports a problem at the line and column where muster.yaml names a prerequisite or unit (`mention`). Does nothing if
+ * `mention` is undefined.
+ */
 function refuse(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
   mention?.source.report(mention.at, code, message, { hint });
 }
 
-/** Every name in `after` and `requires` must exist. */
+/** Reports each name in an `after` or `requires` list that is not the name of a prerequisite. */
 function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequisite[]): void {
   const known = new Set([...prerequisites, ...implicit].map(({ name }) => name));
   const mentions = [...prerequisites.flatMap(({ after }) => after), ...units.flatMap(({ requires }) => requires)];
@@ -51,7 +63,10 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
   }
 }
 
-/** Returns a hint if the name is that of a unit. People write one here because `After=` in a unit file names units. */
+/**
+ * Returns a hint if `after` or `requires` names a systemd unit instead of a prerequisite. People make this mistake
+ * because systemd's `After=` takes units.
+ */
 function adviceForName(name: string): string | undefined {
   if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
   return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`NAME: ${name}\``;
@@ -77,13 +92,15 @@ function checkOrder({ services, units }: Merged): void {
     refuse(second, 'service-order', 'corosync cannot come after pacemaker, which needs it', hint);
   }
 
-  // sbd comes with corosync, and systemd refuses to start it by itself (RefuseManualStart=).
+  // Refuse sbd under `services`, because only systemd may start it, together with corosync. Its unit has
+  // RefuseManualStart=.
   for (const sbd of units.filter(({ name }) => name === 'sbd.service')) {
     const hint = 'remove it from `services`; it stays enabled';
     refuse(sbd, 'bad-value', 'only systemd starts `sbd`, together with corosync', hint);
   }
 
-  // Before pacemaker has started, nothing can report the state of its resources.
+  // Only a service listed after pacemaker may use `ready: { resource: … }`, because nothing reports the state of
+  // cluster resources before pacemaker runs.
   const place = services.findIndex(({ unit }) => unit === pacemaker);
   const early = new Set(place === -1 ? services : services.slice(0, place));
   const reason = place === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
@@ -127,7 +144,10 @@ function checkRole({ services, units, top }: Merged): void {
   if ((top.stack?.standby ?? 'keep') !== 'keep') refuseKey('standby', 'a pacemaker of its own');
 }
 
-/** Refuses `required: false` for the cluster's own daemons. Without them the node has not even a degraded cluster. */
+/**
+ * Refuses `required: false` for corosync, pacemaker and pacemaker_remote, because without them the node runs no cluster
+ * at all.
+ */
 function checkNeeded({ units }: Merged): void {
   for (const unit of units.filter(({ name }) => [corosync, pacemaker, pacemakerRemote].includes(name))) {
     const message = `${quote(unit.name)} is the cluster itself, so it cannot be optional`;
@@ -135,12 +155,15 @@ function checkNeeded({ units }: Merged): void {
   }
 }
 
-/** A prerequisite that must hold for longer than the run waits is never met, and the cluster never starts. */
+/**
+ * Refuses a required prerequisite whose `stable` time is at least as long as the `deadline`, because it could never be
+ * met in time.
+ */
 function checkStable({ top, prerequisites, services }: Merged): void {
   const { deadline = defaults.deadline } = top;
 
-  // Some prerequisites are required only by services after pacemaker. muster watches them from the beginning, but waits
-  // for them later.
+  // A prerequisite that only services after pacemaker require may have a longer `stable` time. muster watches it from
+  // the beginning but waits for it later, so it has more time.
   const later = behindTheCluster(services);
   const named = (some: readonly Service[]) => new Set(some.flatMap(({ requires }) => requires));
   const ahead = named(services.slice(0, services.length - later.length));
@@ -156,7 +179,10 @@ function checkStable({ top, prerequisites, services }: Merged): void {
   }
 }
 
-/** Refuses `start: true` inside a `not`, and for the units of the cluster. */
+/**
+ * Refuses `start: true` for a unit under `not:`, because that condition must stay unmet. Also refuses it for the
+ * cluster's units, which start only after all prerequisites.
+ */
 function checkStarts({ prerequisites, services }: Merged): void {
   const startedWithCluster = new Set([...clusterUnits, ...services.map(({ unit }) => unit)]);
   for (const unit of prerequisites.flatMap(({ starts }) => starts)) {

@@ -1,7 +1,4 @@
-/**
- * The types of the prerequisites file after muster has read it. A Config is frozen and valid, and has every default
- * filled in.
- */
+/** The types of muster.yaml after muster has read it. A Config is frozen and valid, and has every default filled in. */
 import type { Polling } from '../kinds/condition.ts';
 import type { ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -9,16 +6,16 @@ import type { Milliseconds } from '../lib/duration.ts';
 export interface Config {
   /** The files that the configuration was read from, in order. */
   readonly sources: readonly string[];
-  /** The place of the first comment that is not UTF-8, for each file that has one. */
+  /** For each configuration file with a comment that is not valid UTF-8, the line of the first such comment. */
   readonly foreignComments?: readonly { readonly file: string; readonly line: number }[];
   /** The time limit for all prerequisites together. */
   readonly deadline: Milliseconds;
   /**
-   * With `first`, the first broken or late required prerequisite ends the run. With `all`, muster waits for the rest,
-   * to report them all.
+   * Decides when `muster up` gives up if a required prerequisite times out or can never be met. `first` ends it at
+   * once, and `all` waits for the other prerequisites, to report every missing one.
    */
   readonly onUnmet: 'first' | 'all';
-  /** The prerequisites in the order of the file. The implicit ones come last. */
+  /** The prerequisites in the order of muster.yaml. Those that muster adds by itself come last. */
   readonly prerequisites: readonly Prerequisite[];
   /** The services in start order. */
   readonly services: readonly Service[];
@@ -26,7 +23,10 @@ export interface Config {
   readonly stopAfterPacemaker: readonly string[];
   readonly stack: Stack;
   readonly rejoin: Rejoin;
-  /** The action of a boot at which muster cannot run: `start` the enabled cluster, or `hold` the node. */
+  /**
+   * What happens at boot if muster itself cannot run. With `start`, systemd starts the enabled cluster without waiting,
+   * and with `hold` the cluster stays down on this node.
+   */
   readonly fallback: 'start' | 'hold';
   /** True if muster publishes the result of the run to all nodes, as node attributes in pacemaker. */
   readonly publish: boolean;
@@ -54,24 +54,29 @@ export interface Service {
   readonly attempts: number;
   readonly backoff: Backoff;
   /**
-   * The time limit for a start, counted from when its job runs. Without it, the unit's own TimeoutStartSec= applies.
+   * The time that the unit may take to become active, not counting time in systemd's job queue. Without it, the unit's
+   * own TimeoutStartSec= applies.
    */
   readonly startTimeout: Milliseconds | undefined;
   /**
-   * The readiness check that the file gives. Without it, muster uses its own check for this unit, or only requires it
-   * to be active.
+   * The condition under `ready:` in muster.yaml that shows that the service works. Without it, muster uses its built-in
+   * check for this unit, or only requires the unit to be active.
    */
   readonly ready: ConditionSpec | undefined;
   readonly readyTimeout: Milliseconds;
   /**
-   * The names of the prerequisites that the service requires. Its place in the list decides when muster waits for them
-   * (see `behindTheGate`).
+   * The names of the prerequisites that the service requires. If the service is listed after pacemaker, muster can wait
+   * for them just before this service, otherwise it waits before corosync (see `behindTheGate`).
    */
   readonly requires: readonly string[];
-  /** False if the service is optional. If it fails, later services still start and the run ends degraded. */
+  /**
+   * False if the service is optional. If an optional service fails, later services still start and `muster up` ends
+   * with the outcome `degraded`.
+   */
   readonly required: boolean;
   /**
-   * True if the service also starts when the run ends held, late, failed or broken. Its `requires` must still be met.
+   * True if muster starts the service even when the cluster is held back or does not come up, as it does pcsd. The
+   * prerequisites in its `requires` must still be met.
    */
   readonly evenIfHeld: boolean;
 }
@@ -85,25 +90,37 @@ export interface Backoff {
 
 export interface Stack {
   /**
-   * True if muster stops a corosync that this run started when pacemaker never became active. A node without pacemaker
-   * should not vote.
+   * True if muster stops the corosync that it has just started when pacemaker never becomes active. A node without
+   * pacemaker should not vote for quorum.
    */
   readonly stopLoneCorosync: boolean;
   /** True if corosync counts as ready only when the node has quorum. */
   readonly requireQuorum: boolean;
-  /** The number of times that muster tries to start the stack as a whole. */
+  /**
+   * How often muster tries to start the cluster services as a whole. Between two attempts it stops them, if that is
+   * safe.
+   */
   readonly attempts: number;
-  /** The action for a stack that this run started and that did not become ready at its last attempt. */
+  /**
+   * What muster does if the cluster services are not ready after the last attempt. It can `leave` them as they are, or
+   * `stop` those that it started.
+   */
   readonly onFailure: 'leave' | 'stop';
-  /** Each start waits a random part of this, so that nodes do not start at the same moment. */
+  /**
+   * The upper limit of a random delay before muster starts the cluster services, so that nodes do not start at the same
+   * moment.
+   */
   readonly stagger: Milliseconds;
-  /** Optional prerequisites get only a short time once the cluster runs on a peer that may fence this node. */
+  /**
+   * True if muster waits at most 10 s more for optional prerequisites once corosync runs on another node. That node may
+   * fence this one for being late.
+   */
   readonly followPeers: boolean;
   /** The time for which all services must stay ready before the run succeeds. */
   readonly settle: Milliseconds;
   /**
-   * With `clear`, muster takes the node out of standby once a stack that this run started works. `leave` means the
-   * same.
+   * With `clear`, muster takes the node out of pacemaker's standby mode once the cluster services that it started work.
+   * `leave` is a synonym of `clear`, and `keep` changes nothing.
    */
   readonly standby: 'keep' | 'clear' | 'leave';
 }
@@ -112,12 +129,18 @@ export interface Stack {
 export interface Rejoin {
   readonly afterUncleanShutdown: 'start' | 'hold';
   /**
-   * The number of unclean boots in a row that may start the cluster. muster holds the next one. Without it, there is no
-   * limit.
+   * How many boots in a row may start the cluster after a crash, fencing or power cut. At the next such boot, muster
+   * keeps the node out of the cluster. Undefined means no limit.
    */
   readonly maxUncleanBoots: number | undefined;
-  /** The age up to which an unclean boot counts. Without it, all unclean boots since the last orderly stop count. */
+  /**
+   * How far back in time `maxUncleanBoots` counts boots after a crash. Without it, all such boots since the last
+   * orderly stop count.
+   */
   readonly within: Milliseconds | undefined;
-  /** The time from the boot to the earliest start, in which the peers can finish fencing this node. */
+  /**
+   * After a crash or fencing, the cluster starts no sooner than this after the boot, so that the other nodes can finish
+   * fencing this one.
+   */
   readonly pause: Milliseconds;
 }

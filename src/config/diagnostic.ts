@@ -1,10 +1,15 @@
-/** Describes a problem of the file and its place as plain data. print-diagnostic.ts turns it into text. */
+/**
+ * Describes a mistake in muster.yaml, with its line and column, as plain data. print-diagnostic.ts turns it into text.
+ */
 import { printable } from '../lib/terminal-text.ts';
 import type { problems } from '../messages/problems.ts';
 
 export type DiagnosticCode = keyof typeof problems;
 
-/** Lines and columns count from 1; columns and length in characters (code points). `length` never leaves the line. */
+/**
+ * One problem in a configuration file. `line` and `column` count from 1, and `column` and `length` count Unicode code
+ * points. The marked text never extends beyond its line.
+ */
 export interface Diagnostic {
   readonly file: string;
   readonly line: number;
@@ -18,12 +23,18 @@ export interface Diagnostic {
   readonly allowed?: readonly string[] | undefined;
   /** The remedy, in one line. */
   readonly hint?: string | undefined;
-  /** True if the problem quotes nothing from the file, and its line must not be shown. See private-file.ts. */
+  /**
+   * True if the message quotes nothing and the faulty line must not be printed, because the configuration may hold
+   * passwords. See private-file.ts.
+   */
   readonly isConcealed?: true;
 }
 
 export type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
-/** Advice that is costly to find comes as a function, which is called only if the problem is shown. */
+/**
+ * The code, message and optional hint of a mistake in muster.yaml. A hint that is slow to compute comes as a function,
+ * which runs only if the mistake is shown.
+ */
 export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | (() => Advice)];
 
 /** Returns one line with the number of problems, and with the first problem and its place. */
@@ -34,18 +45,22 @@ export function summarise(diagnostics: readonly Diagnostic[]): string {
   return `${many}: ${oneLine(first)}`;
 }
 
-/** Formats a problem as one line. A concealed problem has only a general message, so the line names its code too. */
+/**
+ * Formats a problem as `file:line:column: message`. If the message is only a general one, to keep the file's text
+ * private, the line also names the problem's code.
+ */
 export function oneLine({ file, line, column, code, message, isConcealed }: Diagnostic): string {
   return `${printable(file)}:${line}:${column}: ${isConcealed ? `${code}: ` : ''}${message}`;
 }
 
 /**
- * The mistakes in saving or copying a file that cause many problems. `find` returns the first offset of the mistake, or
- * -1.
+ * Mistakes in saving or copying muster.yaml that each cause many errors, such as pasted Markdown fences. `find` returns
+ * the offset of the mistake in the text, or -1.
  */
 const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: (text: string) => number })[] = [
   {
-    // A file that has a line feed anywhere does not use Mac line ends. It only has a few odd characters.
+    // Old Mac line ends are carriage returns without any line feed. If the file has a line feed, its carriage returns
+    // are only stray characters.
     find: text => (text.includes('\n') ? -1 : text.indexOf('\r')),
     code: 'not-text',
     message: 'the lines end with a carriage return alone, as on an old Mac',
@@ -66,8 +81,8 @@ const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: 
 ];
 
 /**
- * Returns the offset of a false space in the indentation or after a colon, or -1. In a value or a comment, such a
- * character may be intended.
+ * Returns the offset of a Unicode look-alike of a space, such as U+00A0, in the indentation or after a colon, or -1.
+ * Values and comments may contain one on purpose.
  */
 function findOddSpace(text: string): number {
   let start = 0;
@@ -80,7 +95,10 @@ function findOddSpace(text: string): number {
   return -1;
 }
 
-/** How a file was saved or copied may cause all its problems. Then only that cause is worth reporting. */
+/**
+ * Returns one mistake in saving or copying the file, such as Mac line ends, that may explain all its errors. The caller
+ * then reports only that mistake.
+ */
 export function commonCause(file: string, text: string): Diagnostic | undefined {
   for (const { find, ...problem } of causes) {
     const index = find(text);

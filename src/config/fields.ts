@@ -1,4 +1,7 @@
-/** Defines the fields of the file that do not depend on a kind, and all their defaults. */
+/**
+ * Defines the schemas and defaults of the general fields of muster.yaml. Fields of one kind of prerequisite, such as
+ * `tcp` or `mount`, are defined elsewhere.
+ */
 import { qdevice } from '../cluster/units.ts';
 import * as z from 'zod/mini';
 import type { Polling } from '../kinds/condition.ts';
@@ -18,8 +21,8 @@ export const defaults = {
   backoff: { initial: 2000, max: 30_000, factor: 2, jitter: true } satisfies Backoff,
   readyTimeout: 3 * minute,
   /**
-   * qdevice starts between corosync and pacemaker, where nothing may take long. systemd restarts it by itself
-   * (Restart=on-failure).
+   * corosync-qdevice gets one attempt and short time limits, because pacemaker starts after it and must not be delayed.
+   * If it fails, systemd restarts it (Restart=on-failure).
    */
   qdevice: { attempts: 1, startTimeout: 10_000, readyTimeout: 30_000 },
   polling: { initial: 250, factor: 1.5, every: 2000, jitter: true } satisfies Polling,
@@ -46,8 +49,8 @@ export const mostPrerequisites = 5000;
 type Field<Value> = (description: string, usual?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
 
 /**
- * Returns a maker of optional fields of one type. The default is only noted and not applied, because a field that a
- * drop-in leaves out must not override anything.
+ * Returns a function that declares an optional field of type `schema`, with a description and a default. The default is
+ * only documentation, because a field that a drop-in file omits must not override the main file.
  */
 function field<Value>(schema: z.ZodMiniType<Value>, write: (value: Value) => unknown = value => value): Field<Value> {
   return (description, usual) =>
@@ -60,9 +63,15 @@ const factor = field(z.number().check(z.gte(1), z.lte(10)));
 const names = field(z.array(z.string()));
 const time = field(duration(), writeDuration);
 const timeOrZero = field(duration(0), writeDuration);
-/** Less than 10 ms would be a busy loop. */
+/**
+ * Declares a field for the pause between two checks or attempts. The minimum is 10 ms, because less would be a busy
+ * loop.
+ */
 const interval = field(duration(10), writeDuration);
-/** The schema accepts any value in such a field, because read-entries.ts reads and checks it. */
+/**
+ * Declares a field that accepts any value, for `prerequisites` and `services`. read-entries.ts validates those
+ * separately.
+ */
 const readApart = field(z.unknown());
 
 const stack = z.strictObject({
@@ -185,7 +194,8 @@ const backoffOrder = z.refine<Given<Backoff>>(({ initial = 0, max = Infinity }) 
 });
 
 /**
- * The fields of the kinds that muster polls. `backoff.max` means the same as `every`, to match the backoff of services.
+ * The fields `every` and `backoff`, for prerequisites that muster must check repeatedly. `backoff.max` is a synonym of
+ * `every`, so that `backoff` has the same keys as in a service.
  */
 export const pollingFields = z
   .strictObject({
@@ -206,7 +216,10 @@ export const pollingFields = z
     }),
   );
 
-/** The name of a systemd service. muster adds a missing `.service`, and a template needs its instance. */
+/**
+ * The schema of a unit name under `services`. muster adds a missing `.service`, and refuses a template without an
+ * instance, such as `drbd@`.
+ */
 export const serviceName = noted(z.string(), {
   description: 'the service',
   pattern: servicePattern,
@@ -223,7 +236,7 @@ export const serviceFields = z.strictObject({
   startTimeout: time(
     'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, for corosync-qdevice `10s`',
   ),
-  // This field holds a kind, which read-entries.ts reads.
+  // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because read-entries.ts validates it.
   ready: noted(z.optional(z.unknown()), {
     description: 'a kind with its fields, such as `{ tcp: "127.0.0.1:2224" }`, that decides when the service is ready',
     examples: [{ tcp: '127.0.0.1:2224' }],
@@ -245,17 +258,20 @@ export const serviceFields = z.strictObject({
 });
 type ServiceFields = z.infer<typeof serviceFields>;
 
-/** The fields of `Whole` as a file gives them. Any of them may be missing. */
+/** The type `Whole` with every field optional, because muster.yaml may omit any of them. */
 type Given<Whole> = { readonly [Key in keyof Whole]?: Whole[Key] | undefined };
 
-/** zod leaves out the keys that a file leaves out, so no default is replaced by undefined. */
+/**
+ * Overlays the defaults (`usual`) with the settings from muster.yaml (`given`). A plain spread works, because zod omits
+ * missing keys instead of setting them to undefined.
+ */
 export function withDefaults<Whole>(usual: Whole, given: Given<Whole> = {}): Whole {
   return { ...usual, ...given };
 }
 
 /**
- * Fills in the defaults of a backoff. If the file gives only `initial` or only `max`, the other moves so that `initial`
- * never exceeds `max`.
+ * Fills in the defaults of the growing pause between retries. If muster.yaml gives only `initial` or only `max`, the
+ * other default is adjusted so that `initial` never exceeds `max`.
  */
 function backoffFrom(given: Given<Backoff> = {}, usual: Backoff = defaults.backoff): Backoff {
   const initial = given.initial ?? Math.min(usual.initial, given.max ?? Infinity);
@@ -280,7 +296,8 @@ export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: S
     ready,
     readyTimeout: given.readyTimeout ?? own?.readyTimeout ?? defaults.readyTimeout,
     requires: given.requires ?? [],
-    // A node with one vote less is better than no node, so pacemaker must not wait for the quorum device.
+    // corosync-qdevice is optional by default, so that pacemaker starts even if it fails. A node without the quorum
+    // device's vote is better than no node.
     required: given.required ?? unit !== qdevice,
     evenIfHeld: given.evenIfHeld ?? unit === 'pcsd.service',
   };

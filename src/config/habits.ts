@@ -1,4 +1,7 @@
-/** Rewrites what people type from habit into the one form that the schemas know, if it can mean only one thing. */
+/**
+ * Rewrites unambiguous variants in muster.yaml into the form that the schemas expect. For example, `yes` becomes
+ * `true`, and a single name becomes a list.
+ */
 import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { durationPattern } from '../lib/duration.ts';
@@ -8,12 +11,18 @@ import { commonFields, longestName, topFields } from './fields.ts';
 import type { SourceSpan } from './source-text.ts';
 import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.ts';
 
-/** YAML 1.1, which Ansible speaks, and systemd have these words too. */
+/**
+ * The words that muster accepts as true. `yes` and `on` are included, because people know them from systemd and from
+ * Ansible's YAML 1.1.
+ */
 const yes = 'true|True|TRUE|yes|Yes|YES|on|On|ON';
 const no = 'false|False|FALSE|no|No|NO|off|Off|OFF';
 export const flagPattern = `^(${yes}|${no})$`;
 
-/** The pattern of a single word. A text with more words may be a list, or a command for a shell. */
+/**
+ * Matches a single word, which muster accepts in place of a list with one item. Several words would be ambiguous,
+ * because they may be a list or a shell command.
+ */
 export const wordPattern = String.raw`^[\w@%+=:./\\-]+$`;
 
 /** The properties of a zod definition that refer to nested schemas. */
@@ -34,7 +43,10 @@ function coreOf(schema: z.core.$ZodType): z.core.$ZodType {
   return inner ? coreOf(inner) : schema;
 }
 
-/** Changes the entries of `map` in place. A new node has the place of the old one, so that a message points there. */
+/**
+ * Rewrites the values of a YAML mapping in place to what `schema` expects, such as `yes` to `true`. Each new value
+ * keeps the old one's position, so that error messages point at the right text.
+ */
 export function respell(map: Node, schema: z.core.$ZodType): void {
   const { shape = {} } = definitionOf(coreOf(schema));
   for (const entry of entriesOf(map)) {
@@ -61,12 +73,13 @@ export function asList(node: Node): Node {
 }
 
 /**
- * Expands the short forms `prerequisites: [iscsid, multipathd]` and `iscsi: iscsid.service` into prerequisites of the
- * kind `unit`. Under a name, a word counts as a unit only if it has a suffix.
+ * Expands the short forms `prerequisites: [iscsid, multipathd]` and `iscsi: iscsid.service` into entries of the form `{
+ * unit: … }`. In the second short form, the unit needs its suffix, such as `.service`.
  */
 export function withUnitKinds(prerequisites: Node): Node {
   if (isMap(prerequisites)) {
-    // `services: [pcsd.service]` that is indented too far must not become a prerequisite.
+    // Skip keys that are field names of muster.yaml. Otherwise a `services: [pcsd.service]` that is indented too far
+    // would become a prerequisite named `services`.
     const named = prerequisites.items.filter(({ key }) => !fieldNames.includes(key.source));
     for (const entry of named) entry.value = asUnitKind(entry.value);
     return prerequisites;
@@ -76,7 +89,8 @@ export function withUnitKinds(prerequisites: Node): Node {
   const units = isSeq(prerequisites) ? prerequisites.items : [prerequisites];
   if (!units.every(unit => isUnitName(completeUnitName(textOf(unit))))) return prerequisites;
 
-  // Two units may differ only in characters that a name cannot have, so a repeated name gets a number.
+  // Each unit in the list becomes a prerequisite named after it. Two units can yield the same name, such as `a@b` and
+  // `a-b`, so the second gets a number appended.
   const byName = new Map<string, Node>();
   for (const unit of Map.groupBy(units, each => completeUnitName(textOf(each))).values()) {
     const name = nameFor(textOf(unit[0]));
@@ -102,8 +116,8 @@ function asUnitKind(node: Node): Node {
 }
 
 /**
- * Derives the name of a prerequisite from a unit: `drbd@r0.service` becomes `drbd-r0`. The name leaves room for a
- * number.
+ * Derives the name of a prerequisite from a unit, so `drbd@r0.service` becomes `drbd-r0`. The name is cut short enough
+ * that a number can be appended to a duplicate.
  */
 function nameFor(unit: string): string {
   const name = unit

@@ -1,4 +1,6 @@
-/** Finds hints for words that are right by themselves but stand in the wrong place, and for synonyms of keys. */
+/**
+ * Finds hints for mistakes in muster.yaml, such as a valid key at the wrong level, or `interval` written for `every`.
+ */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { kinds } from '../kinds/spec.ts';
@@ -26,7 +28,10 @@ export function adviceForPrerequisite({ key: { source: key }, value }: Entry, na
   return `such as \`${name}: { mount: ${text.startsWith('/') ? text : '/srv/data'} }\``;
 }
 
-/** Returns a hint for a word in the place of a kind, or undefined if the word means nothing elsewhere either. */
+/**
+ * Returns a hint for an unknown word where a kind of prerequisite, such as `tcp` or `mount`, is expected. It recognises
+ * a missing space after the colon, `sleep`, and the fields of a service.
+ */
 export function adviceForKind(word: string): string | undefined {
   const [kind = '', ...rest] = word.split(/[:= ]/);
   if (rest.length > 0 && Object.hasOwn(kinds, kind))
@@ -45,7 +50,9 @@ export function adviceForOptional({ key, value }: Entry, map: Node): string | un
   return `for a whole prerequisite, write \`required: ${isScalar(value) && value.value === false}\``;
 }
 
-/** Returns a hint for a list in a place where a kind takes a single value. */
+/**
+ * Returns a hint to use `any` or `all` if a prerequisite has a list where one value belongs, as in `mount: [/a, /b]`.
+ */
 export function adviceForSeveral({ path }: z.core.$ZodIssue): string | undefined {
   const kind = String(path[0]);
   if (path.length !== 1 || !Object.hasOwn(kinds, kind)) return undefined;
@@ -61,7 +68,10 @@ export function adviceForTop({ key: { source: key }, value }: Entry, prerequisit
   return `\`${key}\` is a kind; write it in a prerequisite, such as \`data: { ${key}: … }\` under \`prerequisites:\``;
 }
 
-/** The synonyms that users of systemd, Compose, Ansible or Kubernetes write for each key, without `-` and `_`. */
+/**
+ * For each key of muster.yaml, the words that users of systemd, Compose, Ansible or Kubernetes may write instead. They
+ * feed the "did you mean" hints, and are listed without `-` and `_`.
+ */
 const otherWords = Object.entries({
   after: 'depends dependson dependencies needs wants requires',
   requires: 'require',

@@ -1,4 +1,7 @@
-/** Keeps a copy of the last valid prerequisites file and its drop-ins, for a boot that finds a mistake in them. */
+/**
+ * Keeps a copy of the last valid muster.yaml and its drop-ins. A boot can use the copy if a later edit has made the
+ * files invalid.
+ */
 import * as z from 'zod/mini';
 import type { Files } from '../ports.ts';
 import type { Config } from './config.ts';
@@ -15,8 +18,8 @@ const schema = z.strictObject({
 });
 
 /**
- * Saves the texts as the last valid ones. Only root may read the copy, because a file may hold passwords. Throws the
- * errors of the file system.
+ * Saves the texts of a valid configuration in /var/lib/muster/last-valid.json. Only root may read the copy, because the
+ * texts may hold passwords. Throws if the file system fails.
  */
 export async function keepValid(sources: readonly SourceText[], files: Files): Promise<void> {
   const kept = sources.map(({ file, text }) => ({ file, text }));
@@ -26,17 +29,19 @@ export async function keepValid(sources: readonly SourceText[], files: Files): P
 
 /** Returns the last valid configuration, or undefined if no usable copy was kept. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
-  // A file whose type cannot be read still counts as present.
+  // A configuration file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
   const isThere = async (path: string) => (await files.type(path).catch(() => 'unreadable')) !== undefined;
   try {
     if (await distrustOf(lastValidPath, files)) return undefined;
     const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
-    // The copy does not record who could read the files, so all of them count as private.
+    // The saved copy does not record the files' permissions. So muster treats them all as readable only by root, and
+    // never quotes their text.
     const kept = saved.map(source => ({ ...source, isPrivate: true }));
 
     const there = await Promise.all(kept.map(({ file }) => isThere(file)));
     const around = await surroundings(files);
-    // A drop-in that was removed is left out, unless the other files need it or the main file is gone too.
+    // Ignore the saved copy of a drop-in that has since been deleted. Use all saved files if the rest is invalid
+    // without it, or if muster.yaml is deleted too.
     const remaining = there[0] ? kept.filter((_, index) => there[index]) : kept;
     return readConfig(remaining, undefined, around).config ?? readConfig(kept, undefined, around).config;
   } catch {

@@ -11,13 +11,19 @@ import { distrustOf } from './trusted-file.ts';
 export const defaultFile = '/etc/muster/muster.yaml';
 export const dropInFolder = '/etc/muster/muster.d';
 
-/** Hidden files and other suffixes are leftovers, such as those of editors. */
+/**
+ * Checks whether a file in /etc/muster/muster.d is a drop-in, which must end in .yaml or .yml. Hidden files and other
+ * suffixes are ignored, because editors leave such files behind.
+ */
 export const isDropIn = (name: string): boolean => /^[^.].*\.ya?ml$/s.test(name);
 
 export interface LoadOptions {
   /** The absolute path of a file to read alone. Without it, muster reads the default file with its drop-ins. */
   readonly file?: string | undefined;
-  /** True if muster runs as root, who must not obey a file that others can write. */
+  /**
+   * True if muster runs as root. It then refuses a configuration file that other users can write, because they could
+   * run commands as root through it.
+   */
   readonly asRoot: boolean;
   /**
    * True if messages may quote a file that other users cannot read. Set it only for output that nobody else sees or
@@ -27,10 +33,16 @@ export interface LoadOptions {
   readonly files: Pick<Files, 'read' | 'list' | 'entry' | 'type'>;
 }
 
-/** `sources` are the texts that were read, for printing the diagnostics. */
+/**
+ * The configuration or its problems, together with the texts of the files (`sources`), so that error messages can show
+ * the faulty lines.
+ */
 export type LoadResult = ReadResult & { readonly sources: readonly SourceText[] };
 
-/** Reads the file and its drop-ins. Anything that a user can do to a file gives a diagnostic, never an exception. */
+/**
+ * Reads muster.yaml and its drop-ins. A missing, unreadable or invalid file is returned as a list of problems, and
+ * never throws.
+ */
 export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
   const { file, files } = options;
   const refused: Diagnostic[] = [];
@@ -64,7 +76,8 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
 }
 
 /**
- * Finds the facts about this node that decide the default services. Another check reports an unreadable corosync.conf.
+ * Finds out whether corosync.conf has a quorum device and whether pcsd is installed, because both change the default
+ * list of services. An unreadable corosync.conf is ignored here and reported elsewhere.
  */
 export async function surroundings(files: LoadOptions['files']): Promise<Surroundings> {
   const typeOf = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(() => undefined);
@@ -78,8 +91,8 @@ export async function surroundings(files: LoadOptions['files']): Promise<Surroun
     typeOf('/etc', 'pcsd.service'),
   ]);
 
-  // A pcsd that is masked, by a link to /dev/null, is not wanted. If muster finds not even pacemaker, it cannot know,
-  // and keeps pcsd in the list.
+  // Leave pcsd out of the default services if its unit is masked (a link to /dev/null) or not installed. If
+  // pacemaker.service is not found either, the search proves nothing, so an unmasked pcsd stays.
   return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: inEtc !== 'character' && (pcsd || !pacemaker) };
 }
 
@@ -100,7 +113,7 @@ async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promis
     const distrust = asRoot ? await distrustOf(path, files) : undefined;
     if (distrust) return refused('untrusted-file', distrust.message, { hint: `to fix it: ${distrust.remedy}` });
 
-    // The limit is doubled because UTF-16 takes twice as many bytes.
+    // Read up to twice the size limit for muster.yaml, because a file saved as UTF-16 takes twice as many bytes.
     const text = await files.read(path, 2 * largestFile + 4, decodeText);
     return { ok: true, text: text ?? '' };
   } catch (error) {

@@ -1,4 +1,6 @@
-/** Computes what a run will do, in which order, and how long each part can take. It has no side effects. */
+/**
+ * Computes what `muster up` will do, in which order, and how long each step can take at worst. It has no side effects.
+ */
 import { pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { describeSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -7,9 +9,15 @@ import { behindTheGate, servicesBehindTheCluster } from './behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from './config.ts';
 
 export interface Plan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
-  /** The time from the boot to the start of the deadline, after a crash. */
+  /**
+   * The time that muster waits after booting from a crash (`rejoin.pause`). The deadline for the prerequisites begins
+   * only after it.
+   */
   readonly pause: Milliseconds;
-  /** Each prerequisite comes after all that its `after` names. Otherwise the order of the file counts. */
+  /**
+   * The prerequisites, sorted so that each follows those in its `after` list. Otherwise they keep the order of
+   * muster.yaml.
+   */
   readonly prerequisites: readonly PlannedPrerequisite[];
   readonly services: readonly PlannedService[];
   readonly longest: LongestWait;
@@ -19,30 +27,32 @@ export interface Plan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
 
 export interface PlannedPrerequisite extends Omit<Prerequisite, 'spec' | 'polling'> {
   readonly kind: string;
-  /** The kind and its main setting in one line. */
+  /** A one-line summary of what the prerequisite checks, made of its kind (such as `tcp`) and its main setting. */
   readonly text: string;
   /** The services that wait for this prerequisite. The list is empty if muster waits for it before corosync. */
   readonly requiredBy: readonly string[];
   /**
-   * The latest time at which the prerequisite becomes late, counted from the start of the run. That is its timeout
-   * after those of its predecessors, or the deadline. If only services wait for it, the deadline starts when the last
-   * of them has its turn.
+   * The latest time at which muster stops waiting for the prerequisite, counted from the start of `muster up`. It is
+   * the sum of the timeouts along its `after` chain, at most the deadline. If only services after pacemaker require it,
+   * the deadline counts from when muster reaches the last of them.
    */
   readonly latest: Milliseconds;
 }
 
 export interface PlannedService extends Pick<Service, 'unit' | 'attempts' | 'readyTimeout' | 'evenIfHeld'> {
-  /** The prerequisites that this service waits for when it has its turn. */
+  /** The prerequisites that muster waits for just before it starts this service. */
   readonly requires: readonly string[];
   /** The longest time that the service waits for its `requires`. */
   readonly longestRequired: Milliseconds;
-  /** The time limit for one attempt, counted from when its job runs. */
+  /** The time limit for one attempt to start the unit, not counting time in systemd's job queue. */
   readonly startTimeout: Milliseconds;
   /** True if `startTimeout` is the unit's own TimeoutStartSec=. */
   readonly ownStartTimeout: boolean;
   /** The longest time for all attempts and the pauses between them, without the time in systemd's queue. */
   readonly longestStart: Milliseconds;
-  /** The `ready:` check of the file in words, or undefined if muster's own check applies. */
+  /**
+   * A description of the service's `ready:` condition in muster.yaml, or undefined if muster uses its built-in check.
+   */
   readonly ready: string | undefined;
 }
 
@@ -55,29 +65,35 @@ export interface UnitTimeouts {
 export const noneKnown: UnitTimeouts = { start: new Map(), stop: new Map() };
 
 export interface LongestWait {
-  /** The longest wait for the prerequisites, including `stagger` and the pause after a crash. */
+  /**
+   * The longest wait for the prerequisites, including the random start delay (`stack.stagger`) and the pause after a
+   * crash (`rejoin.pause`).
+   */
   readonly prerequisites: Milliseconds;
   /**
-   * The time to start all services with all attempts and their own prerequisites, until the last one is ready and has
-   * stayed up for `settle`.
+   * The longest time until all services are ready and have stayed ready for `stack.settle`. It includes every retry and
+   * the waits for the services' own prerequisites.
    */
   readonly services: Milliseconds;
   /**
-   * The extra time if systemd keeps start jobs queued as long as muster allows. That is the deadline for each service,
-   * or the start limit of sbd for each attempt.
+   * The longest extra time that start jobs may spend in systemd's queue. muster allows each service the deadline, or
+   * sbd's start timeout per attempt if the service waits for sbd.
    */
   readonly queued: Milliseconds;
   /**
-   * The extra time for further attempts of the stack. Each one stops the cluster and takes all the times above once
-   * more.
+   * The longest extra time if `stack.attempts` allows retries of the whole start. Each retry stops the cluster, and
+   * then waits for the prerequisites and starts the services again.
    */
   readonly again: Milliseconds;
   readonly total: Milliseconds;
 }
 
-/** The engine lets a start job stay queued for this long, even if the deadline is shorter. */
+/** muster lets a start job wait in systemd's queue for at least this long, even if the deadline is shorter. */
 const leastQueueTime: Milliseconds = 30_000;
-/** Maps a service to a unit that systemd starts before it, and that may take long (SBD_DELAY_START). */
+/**
+ * Maps pacemaker and pacemaker_remote to the sbd unit that systemd starts before them. sbd can delay their start for a
+ * long time (SBD_DELAY_START).
+ */
 export const waitsInFront: ReadonlyMap<string, string> = new Map([
   [pacemaker, 'sbd.service'],
   [pacemakerRemote, 'sbd_remote.service'],
@@ -89,8 +105,8 @@ const defaultTimeout: Milliseconds = 90_000;
 const pacemakerStopTimeout: Milliseconds = 1_800_000;
 
 /**
- * Plans a run. `timeouts` has the known limits of the services, and the known start limits of the units in
- * `waitsInFront`.
+ * Computes the order and the worst-case times of `muster up`. `timeouts` holds systemd's start and stop timeouts of the
+ * services, and the start timeouts of the sbd units, as far as known.
  */
 export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Plan {
   const { deadline, rejoin, stopAfterPacemaker } = config;
@@ -112,7 +128,8 @@ export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Pla
   });
 
   const longest = longestWait(config, services, timeouts);
-  // If several chains are late at the same time, the one with the most members counts, then the first one.
+  // The critical path is the `after` chain of prerequisites that times out last. In a tie the chain with the most
+  // members wins, then the first one.
   const criticalPath = namesOf([...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length)[0]);
   return { deadline, pause: rejoin.pause, stopAfterPacemaker, prerequisites, services, longest, criticalPath };
 }
@@ -132,7 +149,10 @@ function planService(service: Service, timeouts: UnitTimeouts, longestRequired: 
   };
 }
 
-/** Services start in order, but muster checks them at the same time, each from when it is active. */
+/**
+ * Computes the worst-case duration of `muster up`. Start times add up because services start in order, but their
+ * readiness checks overlap, each beginning when its service is active.
+ */
 function longestWait(config: Config, planned: readonly PlannedService[], { start, stop }: UnitTimeouts): LongestWait {
   const { deadline, stack, rejoin } = config;
   const readyAt = (one: PlannedService) =>
@@ -145,7 +165,7 @@ function longestWait(config: Config, planned: readonly PlannedService[], { start
     return Math.max(deadline, leastQueueTime, inFront) + (attempts - 1) * inFront;
   });
   const stopping = sum(planned, ({ unit, evenIfHeld }) => {
-    // muster does not stop pcsd.
+    // muster does not stop services with `evenIfHeld`, such as pcsd, so they add no stop time.
     if (evenIfHeld) return 0;
     return stop.get(unit) ?? (unit === pacemaker || unit === pacemakerRemote ? pacemakerStopTimeout : defaultTimeout);
   });
@@ -156,13 +176,16 @@ function longestWait(config: Config, planned: readonly PlannedService[], { start
   return { prerequisites: rejoin.pause + prerequisites, services, queued, again, total: rejoin.pause + once + again };
 }
 
-/** Returns the longest time from the start of the first service until `unit` has its turn. */
+/** Returns the longest time from the start of the first service until muster has started all services before `unit`. */
 function turnOf(unit: string, services: readonly PlannedService[]): Milliseconds {
   const place = services.findIndex(service => service.unit === unit);
   return sum(services.slice(0, place), ({ longestRequired, longestStart }) => longestRequired + longestStart);
 }
 
-/** A prerequisite with the time at which it becomes late, and the predecessor that it waits for longest. */
+/**
+ * A prerequisite with the time at which it times out (`at`), linked to the entry of its `after` list that times out
+ * last.
+ */
 type Latest = Chain & { readonly at: Milliseconds };
 
 function longestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, Latest> {

@@ -5,7 +5,7 @@ import { mountUnitName } from '../systemd/unit-name.ts';
 import { behindTheGate } from './behind-the-gate.ts';
 import type { Config, Prerequisite } from './config.ts';
 
-/** A prerequisite, or a part of one, that depends on a systemd unit. */
+/** A systemd unit that a prerequisite waits for, either by name (`unit:`) or as the mount unit of a `mount:` path. */
 export interface PrerequisiteUnit {
   readonly prerequisite: Prerequisite;
   readonly unit: string;
@@ -14,11 +14,17 @@ export interface PrerequisiteUnit {
   readonly state: 'active' | 'finished' | 'inactive';
   /** True if muster starts the unit. */
   readonly started: boolean;
-  /** True if the unit is one of several parts of which not all are needed (`any`, `atLeast`). */
+  /**
+   * True if the prerequisite can be met without this unit, because the unit is only one of the choices under `any` or
+   * `atLeast`.
+   */
   readonly alternative: boolean;
 }
 
-/** Returns the units that the prerequisites depend on. Parts of `not` are left out, because they may be missing. */
+/**
+ * Returns the systemd units that the prerequisites depend on. Units under `not:` are left out, because they need not
+ * exist.
+ */
 export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
   return config.prerequisites.flatMap(prerequisite => unitsOf(prerequisite, prerequisite.spec, false));
 }
@@ -40,7 +46,7 @@ function unitsOf(prerequisite: Prerequisite, spec: ConditionSpec, alternative: b
   return parts.flatMap(part => unitsOf(prerequisite, part, isAlternative));
 }
 
-/** Returns how many parts of a combination must be met. */
+/** Returns how many of the conditions listed under `all`, `any` or `atLeast` must be met. */
 function neededParts(spec: ConditionSpec): number {
   if (spec.kind === 'any') return 1;
   if (spec.kind === 'atLeast') return spec.settings.count;
@@ -48,9 +54,9 @@ function neededParts(spec: ConditionSpec): number {
 }
 
 /**
- * Returns the units that must stop after pacemaker, because a resource that cannot stop gets this node fenced.
- * Alternatives and optional units are included, because any of them may carry the cluster. Prerequisites that only
- * services after pacemaker require are left out.
+ * Returns the units, such as storage, that must stop only after pacemaker. Otherwise a cluster resource that uses them
+ * cannot stop, and the node gets fenced. Optional units and choices under `any` count too, but units that only services
+ * after pacemaker require do not.
  */
 export function unitsUnderTheCluster(config: Config): string[] {
   const behind = behindTheGate(config);

@@ -51,7 +51,10 @@ function printOne(diagnostic: Diagnostic, line: string): string {
 }
 
 interface Cell {
-  /** The index of the character in the line. The ellipsis has -1 at the start of the line and Infinity at its end. */
+  /**
+   * The index of the character in the printed line of muster.yaml. The `…` that marks a shortened line has -1 on the
+   * left and Infinity on the right.
+   */
   readonly index: number;
   readonly shown: string;
   readonly width: number;
@@ -85,13 +88,13 @@ function widthOf(cells: readonly Cell[]): number {
 }
 
 /**
- * muster redacts this many characters on each side of a problem. They may be shown, or reveal that a shown word is a
- * secret.
+ * muster masks secrets within this many characters on each side of an error. That is more than it prints, because an
+ * unprinted `--password` may mark a printed word as secret.
  */
 const around = 500;
 /**
- * A command may have one argument in each line, and its program decides what `-P` means. muster searches this many
- * lines above for the program.
+ * muster looks this many lines above an error for a program name, because a command in YAML may have one argument per
+ * line. The program decides which options hold secrets, such as `-P` for ipmitool.
  */
 const linesAbove = 16;
 
@@ -109,8 +112,8 @@ function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]):
 }
 
 /**
- * Splits the text into lines and masks the values of all HTTP headers, because any of them may be a secret. Headers
- * stand in braces, or are indented under `headers:`.
+ * Splits muster.yaml into lines and masks every value under a `headers:` key, because any HTTP header may be a secret.
+ * It handles both `headers: { … }` and indented blocks.
  */
 function linesWithoutHeaders(saved: string): readonly string[] {
   const lines = saved.replace(/^\ufeff/, '').split(/\r?\n/);

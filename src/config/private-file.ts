@@ -1,6 +1,6 @@
 /**
- * A file that other users cannot read may hold passwords in any place, above all after a typo. No pattern finds them
- * all, so muster reports its problems without any of its text.
+ * Keeps the text of a configuration file out of error messages if other users cannot read that file. It may hold
+ * passwords anywhere, especially after a typo, and no pattern would find them all.
  */
 import { join } from 'node:path';
 import { problems } from '../messages/problems.ts';
@@ -38,7 +38,8 @@ export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promi
 }
 
 /**
- * Returns the problem with only its place and code. The message comes from the catalogue, so it cannot repeat the file.
+ * Returns the problem with only its position and code, and a fixed message for that code. So it cannot reveal a
+ * password from the file.
  */
 export function concealProblem({ file, line, column, severity, code }: Diagnostic): Diagnostic {
   return { file, line, column, length: 0, severity, code, message: problems[code].words, isConcealed: true };

@@ -27,7 +27,10 @@ export interface Surroundings {
   readonly pcsd: boolean;
 }
 
-/** The first text is the file itself, the others are drop-ins in the order in which they win. */
+/**
+ * Parses, merges and validates the configuration. The first text is muster.yaml and the others are its drop-ins, where
+ * a later one overrides an earlier one.
+ */
 export function readConfig(
   texts: readonly SourceText[],
   kinds: KindTable = allKinds,
@@ -37,11 +40,13 @@ export function readConfig(
   const parts = sources.flatMap((source, index) => readFile(source, index === 0, kinds) ?? []);
   const merged = mergeFiles(parts, surroundings);
   const implicit = implicitPrerequisites(merged, kinds);
-  // A file that could not be read may hold the names that seem to be missing.
+  // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
+  // that would seem to be missing.
   if (parts.length === sources.length) checkAll(merged, implicit);
 
   const diagnostics = sources.flatMap(source => source.diagnostics());
-  // A problem of a public file may quote a private one, as in "did you mean", so one private file conceals all.
+  // If any file is unreadable for other users, no message quotes any file. A "did you mean" hint for a public file
+  // could otherwise reveal a name from the private one.
   const isPrivate = sources.some(source => source.isPrivate);
   if (diagnostics.length > 0) return { diagnostics: isPrivate ? diagnostics.map(concealProblem) : diagnostics };
 
@@ -54,7 +59,8 @@ export function readConfig(
     onUnmet: top.onUnmet ?? defaults.onUnmet,
     prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
     services,
-    // A drop-in adds to the list, because a unit that drops out unnoticed gets the node fenced.
+    // A drop-in adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
+    // before pacemaker and get the node fenced.
     stopAfterPacemaker: [...new Set(parts.flatMap(part => part.top.stopAfterPacemaker ?? []))],
     stack: withDefaults<Stack>(defaults.stack, top.stack),
     fallback: top.fallback ?? defaults.fallback,
@@ -67,7 +73,10 @@ export function readConfig(
 /** The settings of one file. `units` is null if the file does not list services. */
 type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
 
-/** Reads one file. Returns null if the file is not even a mapping, so that its content is unknown. */
+/**
+ * Parses and validates one configuration file. Returns null if it has syntax errors or is not a YAML mapping, because
+ * its settings are then unknown.
+ */
 function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart | null {
   const root = parseYaml(source);
   if (!root) return null;
@@ -98,8 +107,9 @@ function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart |
 }
 
 /**
- * A later file wins by prerequisite, by service and by top-level key. The winner takes the place of what it replaces,
- * and what is new goes to the end. The file's own `services` replace the default list; a drop-in's change or extend it.
+ * Merges muster.yaml and its drop-ins. A later file replaces a prerequisite, service or top-level key of the same name
+ * in place, and appends new ones. `services` in muster.yaml replaces the default list, whereas in a drop-in it only
+ * changes or extends the list.
  */
 function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Merged {
   const prerequisites = new Map(parts.flatMap(part => part.prerequisites).map(each => [each.name, each]));
@@ -116,8 +126,8 @@ function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Mer
 }
 
 /**
- * Returns the default services. Only corosync-qdevice casts the vote of a quorum device, and it starts where `pcs
- * cluster start` starts it.
+ * Returns the services to start if muster.yaml lists none. With a quorum device, corosync-qdevice is added to cast its
+ * vote. It starts between corosync and pacemaker, as with `pcs cluster start`.
  */
 function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
   const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
@@ -125,8 +135,8 @@ function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
 }
 
 /**
- * Returns the prerequisite that muster adds by itself, because corosync fails on a broken configuration or before its
- * ring address exists.
+ * Returns the prerequisite `corosync-config`, which muster adds by itself. corosync would fail if it started with a
+ * broken corosync.conf or before its ring address exists.
  */
 function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
   const name = 'corosync-config';
@@ -143,8 +153,8 @@ function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: 
 
   const description = 'corosync.conf is valid and its addresses exist';
   const spec = { kind: name, settings: { [name]: 'valid', mayStayUnproved: true } } as ConditionSpec;
-  // Changes of the addresses and of the file come as events. muster polls only for names that do not resolve yet, and
-  // each check makes corosync write a line to the journal.
+  // Check corosync.conf only every 10 s, because each check makes corosync write a line to the journal. Polling matters
+  // only for host names that do not resolve yet, because changes of addresses and of corosync.conf arrive as events.
   const polling = { ...defaults.polling, every: 10_000 };
   return [
     { name, description, spec, required: true, timeout: undefined, after: [], stable: 0, polling, implicit: true },

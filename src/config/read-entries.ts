@@ -1,5 +1,6 @@
 /**
- * Reads the entries of `prerequisites` and `services`. A reader returns null for a value that it has reported as wrong.
+ * Reads the entries under `prerequisites` and `services` in muster.yaml. Each reading function reports an invalid value
+ * to the user and returns null for it.
  */
 import { isMap, isScalar, isSeq } from 'yaml';
 import type { Kind } from '../kinds/condition.ts';
@@ -15,13 +16,16 @@ import { allowedKeys, didYouMean, reportUnknownKey, validate } from './validate.
 import { entriesOf, entryOf, follow, isNothing, nameOf, placeOf, textOf } from './yaml.ts';
 import type { Entry, MapNode, Node } from './yaml.ts';
 
-/** The kinds by their key, with only the properties that reading a file needs. */
+/**
+ * The kinds of prerequisite by their key in muster.yaml, such as `tcp` or `mount`. Each has only the properties that
+ * parsing needs.
+ */
 export type KindTable = Readonly<Record<string, TableKind>>;
 type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady' | 'conceal'>;
 
 /**
- * The name of a prerequisite or the complete name of a unit, with its place. The checks across files report problems
- * there.
+ * The name of a prerequisite or unit, with the file and position where it is written. Checks that run after the files
+ * are merged use the position in their error messages.
  */
 export interface Mention {
   readonly name: string;
@@ -29,7 +33,10 @@ export interface Mention {
   readonly at: SourceSpan;
 }
 
-/** A unit that has `start: true`. Its place is that of the key `start`. */
+/**
+ * A unit that a prerequisite starts with `start: true`, with the position of that key for error messages. `negated` is
+ * true under `not:`.
+ */
 type UnitStart = Mention & { readonly negated: boolean };
 
 export interface DeclaredPrerequisite extends Mention {
@@ -50,7 +57,7 @@ const sharedKeys = [...commonKeys, ...pollingKeys];
 
 export function readPrerequisites(written: Node | undefined, source: Source, kinds: KindTable): DeclaredPrerequisite[] {
   const node = written && withUnitKinds(written);
-  // The key alone, with all its entries commented out, means no prerequisites.
+  // An empty `prerequisites:` key is valid and means no prerequisites, because a user may comment out all its entries.
   if (node && !isMap(node) && !isNothing(node)) {
     const hint = 'such as `data: { mount: /srv/data }` under it';
     const found = isSeq(node) ? 'a list of other things' : nameOf(node);
@@ -94,7 +101,10 @@ function readPrerequisite(entry: Entry, source: Source, kinds: KindTable): Decla
   return { name, source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
 }
 
-/** Refuses `every` and `backoff` where only events count, because they would be read and never used. */
+/**
+ * Reads the top-level condition of a prerequisite. It refuses the polling fields `every` and `backoff` if the system
+ * reports every change as an event, because they would have no effect.
+ */
 function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSpec | null {
   const refusePolling = (whose: string) => {
     const hint = 'remove it, because muster polls only kinds without events';
@@ -114,7 +124,7 @@ function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSp
   return spec;
 }
 
-/** Checks whether muster polls the condition or any of its parts. */
+/** Checks whether muster must poll the condition, or any condition nested in it, instead of relying on events. */
 export function isPolled(spec: ConditionSpec, kinds: KindTable): boolean {
   return leavesOf(spec).some(({ kind }) => kinds[kind]?.polled === true);
 }
@@ -139,8 +149,8 @@ function namesIn(map: MapNode, key: string, source: Source): Mention[] {
 }
 
 /**
- * Finds the units with `start: true`, also in the parts of combinations. It uses plain loops, because aliases can nest
- * 2,000 levels deep and callbacks would take too much stack.
+ * Finds the units with `start: true`, also nested under `all`, `any` and the like. It uses plain loops, because YAML
+ * aliases can nest 2,000 levels deep and callbacks would take too much stack.
  */
 function unitStarts(node: Node, source: Source, negated = false, found: UnitStart[] = []): UnitStart[] {
   if (isScalar(node)) return found;
@@ -242,26 +252,32 @@ function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpe
 }
 
 /**
- * The context of a mapping with a kind. The mapping is a prerequisite, the `ready` of a service, or a part of a
- * combination.
+ * The context for reading one condition such as `{ tcp: … }`. The condition is a prerequisite, the `ready` of a
+ * service, or nested under `all`, `any`, `atLeast` or `not`.
  */
 interface Scope {
   readonly source: Source;
   readonly kinds: KindTable;
-  /** The keys that are allowed beside the outermost kind. The caller validates them. */
+  /**
+   * The general keys, such as `timeout`, that are allowed beside the top-level condition but not in nested ones. The
+   * caller validates them.
+   */
   readonly common: readonly string[];
-  /** The number of combinations around the mapping. */
+  /** How many levels of `all`, `any`, `atLeast` or `not` enclose the condition. */
   readonly depth: number;
   readonly isReady: boolean;
 }
 
 /**
- * Combinations may be nested this deep. Nobody understands more, and each level costs a pass through all levels below
- * it.
+ * `all`, `any`, `atLeast` and `not` may be nested this deep. Deeper nesting is unreadable, and slow because each level
+ * scans all levels below it.
  */
 const deepestNesting = 5;
 
-/** Returns the one kind that the mapping names. It reports a problem at `owner` if no single key causes it. */
+/**
+ * Returns the kind of prerequisite, such as `tcp`, that a key of the mapping names. Reports an error unless there is
+ * exactly one, at the position `owner` if no key is to blame.
+ */
 function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | null {
   const { source, kinds } = scope;
   const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
@@ -283,8 +299,8 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
 }
 
 /**
- * Reports a mapping without a kind. An unknown key that resembles a common key counts as a typo of it. The first other
- * key counts as the intended kind.
+ * Reports a prerequisite that names no known kind, such as `tcp` or `mount`. An unknown key that resembles a general
+ * key such as `timeout` is reported as a typo. The first other key is reported as an unknown kind.
  */
 function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, isReady }: Scope): null {
   const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
@@ -301,7 +317,10 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
   return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint });
 }
 
-/** Reads the settings and the parts of a kind. `refused` lists the keys that the caller has already reported. */
+/**
+ * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `refused` lists
+ * the keys that the caller has already reported as errors.
+ */
 function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly string[] = []): ConditionSpec | null {
   const { source, common, depth } = scope;
   const own = allowedKeys(kind.schema);
@@ -319,7 +338,8 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
   if (settings === null || parts === null || unknown.length > 0) return null;
 
   const shown = source.isPrivate && kind.conceal ? kind.conceal(settings) : settings;
-  // The key and the settings come from the same kind, which TypeScript cannot see through a table.
+  // The cast is correct because `kind.key` and `settings` belong to the same kind of prerequisite. TypeScript loses
+  // that link when the kind is looked up by name.
   return { kind: kind.key, settings: parts ? { ...settings, parts } : shown } as ConditionSpec;
 }
 
@@ -327,7 +347,8 @@ function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, s
   const { source, depth } = scope;
   const [node, key, missing] = follow(map, path);
   const nodes = form === 'one' ? [node] : isSeq(node) && node.items;
-  // Validating the schema has already reported parts that are missing or are not a list.
+  // If the nested conditions of `all`, `any` and the like are missing or not a list, schema validation has already
+  // reported that.
   if (missing !== undefined || !key || !nodes) return null;
 
   const parts = nodes.map(part => {

@@ -16,7 +16,7 @@ export interface SourceText {
   readonly isPrivate?: boolean;
 }
 
-/** A stretch of the text. Every YAML node is one. */
+/** A range of character offsets in a configuration file, for pointing at an error. Every YAML node has this shape. */
 export interface SourceSpan {
   readonly range: readonly [start: number, end: number, ...number[]];
 }
@@ -36,7 +36,10 @@ const theRest: Problem = ['too-many', `more than ${mostProblems} problems: the r
 const mostOddCharacters = 10;
 /** The decoder puts this character in place of bytes that are not UTF-8. */
 const unreadable = '\ufffd';
-/** A lone carriage return is no line break in YAML 1.2 as parsed here, but looks like one. */
+/**
+ * Matches control characters and invalid Unicode, which muster.yaml must not contain. A carriage return without a line
+ * feed counts too, because it looks like a line break but the parser sees none.
+ */
 const oddCharacter =
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u0084\u0086-\u009f\ufffd\ufffe\uffff]|\r(?!\n)|\p{Surrogate}/gu;
 
@@ -59,7 +62,10 @@ export class Source {
     for (const { index } of this.text.matchAll(/\n/g)) this.lines.addNewLine(index + 1);
   }
 
-  /** Records a problem and returns null. The readers pass that null on in place of the wrong value. */
+  /**
+   * Records a problem at a position in the file. It returns null, so that a parsing function can return the call in
+   * place of the invalid value.
+   */
   report({ range: [start, end] }: SourceSpan, ...problem: Problem): null {
     const { text, found } = this;
     if (found.length > mostProblems) return null;
@@ -78,23 +84,26 @@ export class Source {
   }
 
   /**
-   * Returns the line of a place, counted from 1. This is cheap, whereas finding a column means counting along the whole
-   * line.
+   * Returns the line number of a position in the file, counted from 1. It omits the column, because finding that means
+   * counting along the whole line.
    */
   lineOf({ range: [start] }: SourceSpan): number {
     return this.lines.linePos(start).line;
   }
 
   /**
-   * Returns the common cause of all problems if there is one, or else the problems by position. Problems at the same
-   * place keep their order.
+   * Returns the file's problems sorted by position, with ties in the order reported. If one mistake in saving the file
+   * explains them, such as Mac line ends, it returns only that.
    */
   diagnostics(): Diagnostic[] {
     const cause = this.found.length > 0 && commonCause(this.saved.file, this.saved.text);
     return cause ? [cause] : this.found.toSorted((a, b) => a.line - b.line || a.column - b.column);
   }
 
-  /** Reports odd characters. Returns null if the text is not worth parsing, because it is too large or binary. */
+  /**
+   * Reports control characters and bytes that are not UTF-8. Returns null if the text is not worth parsing, because it
+   * is too large or binary.
+   */
   checkText(): true | null {
     if (this.isTooLarge) {
       const hint = 'this is probably the wrong file';
@@ -122,7 +131,8 @@ function oddName(character: string): string {
 }
 
 /**
- * Replaces the unreadable characters in comments with `?`, because they do no harm there. All offsets stay the same.
+ * Replaces bytes that were not UTF-8 with `?` inside YAML comments, so that they cause no error there. All offsets stay
+ * the same.
  */
 function withReadableComments(text: string): string {
   if (!text.includes(unreadable)) return text;
@@ -133,8 +143,8 @@ function withReadableComments(text: string): string {
 }
 
 /**
- * Returns, for each valid file, the first line with a comment that is not UTF-8. In a valid file, only comments can be
- * unreadable.
+ * Returns, for each configuration file, the first line with bytes that are not UTF-8. The files must be valid, because
+ * only then are such bytes certain to be in a comment.
  */
 export function foreignComments(sources: readonly SourceText[]): { readonly file: string; readonly line: number }[] {
   return sources
@@ -151,8 +161,8 @@ export function decodeText(bytes: Buffer): string {
 }
 
 /**
- * These tokens of the lexer stand for no text. They mark the start of a document or a plain scalar, and the end of a
- * broken flow collection.
+ * The YAML lexer emits these control characters as markers that are not in the text, so they must not advance the
+ * offset. They mark the start of a document or unquoted value, and the end of a broken `[…]` or `{…}`.
  */
 const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 

@@ -14,8 +14,9 @@ const sticky = 0o1000;
 const mostLinks = 40;
 
 /**
- * Checks the absolute `path` and every folder and link on the way to it. Returns undefined if only root can change the
- * file, or if it does not exist. In a sticky folder such as /tmp, nobody can replace what root owns.
+ * Returns a reason and a fix if a user other than root can change `path`, or any folder or link leading to it. Returns
+ * undefined otherwise, also for a missing file. A sticky folder such as /tmp is accepted, because nobody can replace
+ * root's files there.
  */
 export async function distrustOf(path: string, files: Pick<Files, 'entry'>): Promise<Distrust | undefined> {
   const partsOf = (way: string) => way.split('/').filter(part => part !== '' && part !== '.');
@@ -48,7 +49,7 @@ function distrustOfEntry(path: string, { type, owner, mode }: FileEntry): Distru
 
   if (owner !== 0) return distrust(`belongs to user ${owner}`, type === 'symlink' ? 'chown -h root' : 'chown root');
 
-  // The permissions of a link mean nothing.
+  // Skip the mode of a symbolic link, because Linux ignores it and always shows it as writable for everybody.
   const open = type !== 'symlink' && (mode & othersMayWrite) !== 0;
   if (!open || (type === 'directory' && (mode & sticky) !== 0)) return undefined;
   return distrust(`is writable for ${(mode & 0o002) === 0 ? 'its group' : 'everybody'}`, 'chmod go-w');

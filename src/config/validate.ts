@@ -24,7 +24,8 @@ export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source,
   const { only = () => true, advise } = options;
   respell(map, schema);
   const entries = entriesOf(map).filter(({ key }) => only(key.source));
-  // Both conversions treat `__proto__` as a key like any other.
+  // A key named `__proto__` cannot pollute a prototype here, because `toJSON` and `Object.fromEntries` both treat it as
+  // an ordinary key.
   const result = schema.safeParse(Object.fromEntries(entries.map(({ key, value }) => [key.source, value.toJSON()])));
   if (result.success) return result.data;
 
@@ -39,13 +40,13 @@ export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source,
   return null;
 }
 
-/** The mapping that failed a validation, and what is needed to report its issues. */
+/** A YAML mapping that failed schema validation, with the schema and the file that are needed to report the errors. */
 interface Failed {
   readonly schema: Schema;
   readonly map: Node;
   readonly source: Source;
   readonly advise: Options['advise'];
-  /** The first key of the mapping that the schema has validated. */
+  /** The first validated key of the mapping. An error about a missing key points here. */
   readonly firstKey: Node | undefined;
 }
 
@@ -60,7 +61,8 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Fa
   }
 
   if (missing !== undefined) {
-    // The problem points at one word, because underlining the whole mapping would say nothing.
+    // A missing key has no position, so the error points at the parent key or the first key. Underlining the whole
+    // mapping would not help the user.
     source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`);
     return;
   }
@@ -69,7 +71,7 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Fa
   source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, advice);
 }
 
-/** Reports an unknown key. The suggestion leaves out the keys that `map` already has. */
+/** Reports an unknown key with a "did you mean" hint. The hint never suggests a key that the mapping already has. */
 export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed = [], hint }: Advice): void {
   source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
     const unused = allowed.filter(key => !entryOf(map, key));
@@ -93,7 +95,10 @@ const typeNames: Readonly<Record<string, string>> = {
 
 type ValueProblem = [DiagnosticCode, message: string, Advice?];
 
-/** Words an issue for the user. A message of the schema wins. zod/mini has no text of its own but `Invalid input`. */
+/**
+ * Turns a zod validation issue into an error code and a message for the user. It uses the schema's custom message if
+ * there is one, because zod/mini itself only says `Invalid input`.
+ */
 function problemOf(issue: Issue, node: Node): ValueProblem {
   const own = issue.message === 'Invalid input' ? undefined : issue.message;
   if (issue.code === 'invalid_type') return wrongType(issue, node, own);
@@ -104,7 +109,10 @@ function problemOf(issue: Issue, node: Node): ValueProblem {
   return ['bad-value', message];
 }
 
-/** Describes a value that is none of the allowed words. It lists them, unless the message already names them all. */
+/**
+ * Builds the error for a value that is not in an enumeration. It adds the list of allowed words, unless `message`
+ * already names them all.
+ */
 function wrongWord(allowed: readonly string[], node: Node, message: string): ValueProblem {
   const text = textOf(node);
   const meant = isScalar(node) ? nearest(text, allowed) : undefined;
@@ -131,7 +139,8 @@ function rewriting(expected: string, text: string): string | undefined {
 }
 
 function outOfRange(issue: Issue): string | undefined {
-  // zod checks the limits of all whole numbers before those of the field.
+  // zod checks JavaScript's safe integer range before a field's own limits. That huge limit would mislead the user, so
+  // the message names no number.
   if (issue.code === 'too_big' && issue.maximum === Number.MAX_SAFE_INTEGER) return 'must be a smaller number';
   if (issue.code === 'too_small' && issue.minimum === Number.MIN_SAFE_INTEGER) return 'must be a larger number';
   if (issue.code === 'too_small') return `must ${amount(issue.origin, 'at least', String(issue.minimum))}`;

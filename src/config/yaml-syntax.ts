@@ -29,7 +29,8 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
     reportSyntax(source, template, 'muster does not fill in templates and variables', hint);
   }
 
-  // After an open quote, a template or an unexpected token, the parser misreads everything.
+  // Hide the errors after the first unclosed quote, `{{ x }}` placeholder or unexpected token, because the parser
+  // misreads everything from there on.
   const [unexpected = Infinity] = startsOf(found, 'UNEXPECTED_TOKEN');
   const misread = Math.min(openQuote?.pos[0] ?? Infinity, templates[0]?.range[0] ?? Infinity, unexpected);
   const shown = found.filter(each => each !== openQuote && each.pos[0] <= misread);
@@ -49,7 +50,10 @@ function startsOf(errors: readonly YAMLError[], code: ErrorCode): ReadonlySet<nu
   return new Set(errors.filter(each => each.code === code).map(({ pos }) => pos[0]));
 }
 
-/** An unclosed quote runs to the end of the file, so it is the last quote that begins. */
+/**
+ * Reports an unclosed quote at the place where it opens. That is the last quoted token, because an unclosed quote runs
+ * to the end of the file.
+ */
 function reportOpenQuote({ pos }: YAMLError, source: Source): void {
   let [start] = pos;
   for (const { token, at } of tokensOf(source.text)) if (/^["']/.test(token)) start = at;
@@ -57,10 +61,13 @@ function reportOpenQuote({ pos }: YAMLError, source: Source): void {
   reportSyntax(source, span(start, Infinity), 'this quote is not closed', hint);
 }
 
-/** Reports the errors in `shown`. `all` has every error of the document. */
+/**
+ * Reports the YAML parser errors in `shown`. It searches `all`, the complete list, for pairs of errors that stem from
+ * one wrong indentation.
+ */
 function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], source: Source): void {
-  // A key that is indented further than the one above becomes the second line of that one's value, with a `: ` in it.
-  // The parser reports these two errors for that, at one place.
+  // A key that is indented too far is parsed as a continuation of the value above. The parser then gives both
+  // MULTILINE_IMPLICIT_KEY and BLOCK_AS_IMPLICIT_KEY at one position, which muster reports as one indentation error.
   const multiline = startsOf(all, 'MULTILINE_IMPLICIT_KEY');
   const block = startsOf(all, 'BLOCK_AS_IMPLICIT_KEY');
 
@@ -136,7 +143,10 @@ function isUnclosed({ message }: YAMLError): boolean {
   return /^Flow (map|sequence) .*must .*end with a/.test(message);
 }
 
-/** Points at the innermost open bracket. The parser points where it noticed, which may be many lines further down. */
+/**
+ * Reports each unclosed `[` or `{` at the place where it opens. The YAML parser's own error points to where it noticed
+ * the mistake, which may be many lines further down.
+ */
 function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
   const reported = new Set<number>();
   for (const { message, pos } of errors.slice(0, mostUnclosed)) {

@@ -18,14 +18,20 @@ export interface MapNode extends YAMLMap<Key, Node> {
   range: ParsedNode['range'];
 }
 
-/** The limit on tokens, which is twice what 5,000 prerequisites of ten words take. */
+/**
+ * The most YAML tokens that a file may have, to bound the parser's memory. It is twice what 5,000 prerequisites of ten
+ * words take.
+ */
 const mostTokens = 250_000;
-/** The limit on open brackets. It is far more than combinations need, and far less than the parser can handle. */
+/**
+ * The most `[` and `{` that may be open at once. It is far more than a real muster.yaml needs, and far less than the
+ * YAML parser can handle.
+ */
 const mostOpen = 500;
 const deepest = 24;
 /**
- * The limit on nodes, where an alias counts each time it is used. A thousand prerequisites with every field set need a
- * fifth of it.
+ * The most YAML nodes that a file may have, counting an alias's content each time it is used. A thousand prerequisites
+ * with every field set need a fifth of it.
  */
 const mostNodes = 100_000;
 
@@ -37,7 +43,8 @@ export function parseYaml(source: Source): Node | 'empty' | null {
   const tokens = source.checkText() && countedTokens(source);
   if (!tokens) return null;
 
-  // parseDocument() would tokenise the text a second time, and `uniqueKeys` compares every key with every other one.
+  // Use the yaml package's Composer directly, because parseDocument() would tokenise the text a second time.
+  // `uniqueKeys` is off because it takes quadratic time, so `normalise` finds duplicate keys instead.
   const composer = new Composer({ schema: 'core', resolveKnownTags: false, uniqueKeys: false, logLevel: 'error' });
   const [document, next] = composer.compose(parsed(tokens), true, source.text.length) as Iterable<Document.Parsed>;
   if (!document) throw new Error('the parser makes a document of any text');
@@ -47,7 +54,10 @@ export function parseYaml(source: Source): Node | 'empty' | null {
   return !document.contents || isNothing(document.contents) ? 'empty' : normalise(document.contents, source);
 }
 
-/** Counts the tokens before the parser sees any: half a megabyte of brackets would take it 400 MB. */
+/**
+ * Splits the text into YAML tokens, and refuses too many tokens or open brackets before parsing. The parser would need
+ * 400 MB of memory for half a megabyte of brackets.
+ */
 function countedTokens(source: Source): string[] | null {
   const tokens: string[] = [];
   let open = 0;
@@ -68,9 +78,9 @@ function* parsed(tokens: readonly string[]): Generator<CST.Token> {
 }
 
 /**
- * Changes the nodes in place to what `Node` promises, and bounds depth and size. An alias becomes the node of its
- * anchor, so that a problem inside is shown where it is written. yaml's own `Alias.resolve` searches the document for
- * each alias. Its `visit` cannot act after the children of a node, which is when the node's anchor starts to count.
+ * Replaces YAML aliases with their anchored nodes in place, reports duplicate or non-scalar keys, and limits depth and
+ * size. It walks the tree itself, because the yaml package's `Alias.resolve` searches the whole document for each
+ * alias. The package's `visit` cannot act after a node's children, which is when an anchor becomes usable.
  */
 function normalise(contents: ParsedNode, source: Source): Node | null {
   const anchors = new Map<string, ParsedNode>();
@@ -109,7 +119,8 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
         continue;
       }
 
-      // A key such as `0x10` or `true` counts as it is written.
+      // Keep each key as the text that was written, so that YAML does not turn `0x10` into a number or `true` into a
+      // boolean.
       key.value = key.source;
       const first = pairs.get(key.source);
       const line = first && source.lineOf(first.key);
@@ -158,8 +169,8 @@ export function entryOf(node: Node, name: string): Entry | undefined {
 }
 
 /**
- * Follows a path from `node`. Returns the last node that it reached, the last key on the way, and the step that was
- * missing.
+ * Follows a path of keys and list indexes down from a YAML node. Returns the last node and key that it reached, and the
+ * first step that does not exist, if any.
  */
 export function follow(node: Node, path: readonly PropertyKey[]): [Node, key: Key | undefined, missing?: string] {
   let key: Key | undefined;
@@ -172,7 +183,10 @@ export function follow(node: Node, path: readonly PropertyKey[]): [Node, key: Ke
   return [node, key];
 }
 
-/** Returns the place for a problem with a value. That is its key if no value is written. */
+/**
+ * Returns the position that an error about a YAML value should underline. That is the value itself, or its key if the
+ * value is empty.
+ */
 export function placeOf(node: Node, key: Node = node): SourceSpan {
   return isNothing(node) && textOf(node) === '' ? key : node;
 }

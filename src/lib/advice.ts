@@ -1,13 +1,15 @@
 /**
- * Reads an advice as a list of steps. JSON and stored reports have each advice as one text, in this notation:
- * `what to do: command; another command; what to do next`. A command ends its clause.
+ * Splits muster's advice to the administrator into steps, each with an explanation and shell commands. JSON and stored
+ * reports hold the advice as one text, such as `what to do: command; another command; what to do next`. A command
+ * extends to the next semicolon.
  */
 
 export interface AdviceStep {
-  /** The words of the step. They are empty if the commands need no explanation. */
+  /** The explanation of the step, without its commands. It is empty if the commands need no explanation. */
   readonly text: string;
   /**
-   * The commands, each ready to paste into a shell. A word in capitals stands for something that muster cannot know.
+   * The commands, each ready to paste into a shell. A word in capitals, such as FILE, is a placeholder that the
+   * administrator must fill in.
    */
   readonly commands: readonly string[];
 }
@@ -20,15 +22,18 @@ const programs = [
   String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser|modprobe|man`,
 ].join('|');
 /**
- * These programs are also ordinary words. They count as a command only before an option, a path, a number or a
- * placeholder.
+ * Program names that also occur as ordinary words in advice, such as `find` and `mount`. They count as a command only
+ * before an option, a path, a number or a placeholder.
  */
 const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch';
 const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-/A-Z\d])`;
 
 const inQuotes = String.raw`'[^']*'|"[^"]*"|\\.`;
 const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`, 's');
-/** Matches the signs of a sentence, because a sentence may begin with a program too, as in `crm_mon did not answer`. */
+/**
+ * Matches punctuation and words that mark a text as prose rather than a command. Prose may begin with a program name
+ * too, as in `crm_mon did not answer`.
+ */
 const sentenceMarks = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
 
 export function stepsOf(advice: string): AdviceStep[] {
@@ -55,7 +60,10 @@ function leadingCommand(text: string): string | undefined {
   return sentenceMarks.test(bare) ? undefined : found;
 }
 
-/** Words end at a semicolon, or at the colon before a command. Neither counts in backticks or brackets. */
+/**
+ * Returns the prose at the start of an advice text, up to a semicolon or to the colon before a command. Punctuation in
+ * backticks or parentheses is ignored.
+ */
 function leadingWords(text: string): string {
   for (const { 0: mark, index } of text.matchAll(/`[^`]*`|\([^()]*\)|; |: /g)) {
     const isEnd = mark === '; ' || (mark === ': ' && leadingCommand(text.slice(index + mark.length)) !== undefined);
@@ -68,7 +76,10 @@ export function hasCommand(advice: string): boolean {
   return stepsOf(advice).some(({ commands }) => commands.length > 0);
 }
 
-/** Returns the words of a step, with the colon that leads to its commands. */
+/**
+ * Returns the explanation to print above the commands of a step, ending in a colon. A step without commands gets no
+ * colon, and one without explanation gets `run:`.
+ */
 export function leadOf({ text, commands }: AdviceStep): string {
   return commands.length === 0 ? text : `${text || 'run'}:`;
 }
@@ -81,8 +92,8 @@ export function shellWords(line: string): string[] {
 const adviceKeys = ['advice', 'remedy', 'hint'];
 
 /**
- * Returns a copy of a JSON document in which each object with an advice has its `steps`. Events stay as they were
- * recorded.
+ * Returns a copy of a JSON document that adds `steps` beside each `advice`, `remedy` or `hint`. `steps` is that text
+ * split into explanations and commands. Anything under `events` stays unchanged.
  */
 export function withSteps(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withSteps);

@@ -13,7 +13,7 @@ export async function within<T>(
   clock: { sleep(duration: Milliseconds, signal: AbortSignal): Promise<void> },
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
-  // Nobody awaits the promise once it is too late, and its failure must not end the process then.
+  // After a timeout or abort nobody awaits `promise`, so a later rejection would be unhandled and end the process.
   promise.catch(() => undefined);
   signal.throwIfAborted();
 
@@ -37,13 +37,13 @@ export async function within<T>(
 
 export interface OneAtATime {
   (): void;
-  /** Resolves once no run is in progress and none is requested. */
+  /** Resolves once the wrapped function is not running and no further call of it is pending. */
   idle(): Promise<void>;
 }
 
 /**
- * Runs `work` on demand, never twice at once. Demands during a run cause one more run, because the current run may have
- * read older data.
+ * Returns a trigger that calls `work`, but never twice at once. Triggers during a call cause one more call afterwards,
+ * because the running call may have read outdated data.
  */
 export function oneAtATime(work: () => Promise<void>): OneAtATime {
   const state = { running: false, wanted: false };
@@ -68,7 +68,10 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
   return Object.assign(demand, { idle: () => current });
 }
 
-/** Runs `work` once more, if it is defined, and waits for it to end. */
+/**
+ * Triggers one more call of a function wrapped by `oneAtATime`, and waits until it has ended. Does nothing if `work` is
+ * undefined.
+ */
 export async function lookAgain(work: OneAtATime | undefined): Promise<void> {
   work?.();
   await work?.idle();
@@ -87,7 +90,7 @@ export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal
   });
 }
 
-/** Returns a handler for `catch` that ignores an error after the abort, and throws an earlier one. */
+/** Returns a handler for `catch` that swallows any error once `signal` has aborted, and rethrows it otherwise. */
 export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined {
   return error => {
     if (!signal.aborted) throw error;

@@ -45,8 +45,8 @@ export function formatDuration(duration: Milliseconds): string {
 }
 
 /**
- * Writes a duration as the file has it and {@link parseDuration} reads it. The result is one number with the largest
- * unit that needs no fraction.
+ * Formats a duration exactly, in the syntax of muster.yaml that {@link parseDuration} reads. It uses the largest unit
+ * that needs no fraction, as in `90s` or `2min`.
  */
 export function writeDuration(duration: Milliseconds): string {
   if (duration === 0) return '0s';

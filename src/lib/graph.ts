@@ -16,7 +16,8 @@ export function layersOf(edges: Edges): ReadonlyMap<string, number> {
     if (follower.waitsFor === 0) layers.set(name, 0);
   }
 
-  // The loop also visits the names that it adds to the map.
+  // Iterating a Map also visits entries added during the loop, so `layers` serves as the queue of this topological
+  // sort.
   for (const [name, layer] of layers)
     for (const follower of followers.get(name) ?? [])
       if (--follower.waitsFor === 0) layers.set(follower.name, layer + 1);
@@ -37,13 +38,13 @@ export function namesOf(chain: Chain | undefined): string[] {
 }
 
 /**
- * Returns at most `limit` cycles, the shortest first. Each starts at its first member in the graph's order. No name is
- * in two of them, because fixing one cycle may fix the others.
+ * Returns at most `limit` cycles of the graph, the shortest first. Each cycle starts with its member that comes first
+ * in `edges`. No two cycles share a name, because breaking one may break the other too.
  */
 export function findCycles(edges: Edges, limit: number): string[][] {
   if (limit === 0) return [];
   const untried = new Map(edges);
-  // A name that has a place in a topological order is on no cycle.
+  // Drop all names that can be sorted topologically, because they cannot be on a cycle.
   const trim = () => layersOf(untried).forEach((_, name) => untried.delete(name));
   trim();
 
@@ -51,8 +52,8 @@ export function findCycles(edges: Edges, limit: number): string[][] {
   for (const name of untried.keys()) {
     shortest = cycleThrough(name, untried, shortest?.length ?? Infinity) ?? shortest;
     if (shortest?.length === 1) break;
-    // The shortest cycle through this name is known now. Without the name, most other members are on no cycle and can
-    // go too.
+    // All cycles through this name have been searched, so remove it from the graph. That usually breaks its cycle, so
+    // `trim` can drop the other members too, which saves searches.
     untried.delete(name);
     trim();
   }
@@ -77,10 +78,16 @@ function cycleThrough(start: string, edges: Edges, limit: number): string[] | un
   return undefined;
 }
 
-/** Maps each unit to the path that leads to it. A path begins with a start unit and ends with the unit itself. */
+/**
+ * The result of a search through unit dependencies. It maps each unit that was reached to the chain of units from a
+ * starting unit to it, both included.
+ */
 export type Ways = Map<string, readonly string[]>;
 
-/** Walks level by level, so that each level costs one or two round trips. `next` returns where each unit leads. */
+/**
+ * Searches unit dependencies breadth first from `starts`, and returns the path to each unit. `next` returns the
+ * neighbours of a whole level at once, so a level costs only one or two round trips to systemd.
+ */
 export async function walk(
   starts: readonly string[],
   next: (units: readonly string[]) => Promise<readonly (readonly string[])[]>,

@@ -21,8 +21,8 @@ function allowedTypos(word: string): number {
 }
 
 /**
- * Counts insertions, deletions, substitutions and swaps of neighbours (optimal string alignment). Gives up with
- * Infinity beyond `limit`.
+ * Returns how many insertions, deletions, substitutions and swaps of adjacent characters turn one word into the other
+ * (optimal string alignment). Gives up with Infinity beyond `limit`.
  */
 function editDistance(from: string, to: string, limit: number): number {
   const at = (row: readonly number[], column: number) => row[column] ?? Infinity;
@@ -47,7 +47,8 @@ function editDistance(from: string, to: string, limit: number): number {
       least = Math.min(least, distance);
     }
 
-    // The last two rows must both exceed the limit, because a swap skips one row.
+    // Give up only if the last two rows of the edit distance matrix both exceed `limit`. One row is not enough, because
+    // a swap of characters builds on the row before last.
     if (Math.min(least, leastBefore) > limit) return Infinity;
     [beforeLast, last] = [last, current];
   }

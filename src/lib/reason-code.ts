@@ -1,4 +1,7 @@
-/** The reason for a state, as a code. Decisions use it and never the text beside it, so that text is free to change. */
+/**
+ * A code that says why a prerequisite or service is not working. muster's logic compares these codes and never message
+ * texts, so the wording can change freely.
+ */
 export type ReasonCode = NetworkReasonCode | ClusterReasonCode | UnitReasonCode;
 
 type UnitReasonCode =
@@ -7,7 +10,7 @@ type UnitReasonCode =
   /** The unit has failed, and muster starts it again. */
   | 'started-again';
 
-/** The reasons code a connection, a ping or the lookup of a name has failed. */
+/** The reasons why a connection, a ping or the lookup of a name has failed. */
 export type NetworkReasonCode =
   /** The other side answers that nothing listens on the port. */
   | 'refused'
@@ -22,7 +25,7 @@ export type NetworkReasonCode =
   | 'name-server-silent'
   | 'name-server-failed';
 
-/** The reasons code a node is not a working member of its cluster. */
+/** The reasons why a node is not a working member of its cluster. */
 export type ClusterReasonCode =
   /** None of the node's ring addresses is on an interface. */
   | 'no-ring-address'
@@ -32,19 +35,22 @@ export type ClusterReasonCode =
   | 'not-quorate'
   /** The node has no quorum until all nodes have been seen once (wait_for_all). */
   | 'waits-for-all'
-  /** Pacemaker's controller has not joined: it knows no nodes. */
+  /** Pacemaker's controller daemon has not joined the cluster yet, so it lists no nodes. */
   | 'no-nodes'
   | 'not-listed'
   | 'pending'
   | 'no-dc'
   | 'unclean'
   | 'offline'
-  /** A remote node lacks the key that the cluster connects with. */
+  /** A Pacemaker Remote node lacks the authentication key that the cluster nodes need to connect to it. */
   | 'no-remote-key'
-  /** Pacemaker has ended and asked not to be started again. */
+  /** Pacemaker has exited and signalled that it must not be restarted. */
   | 'ended-for-good';
 
-/** Checks whether this node could not even send its request. Such a failure says nothing about the other side. */
+/**
+ * Checks whether a network check failed before this node could even send its request, for example for lack of a route.
+ * Such a failure says nothing about the remote host.
+ */
 export function isBlind(code: ReasonCode | undefined): boolean {
   return (
     code === 'unreachable' || code === 'network-down' || code === 'no-local-address' || code === 'name-server-silent'

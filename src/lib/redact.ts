@@ -7,43 +7,50 @@ const hidden: Mask = () => '***';
 /** Masks a secret with stars of the same length and keeps its line ends, so that no position in the text moves. */
 export const sameLength: Mask = secret => secret.replace(/\S/gu, '*');
 
-// Every repetition is bounded, so that no text takes quadratic time.
+// Matches names that announce a secret, such as `PGPASSWORD` or `api-key`. Repetitions in these patterns have upper
+// limits, so that no input makes matching take quadratic time.
 const secretName = String.raw`[\w.-]{0,40}(?:passw(?:or)?d|passphrase|passwort|secret|token|credentials?|signature|api[-_]?key|access[-_]?key|secret[-_]?key|(?<![a-z])(?:auth|pass|pwd|sig))`;
 const value = String.raw`"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^\s"',;&\]}]+`;
 
-/** Each rule keeps its first group and hides the second. */
+/**
+ * The regular expressions that find secrets. In each, group 1 is the text before the secret, which stays, and group 2
+ * is the secret, which is masked.
+ */
 const rules: readonly RegExp[] = [
-  // https://user:password@host, also with a slash in the password, and cut off before the `@`
+  // Matches the credentials in https://user:password@host, even if the password contains a slash or the text ends
+  // before the `@`.
   /(\b[a-z][a-z0-9+.-]{0,20}:\/\/(?!\[))([^\s/?#@"'`]{0,300}:(?!\d{1,5}(?:[/?#\s"'`,]|$))[^\s"'`]{0,300}(?=@)|[^\s/?#"'`]{0,300}(?=@))/gi,
   /(\b[a-z][a-z0-9+.-]{0,20}:\/\/(?!\[)[^\s/?#@:"'`]{0,300}:)(?!\d{1,5}(?:[/?#\s"'`,]|$))([^\s"'`@]{1,300})(?=[\s"'`]|$)/gi,
-  // ?key=value&other=value, except for the parameters that the socket of pcsd-ruby has
+  // Matches the values in a URL query (?key=value&other=value). `umask` and `backlog` stay visible, because they are
+  // harmless options in the socket address of pcsd-ruby.
   /([?&;](?!(?:umask|backlog)=)[^\s=&#"'`?]{1,80}=)([^\s&;#"'`]+)/g,
-  // Authorization: Bearer …
+  // Matches credentials in HTTP headers, as in `Authorization: Bearer …`.
   /(\b(?:proxy-)?authorization["']?\s{0,20}[:=]\s{0,20}["']?)((?:[a-z]{1,20}\s{1,9})?[^\s"'`]+)/gi,
   /(\b(?:set-)?cookie["']?\s{0,20}:\s{0,20}["']?)([^\n"'`]+)/gi,
   /(\bx-[\w-]{0,40}(?:key|token|auth|secret)["']?\s{0,20}:\s{0,20}["']?)([^\s"'`]+)/gi,
   /(\bbearer\s{1,9})((?=[^\s"'`]{0,300}\d)[^\s"'`]{8,})/gi,
-  // --password=…, PGPASSWORD=…, "password": "…"
+  // Matches a value assigned to a name that announces a secret, as in --password=…, PGPASSWORD=… or "password": "…".
   new RegExp(String.raw`(${secretName}\s{0,20}=\s{0,20})(${value})`, 'gi'),
   new RegExp(String.raw`(["']${secretName}["']\s{0,20}:\s{0,20})(${value})`, 'gi'),
-  // --password …, also as items of a YAML or JSON list
+  // Matches the argument after an option such as --password, also if the two are items of a YAML or JSON list.
   new RegExp(
     String.raw`((?<![\w-])--?${secretName}["']?(?:\s{0,20},\s{0,20}|\s{0,20}\n\s{0,20}-\s{1,20}|\s{1,20}))((?!-)(?:${value}))`,
     'gi',
   ),
-  // curl -u user:password; but a unit of journalctl -u may have colons in its name
+  // Matches the password in `curl -u user:password`. `journalctl -u` is exempt, because its argument is a unit name,
+  // which may contain colons.
   /((?<!\bjournalctl(?: -\w){0,3} )(?<![\w-])(?:-u|--user|--proxy-user)["']?(?:\s{0,20},\s{0,20}|\s{0,20}\n\s{0,20}-\s{1,20}|\s+|=)["']?[^\s:"'`]{1,300}:)([^\s"'`,\]]+)/g,
 ];
 
 /**
- * Every text that a rule matches also matches this pattern. Most texts do not, so they skip the many rules, which are
- * slow to compile.
+ * A cheap first test that matches every text in which `rules` could find a secret. Most texts do not match, so they
+ * skip those regular expressions, which are slow to compile.
  */
 const suspicious = /[="']|:\/\/|(?<![\w-])-|authorization|cookie|bearer|\bx-/i;
 
 /**
  * Replaces secrets with `***`. It hides the password and the query values of a URL, `Authorization`, cookies, and the
- * values of names such as `--password` and `TOKEN=`. Applying it twice is safe.
+ * values of names such as `--password` and `TOKEN=`. Text that is already redacted stays unchanged.
  */
 export function redact(text: string, mask: Mask = hidden): string {
   if (!suspicious.test(text)) return text;
@@ -97,8 +104,8 @@ export function redactWords(words: readonly string[], mask: Mask = hidden): read
 /** Matches the password in a URL, even without a scheme or with characters that a URL does not allow. */
 const userAndPassword = /(?<=[\w*]:)(?!\/\/)[^\s"'`]{1,300}(?=@[\w[])/g;
 /**
- * These patterns split a list or a command line into words. The first takes a quoted text as one word, and the second
- * splits it too.
+ * Two patterns that split a YAML list or a command line into words, to search each for secrets. The first takes a
+ * quoted text as one word, and the second also splits inside quotes.
  */
 const wordPatterns = [
   /(?<=")(?<![^\s,[]")[^"\n]{1,500}(?="(?:[\s,\]]|$))|(?<=')(?<![^\s,[]')[^'\n]{1,500}(?='(?:[\s,\]]|$))|(?!-\s)[^\s,"'`[\]{}]+/g,
@@ -106,8 +113,8 @@ const wordPatterns = [
 ];
 
 /**
- * Hides the secrets in a piece of the prerequisites file, or in a message that quotes one. The piece may be a mistyped
- * command or URL.
+ * Hides the secrets in a piece of muster.yaml, or in a message that quotes one. The piece may be a mistyped command or
+ * URL.
  */
 export function redactFileText(text: string, mask: Mask = hidden): string {
   return wordPatterns.reduce(
@@ -119,10 +126,16 @@ export function redactFileText(text: string, mask: Mask = hidden): string {
   );
 }
 
-/** This many characters in a row count as a piece of an argument. A lower number would hide too many harmless words. */
+/**
+ * A word counts as leaking a secret if it shares this many consecutive characters with it. A lower number would hide
+ * too many harmless words.
+ */
 const shortestPiece = 4;
 
-/** Hides each word of `text` that is a word of `secrets`, or has a piece of one. It needs to know no option. */
+/**
+ * Masks each word of `text` that also occurs in `secrets`, or shares four consecutive characters with one. Unlike
+ * `redact`, it does not rely on recognising options such as `--password`.
+ */
 export function withoutPiecesOf(secrets: readonly string[], text: string): string {
   const all = secrets.join('\n');
   const whole = new Set(all.match(/[\p{L}\p{N}]+/gu));
@@ -141,7 +154,8 @@ export function withoutPiecesOf(secrets: readonly string[], text: string): strin
 export function redactOutput(text: string, words: readonly string[]): string {
   const secrets = new Set<string>();
   redactWords(words, secret => {
-    // Hiding shorter secrets would damage too many harmless words.
+    // Secrets of fewer than four characters are not searched for in the output, because they would match parts of too
+    // many harmless words.
     if (secret.length >= 4) secrets.add(secret);
     return secret;
   });

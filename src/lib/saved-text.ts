@@ -1,9 +1,12 @@
-/** Finds files of other programs that look right in an editor, but were saved in a way that their program misreads. */
+/**
+ * Finds faults such as a byte order mark in corosync.conf, /etc/fstab and similar files. The file looks right in an
+ * editor, but the program that reads it misreads it.
+ */
 
 interface Fault {
   /** The pattern that finds the fault. If a single character causes the fault, the match ends with it. */
   readonly pattern: RegExp;
-  /** The words that follow "line 3 of FILE" in the message. */
+  /** The description of the fault, such as `is not UTF-8`. It follows "line 3 of FILE" in the message. */
   readonly is: string;
   /** Returns the command that fixes `file`. `bytes` are the bytes of the faulty character, escaped for sed. */
   readonly mend: (file: string, bytes: string, line: number) => string;
@@ -40,9 +43,15 @@ const curlyQuote: Fault = {
   is: 'has a curly quote',
   mend: (file, bytes) => `sed -i 's/${bytes}/"/g' ${file}`,
 };
-/** The pattern skips comments, because Latin-1 does no harm there. */
+/**
+ * Finds bytes that are not UTF-8, as in a file saved as Latin-1. Comment lines are skipped, because such bytes do no
+ * harm there.
+ */
 const latin1: Fault = { pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m, is: 'is not UTF-8', mend: recode('ISO-8859-1') };
-/** A carriage return does no harm after a number, and most lines of fstab end with a number. */
+/**
+ * Finds a Windows line end in an fstab line that ends before the numeric fields. After those numbers, where most lines
+ * end, a carriage return does no harm.
+ */
 const returnAfterOptions: Fault = {
   pattern: /^[ \t]*[^#\s]\S*(?:[ \t]+\S+){1,3}[ \t]*\r$/m,
   is: 'ends with a carriage return',
@@ -54,7 +63,10 @@ const returnAfterBackslash: Fault = {
   mend: withoutReturns,
 };
 
-/** The shell ends a value at a comment, but systemd does not. */
+/**
+ * Finds `NAME=value # comment` in an environment file. A shell ignores the comment, but systemd reads it as part of the
+ * value.
+ */
 const commentAfterValue: Fault = {
   pattern: /^[ \t]*\w+=(?:"[^"\n]*"|'[^'\n]*'|[^\s"'#]*)[ \t]+#/m,
   is: 'has a comment behind the value',
@@ -64,20 +76,26 @@ const commentAfterValue: Fault = {
 interface Reader {
   readonly files: RegExp;
   readonly program: string;
-  /** The faults that the program misreads. muster reports the first one that it finds. */
+  /**
+   * The faults, such as a byte order mark, that make this program misread its file. muster reports the first one that
+   * it finds.
+   */
   readonly misreads: readonly Fault[];
-  /** True if the program does not even start with such a file. */
+  /** True if the program refuses to start when its file has one of the faults in `misreads`. */
   readonly refuses?: true;
 }
 
-/** muster reads at most this much of such a file. The largest real files have about 10 KiB. */
+/**
+ * muster reads at most this many bytes of corosync.conf, /etc/fstab and similar files. The largest real ones have about
+ * 10 KiB.
+ */
 const largest = 1024 * 1024;
 
 const always = [utf16, mark, oldMac, space];
 
 /**
- * These faults were seen with corosync 3.1.7 and 3.1.9, systemd 252 and 257, and glibc 2.36. Those of DRBD come from
- * reading its source.
+ * Lists which program reads which files, and which faults make it misread them. They were observed with corosync 3.1.7
+ * and 3.1.9, systemd 252 and 257, and glibc 2.36. Those of DRBD come from reading its source.
  */
 const readers: readonly Reader[] = [
   { files: /^\/etc\/corosync\//, program: 'corosync', misreads: [...always, markdown], refuses: true },
@@ -127,7 +145,10 @@ export function misreading(file: string, text: string): Misreading | undefined {
   return undefined;
 }
 
-/** Returns the text as its author sees it in an editor, so that one misreading does not look like ten mistakes. */
+/**
+ * Returns the text as its author sees it in an editor, without a byte order mark, false spaces and the like. Later
+ * checks then do not report one encoding fault as many mistakes.
+ */
 export function asMeant<Text extends string | undefined>(file: string, text: Text): Text | string {
   if (text === undefined || misreading(file, text) === undefined) return text;
   const letters = text.includes('\0') ? text.replace(/^\ufffd\ufffd|\0/g, '') : text;

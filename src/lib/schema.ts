@@ -1,13 +1,22 @@
-/** The parts that all schemas of the file share: notes for the JSON Schema, and the type of durations. */
+/**
+ * Helpers for the zod schemas of muster.yaml. They attach documentation for the generated JSON Schema, and define the
+ * type of durations.
+ */
 import * as z from 'zod/mini';
 import { durationPattern, formatDuration, parseDuration, type Milliseconds } from './duration.ts';
 
-/** The JSON Schema keywords of a field, which editors use. They describe the text as it stands in the file. */
+/**
+ * The JSON Schema keywords of a field of muster.yaml, which editors use. They describe the value as the user writes it,
+ * such as `30s`, not the parsed value.
+ */
 export interface SchemaNote {
   readonly description?: string;
   readonly examples?: readonly unknown[];
   readonly default?: unknown;
-  /** The checks of the definition as a regular expression. It may accept more than they do, but never less. */
+  /**
+   * A regular expression with which editors check the field. It may accept more than muster's own validation does, but
+   * never less.
+   */
   readonly pattern?: string;
   /** The meaning of each word of an enumeration. */
   readonly values?: Readonly<Record<string, string>>;
@@ -16,8 +25,8 @@ export interface SchemaNote {
 const notes = z.registry<SchemaNote>();
 
 /**
- * Attaches a note to a schema and returns that schema. A wrapper, such as an optional one, inherits the keywords that
- * it does not set itself.
+ * Attaches JSON Schema keywords, such as a description, to a zod schema and returns that schema. A wrapper such as
+ * `z.optional` inherits the keywords that it does not set itself.
  */
 export function noted<Schema extends z.core.$ZodType>(schema: Schema, note: SchemaNote): Schema {
   (notes as { add(schema: z.core.$ZodType, note: SchemaNote): unknown }).add(schema, note);
@@ -28,7 +37,10 @@ export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
   return notes.get(schema);
 }
 
-/** No wait in the file may be longer than a week. That is far beyond any use, and far below what a timer can hold. */
+/**
+ * No duration in muster.yaml may be longer than a week. That is far beyond any use, and far below what a timer can
+ * hold.
+ */
 export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
 
 /**

@@ -1,7 +1,8 @@
 /** Makes text of unknown origin safe for a terminal, and measures its width. */
 
 const joined = String.raw`\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u206f\ufeff`;
-// Bidirectional overrides are in the set because they make a line look different from what it says.
+// Matches the characters that must not reach a terminal, such as control characters. Unicode's bidirectional overrides
+// are included, because they reorder how a line is displayed.
 const unsafe = new RegExp(String.raw`[\u0000-\u001f\u007f-\u009f\u2028\u2029${joined}\ud800-\udfff]`, 'gu');
 const zeroWidth = /^[\p{Mn}\p{Me}\p{Cf}]$/u;
 const doubleWidth =
@@ -19,8 +20,8 @@ export function printableLines(text: string): string {
 
 /** Returns the number of columns that a terminal gives to one code point. */
 export function columnsOf(character: string): 0 | 1 | 2 {
-  // Most texts have only ASCII, dashes, dots and arrows. They skip the two expressions below, which are slow to
-  // compile.
+  // ASCII, dashes, dots and arrows take one column and make up most texts. Returning early skips the regular
+  // expressions for zero and double width, which are slow to compile.
   if (character < '\u0080' || /^[\u2010-\u2027\u2190-\u21ff]$/.test(character)) return 1;
   if (zeroWidth.test(character)) return 0;
   return doubleWidth.test(character) ? 2 : 1;

@@ -31,7 +31,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Joins the parts of a reason or an advice, without the empty ones. */
+/** Joins pieces of a message with semicolons, and leaves out the empty ones. */
 export const clauses = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('; ');
 
 /** Returns the label followed by the names, or an empty text if there are no names. */
