@@ -7,7 +7,8 @@ import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 export interface Tick {
   readonly at: Milliseconds;
   /**
-   * The tick's label. After a break the first label is a time, and the next ones count from there: `14min 2s`, `+5s`.
+   * The text at a tick of the time axis. After a wait that is drawn short, the first label is a time and the next ones
+   * count from there: `14min 2s`, `+5s`.
    */
   readonly label: string;
 }
@@ -15,19 +16,25 @@ export interface Tick {
 export interface Axis {
   readonly until: Milliseconds;
   readonly ticks: readonly Tick[];
-  /** The stretches that are not drawn to scale. Nothing began or ended in them. */
+  /** The long waits that the time axis draws shorter than they were. Nothing began or ended during them. */
   readonly breaks: readonly Stretch[];
   /** Maps a time to its place, from 0 at the start of the run to 1 at `until`. Later times also map to 1. */
   readonly place: (at: Milliseconds) => number;
 }
 
-/** A break takes at least this share of the axis. */
+/** A break is a long wait that is drawn shorter than it was. Each break takes at least this share of the time axis. */
 const leastBreak = 0.18;
 const mostBreaks = 3;
-/** The axis gets no breaks if less time than this would remain, because enlarging it would show nothing. */
+/**
+ * Long waits are drawn short only if the rest of the run lasts at least this long. Enlarging a shorter rest would show
+ * nothing.
+ */
 const leastToScale: Milliseconds = 1000;
 
-/** Only times before `until` may be drawn short. `waits` lists what the run waited for before the start, in order. */
+/**
+ * Says which waits the time axis may draw shorter than they were: only those before `until`. `waits` lists what the run
+ * waited for before corosync could start, in order.
+ */
 type Shortening = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
 
 /** Builds an axis that ends at `until`. `changes` lists the times at which something began or ended. */
@@ -75,8 +82,8 @@ function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUnt
 }
 
 /**
- * Returns the width of each break. A shortened wait is never narrower than a wait that is drawn to scale. Only the
- * start after the waits may look longer than it was.
+ * Returns the share of the time axis that each shortened wait gets. It is never narrower than an unshortened wait
+ * before corosync's start, so that a longer wait never looks shorter.
  */
 function widthOfBreaks(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
   const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);

@@ -62,7 +62,10 @@ function tableRow(texts: Markup, numbers: readonly (string | number | Markup)[],
   return markup`<tr>${texts}${numbers.map(cell => markup`<td class="number">${cell}</td>`)}<td>${last}</td></tr>\n`;
 }
 
-/** A link that flaps for hours makes more segments than anybody reads. */
+/**
+ * The table "What the run waited for" shows at most this many rows. A network link that flaps for hours would produce
+ * more than anybody reads.
+ */
 const mostSegments = 200;
 
 function chainTable({ chain, axis }: Timeline): Markup {
@@ -107,7 +110,10 @@ function quoted(log: readonly string[]): Markup {
   return log.length === 0 ? nothing : markup`<pre>${log.map(line => markup`${line}\n`)}</pre>`;
 }
 
-/** Builds tables with all that the chart shows, and with the rows that the chart leaves out. */
+/**
+ * Builds the tables of all prerequisites and services with their times. They also list the prerequisites that the
+ * timeline chart has no room for.
+ */
 function tables(report: Report): Markup {
   const named = (name: string, state: string) => markup`<th scope="row">${name}</th><td>${state}</td>`;
   const prerequisites = report.prerequisites.map(one => {
@@ -130,8 +136,8 @@ function tables(report: Report): Markup {
 const signs: Readonly<Record<Tone, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
 
 /**
- * Draws the picture in two widths, of which the browser shows one. A list repeats its rows for the keyboard and for
- * screen readers. Each entry opens to its details without a script.
+ * Draws the timeline chart for wide and for narrow screens, and CSS shows one of the two. A list below repeats the
+ * chart's rows as `<details>` elements, for keyboard users and screen readers.
  */
 function chart(timeline: Timeline): Markup {
   const { words, hidden } = timeline.prerequisites;

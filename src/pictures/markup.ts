@@ -2,8 +2,8 @@
 import { escapeXml } from '../report/text/layout.ts';
 
 /**
- * Text that is safe as markup. Only {@link markup} and muster's style sheets create it, so a text from a report cannot
- * pass as markup.
+ * Text that can go into HTML or SVG without further escaping. Only {@link markup} and muster's style sheets create it,
+ * so a log line in a report cannot inject tags.
  */
 export class Markup {
   readonly #text: string;

@@ -1,4 +1,7 @@
-/** Draws the small shapes of the SVG. muster cannot measure text, so it assumes the widest usual font. */
+/**
+ * Draws the small parts of the SVG timeline: labels, rectangles, status icons and fill patterns. muster cannot measure
+ * text, so it estimates widths for the widest usual font.
+ */
 import type { Tone } from '../report/text/layout.ts';
 import { cut, widthOf } from '../report/text/wrap.ts';
 import { markup, type Markup } from './markup.ts';
@@ -37,12 +40,17 @@ export const shapes: Readonly<Record<Tone, string>> = {
   none: 'M-4 -1H4V1H-4Z',
 };
 
-/** Draws the sign of a tone: a tick, a cross, an exclamation mark or a dash. */
+/**
+ * Draws a status icon: a tick for `good`, a cross for `bad`, an exclamation mark for `doubtful` or a dash for `none`.
+ */
 export function sign(tone: Tone, x: number, y: number, size = 1): Markup {
   return markup`<path class="${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shapes[tone]}"/>`;
 }
 
-/** The patterns that fill some bars. A document must contain them exactly once. */
+/**
+ * The SVG definitions of the hatched and dotted fills of bars. Bars refer to them by id, so a document must contain
+ * them exactly once.
+ */
 export const patterns: Markup = markup`<defs>
 <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path class="hatch" d="M0 0V6"/></pattern>
 <pattern id="slant" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(-45)"><path class="slant" d="M0 0V6"/></pattern>

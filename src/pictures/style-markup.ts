@@ -1,9 +1,9 @@
-/** Defines the colours and the style sheets of both pictures. */
+/** Defines the colours and the style sheets of the SVG timeline and of the HTML report. */
 import { Markup } from './markup.ts';
 
 /**
- * The colours of the light scheme. Text has a contrast of at least 4.5 to its background, and bars have 3 to the paper.
- * A bar's pattern shows its meaning too. Colour-blind readers can distinguish the hues, which follow Okabe and Ito.
+ * The colours of the light scheme. The contrast to the background is at least 4.5:1 for text and 3:1 for bars. For
+ * colour-blind readers, the hues follow the Okabe-Ito palette and bars also differ in pattern.
  */
 export const light = {
   paper: '#ffffff',

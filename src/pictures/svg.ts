@@ -44,22 +44,30 @@ export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup
   return markup`<svg class="picture ${names}" viewBox="${box}" aria-hidden="true">${parts}</svg>`;
 }
 
-/** A long chain lists only this many of its last segments, because they are nearest to the outcome. */
+/**
+ * The SVG lists at most this many of the things that the run waited for. It keeps the last ones, because they are
+ * nearest to the outcome.
+ */
 const mostListed = 12;
 const columns = 122;
 const nameColumns = 26;
 const noteColumns = 33;
 const left = 20;
 
-/** Bars begin at `trackLeft`, and `barsDown` below the top of their row. A narrow picture has them under the names. */
+/**
+ * The layouts of the chart, in pixels. `trackLeft` is the x position at which bars begin. `barsDown` moves the bars
+ * down in their row, so that the narrow layout has them under the names.
+ */
 const wide = { width: 1000, trackLeft: 270, barsDown: 0, rowHeight: 36 };
 const narrow = { width: 400, trackLeft: 24, barsDown: 28, rowHeight: 64 };
 
-/** A picture that is being drawn. */
+/** The state of an SVG while it is drawn: the timeline's data, the layout, and the vertical position reached so far. */
 interface Plot extends Timeline, Readonly<typeof wide> {
   readonly right: number;
   readonly scale: (at: Milliseconds) => number;
-  /** The vertical position of the next part. Drawing a part moves it down. */
+  /**
+   * The vertical position at which the next part of the SVG goes. Each drawing function adds the height that it used.
+   */
   y: number;
 }
 
@@ -125,8 +133,8 @@ function drawChain(plot: Plot): Markup {
 }
 
 /**
- * Draws the rows under their time axis. A `linked` row leads to its details on the page, and only the details are stops
- * for Tab.
+ * Draws the time axis and one row for each prerequisite and service. With `linked`, each row links to its details on
+ * the HTML page, but the Tab key skips these links.
  */
 function drawChart(plot: Plot, { linked = false } = {}): Markup {
   const { prerequisites, services, cluster } = plot;
@@ -156,7 +164,8 @@ function drawChart(plot: Plot, { linked = false } = {}): Markup {
   const momentLine = ({ at, look, words }: Mark<string>) =>
     markup`<path class="${look}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${words}</title></path>`;
   const lines = [plot.axis.breaks.map(one => drawBreak(plot, one, axis + 6)), plot.moments.map(momentLine)];
-  // Names above the bars must not be crossed out.
+  // In the narrow layout the names stand inside the chart. The rows are then drawn last, so that no vertical line
+  // crosses out a name.
   const layers = plot.barsDown > 0 ? [...lines, rows] : [rows, ...lines];
   return markup`${[drawGrid(plot, axis), ...layers, labels].map(group)}`;
 }
@@ -167,14 +176,17 @@ function drawGrid(plot: Plot, axis: number): Markup[] {
     const [x, width] = [plot.scale(at), labelWidth(label)];
     const line = markup`<path class="grid" d="M${x} ${axis + 4}V${plot.y}"/>`;
     const { anchor, from } = alignLabel(plot, at, width);
-    // A narrow picture has no room for every label.
+    // A time label that would overlap the previous one is left out, which happens in the narrow layout.
     if (from < until) return line;
     until = from + width;
     return [line, text(x, axis, `small muted${anchor}`, label)];
   });
 }
 
-/** Centres a label on its tick, except at the edges. Returns its class with a leading blank, and its left edge. */
+/**
+ * Centres a time label on its tick, but aligns it inwards at both ends of the axis. Returns the CSS class for that
+ * alignment, with a leading blank, and the label's left edge.
+ */
 function alignLabel({ scale, right }: Plot, at: Milliseconds, width: number): { anchor: string; from: number } {
   const x = scale(at);
   if (at === 0) return { anchor: '', from: x };
@@ -195,7 +207,10 @@ function breakWords(breaks: readonly Stretch[]): string {
   return `${formatDuration(total(breaks))} without any change, drawn short`;
 }
 
-/** Draws the label of each moment above its line, in the first row that has room for it. */
+/**
+ * Draws the labels of the vertical lines that mark events such as the deadline. A label that would overlap another
+ * moves down a line.
+ */
 function drawMomentLabels(plot: Plot): Markup[] {
   const until: number[] = [];
   const labels = plot.moments.map(({ at, words, look }) => {
@@ -211,14 +226,18 @@ function drawMomentLabels(plot: Plot): Markup[] {
   return labels;
 }
 
-/** Draws one row with its name, result and bars. The stretches that the run waited for are underlined. */
+/**
+ * Draws the chart row of one prerequisite or service, with its name, result and bars. A bar is underlined wherever it
+ * delayed the whole run.
+ */
 function drawLane(plot: Plot, { name, note, tone, facts, bars, marks, critical }: Lane): Markup {
   const top = plot.y + plot.barsDown;
   const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
   const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
   const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
 
-  // A service that muster has stopped again has not failed itself.
+  // Only a row with a failure mark is highlighted. A service that muster stopped because a later one failed is not the
+  // culprit.
   const isFailure = tone === 'bad' && marks.some(({ look }) => look === 'failed');
   const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
   const drawn = markup`${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}`;
@@ -228,12 +247,15 @@ ${drawName(plot, name, note)}
 ${isFailure ? drawn : aside(plot, drawn)}</g>\n`;
 }
 
-/** Makes the parts pale if the run failed, so that the failure stands out from what went well. */
+/** Makes the given SVG elements pale if the run failed. Callers pass what went well, so that the failure stands out. */
 function aside({ heading }: Plot, parts: Markup): Markup {
   return heading.tone === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
 }
 
-/** Draws a name and as many parts of its note as fit. The row's tooltip has the whole note. */
+/**
+ * Draws a row's name, and below it a result such as `met after 3.1s, optional`. Trailing parts that do not fit are
+ * dropped, but the row's tooltip has them all.
+ */
 function drawName({ y }: Plot, name: string, note: string): Markup[] {
   const parts = note.split(', ');
   while (parts.length > 1 && widthOf(parts.join(', ')) > noteColumns) parts.pop();
@@ -262,7 +284,10 @@ function drawChainRow(plot: Plot): Markup {
 ${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [top + 29, 3])}</g>\n`;
 }
 
-/** Draws a mark in its true place, even at an edge. A mark that was moved inwards would appear before its own cause. */
+/**
+ * Draws the diamond for "ready" or the cross for "failed" at its exact time, even at the chart's edge. If it were moved
+ * inwards, it would appear before the event that caused it.
+ */
 function drawMark({ look, words }: Pick<Mark, 'look' | 'words'>, x: number, y: number): Markup {
   const [tone, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
   return markup`<path class="mark ${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;

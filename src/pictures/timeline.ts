@@ -1,4 +1,7 @@
-/** Computes what a picture of a run shows, before it is drawn: rows with bars, an axis, and the critical chain. */
+/**
+ * Computes what the timeline picture of a run shows, before it is drawn. That is a time axis, rows with bars, and the
+ * sequence of waits that delayed the run (the critical chain).
+ */
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { criticalChain, lengthOf, longestOf, type ChainSegment, type Stretch } from '../report/critical-chain.ts';
 import { gateWaitOf } from '../report/key-times.ts';
@@ -26,9 +29,15 @@ export interface Timeline {
   /** The time axis. It ends with the run, or at the present moment. */
   readonly axis: Axis;
   readonly chain: readonly ChainSegment[];
-  /** The critical chain for drawing, in which segments that are too short to see are joined. */
+  /**
+   * The sequence of waits that delayed the run, as the chart's top row draws it. Neighbouring waits that are too short
+   * to see are merged.
+   */
   readonly drawnChain: readonly ChainSegment[];
-  /** The heading of the report, with more lines for the longest wait and the cluster. */
+  /**
+   * The text above the chart. It is the report's outcome, reason and advice, plus lines for the longest wait and the
+   * cluster's state.
+   */
   readonly heading: Heading;
   /**
    * The prerequisites. Those in `hidden` get no row, and `words` sums them up, as in `270 more, all met within 40ms`.
@@ -38,7 +47,10 @@ export interface Timeline {
   readonly cluster: readonly Lane[];
   /** All rows that are drawn, in their order. */
   readonly lanes: readonly Lane[];
-  /** The moments that concern the whole run. Each is drawn as a line through all rows. */
+  /**
+   * Events that concern the whole run, such as the deadline or a reload of muster.yaml. Each is drawn as a vertical
+   * line through all rows.
+   */
   readonly moments: readonly Mark<'gate' | 'limit' | 'event'>[];
 }
 
@@ -48,13 +60,16 @@ export interface Lane {
   /** The result in a few words, such as `met after 3.1s`. */
   readonly note: string;
   readonly tone: Tone;
-  /** The details in words. They cover all that the row shows, and more. */
+  /** The details of this row as short texts, for its tooltip and for its entry on the HTML page. */
   readonly facts: readonly string[];
   /** The last journal lines of a service. */
   readonly log: readonly string[];
   readonly bars: readonly Bar[];
   readonly marks: readonly Mark[];
-  /** The stretches in which this row was on the critical chain. */
+  /**
+   * The periods in which this prerequisite or service was the one thing that delayed the run. The chart underlines
+   * them.
+   */
   readonly critical: readonly Stretch[];
 }
 
@@ -63,7 +78,10 @@ export interface Bar extends Stretch {
   readonly words: string;
 }
 
-/** A mark at one moment. `ready` means that a prerequisite is met or a service works, and `failed` marks a failure. */
+/**
+ * An icon at one point in time on the chart. `ready` means that a prerequisite is met or a service works, and `failed`
+ * marks a failure.
+ */
 export interface Mark<Look = 'ready' | 'failed'> {
   readonly at: Milliseconds;
   readonly look: Look;
@@ -97,11 +115,14 @@ const alike: { [Kind in Phase]?: Bar['look'] } = { queue: 'queued', requires: 'w
 
 const mostMoments = 12;
 const mostLogLines = 20;
-/** A row with more bars than this has its neighbouring bars joined. */
+/** If a chart row has more bars than this, neighbouring bars are merged, because they would be too thin to see. */
 export const mostBars = 120;
-/** A picture with more rows is unreadable. */
+/** The chart gives at most this many prerequisites a row of their own, because more rows are unreadable. */
 const mostLanes = 24;
-/** At most this many unmet prerequisites that look the same get a row each. */
+/**
+ * If the chart has too many rows, at most this many unmet prerequisites with identical bars keep a row. The others are
+ * only counted.
+ */
 const mostAlike = 3;
 
 export function timelineOf(report: Report): Timeline {
@@ -114,14 +135,14 @@ export function timelineOf(report: Report): Timeline {
   const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
 
   const changes = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
-  // Waits are drawn short to make room for the start after them. If the run ended badly, only waits before the gate are
-  // shortened. A later wait ended that run, and must not look shorter than what happened meanwhile.
+  // The axis draws long waits short, to make room for the start of the services. If the run ended badly, this applies
+  // only to waits before corosync was allowed to start. A later wait is what ended that run, so it stays to scale.
   const gate = report.gateMs ?? 0;
   const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
 
-  // After a failure, the longest step is beside the point.
+  // The heading of a failed run omits the longest wait, because the reader needs the cause of the failure instead.
   const longest = toneOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
   const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
   return {
@@ -160,7 +181,8 @@ function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['
   }
 
   const late = events.filter(event => event.type === 'prerequisite-late');
-  // If no prerequisite was late, systemd's queue has used up the time.
+  // A run can miss its deadline without a late prerequisite, if it waited for other systemd jobs. The deadline's line
+  // then goes at the end of the run.
   const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
   if (deadline) yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
 }
@@ -227,8 +249,8 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
 }
 
 /**
- * Returns the stretches in which a prerequisite was met or a service worked. Each lasts from a span that ended well
- * until the next span, or else until `until`.
+ * Returns the periods in which a prerequisite was met or a service worked. `spans` are its waits and starts. Each
+ * period lasts from the end of a successful span until the next span, or else until `until`.
  */
 function gapsAfter(spans: readonly Span[], endsWell: (span: Span) => boolean, until: Milliseconds): Stretch[] {
   return spans
@@ -246,7 +268,10 @@ function criticalOf(name: string, chain: readonly ChainSegment[]): readonly Stre
   return joinShort(own, chain.at(-1)?.to ?? 0);
 }
 
-/** The rows about the cluster, by name. A row returns empty words if it has nothing to show. */
+/**
+ * Maps each chart row about the cluster, such as `quorum` or `DC`, to a function that reads its text and colour from
+ * the cluster's state. An empty text means that there is nothing to draw.
+ */
 const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words: string, tone: Tone]>> = {
   quorum: ({ quorate, waitForAll }) => {
     if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
@@ -277,7 +302,10 @@ function clusterLanes({ events, end }: Spans): Lane[] {
   });
 }
 
-/** Joins neighbours that are too short to distinguish, and keeps the words of the longest. */
+/**
+ * Merges neighbouring periods that are too short to see in the chart. The merged period keeps the description of its
+ * longest part.
+ */
 function joinShort<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
   if (parts.length <= mostBars) return parts;
 
@@ -302,12 +330,13 @@ function coarsen(bars: readonly Bar[]): readonly Bar[] {
 }
 
 /**
- * Keeps the rows that the run waited for, that went wrong or that took longest. Quick and repeated rows share one line.
+ * Chooses which prerequisites get a chart row if there are too many. It keeps those that delayed the run, went wrong or
+ * took longest, and sums up the others in one line.
  */
 function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
   if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
 
-  // Two rows look the same if they agree to a hundredth of the picture.
+  // Rows count as duplicates if their bars begin and end at the same times, rounded to a hundredth of the run.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
   const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
   const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));
@@ -332,7 +361,7 @@ function hiddenWords(hidden: readonly Lane[]): string {
   if (unmet === hidden.length) return `${unmet} more, none of them met`;
   if (unseen === hidden.length) return `${unseen} more, none of them looked at`;
 
-  // This time counts from the start of the run, like every time at which a picture shows something as met.
+  // The time in `all met within 40ms` counts from the start of the run, like every other "met" time in the picture.
   const last = met
     .flatMap(({ bars }) => bars)
     .reduce((at, bar) => (bar.look === 'held' ? at : Math.max(at, bar.to)), 0);

@@ -1,4 +1,4 @@
-/** Chooses the kept runs that `muster report` shows or compares. */
+/** Chooses which of the stored runs `muster report` shows or compares. */
 import { isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { count, joinNames } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
@@ -10,10 +10,13 @@ import { startedSomething } from './key-times.ts';
 import { describeTrigger, endedWell } from './phrases/outcome.ts';
 import type { Report } from './report.ts';
 
-/** The kept boots, the newest first. */
+/** The boots of this node whose runs muster has stored, the newest first. */
 export type Boots = readonly KeptBoot[];
 
-/** Returns the run that started the cluster if the later ones found it running and have no news, or else `last`. */
+/**
+ * Returns the run of this boot that started the cluster, because later runs that found everything running say little.
+ * Returns `last` instead if that start failed, or if `last` shows a new problem.
+ */
 export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
   const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report);
   const start = runsOf(boot).findLast(run => !isIdle(run));
@@ -24,7 +27,10 @@ export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
   return isWorse || findings.some(({ effect }) => effect !== undefined) ? last : start;
 }
 
-/** Counts the start of a run of this boot back from now, if the wall clock was set after the run began. */
+/**
+ * Corrects the report's `startedAt` if the system clock was set after the run began, so that the time no longer fits
+ * this boot. The new value is the present time minus the run's duration.
+ */
 export function startedByToday(report: Report, clock: Ports['clock']): Report {
   const now = clock.wallTime().getTime();
   const [earliest, latest] = [now - clock.now(), now - report.durationMs];
@@ -32,7 +38,10 @@ export function startedByToday(report: Report, clock: Ports['clock']): Report {
   return started < earliest || started > latest ? { ...report, startedAt: isoTime(latest) } : report;
 }
 
-/** Returns the boot that `which` names. Throws if it names no boot, or one that is not kept. */
+/**
+ * Returns the stored boot that the user names with an offset such as `-1` or the beginning of a boot id. Throws if the
+ * name is invalid or ambiguous, or if that boot is not stored.
+ */
 export function chooseBoot(boots: Boots, which: string): KeptBoot {
   const name = readBootName(which);
   if (!name) {
@@ -64,8 +73,8 @@ export function chooseRun(boot: KeptBoot, which: string | undefined): KeptRun {
 }
 
 /**
- * Adds the report from the state file, unless the history has it or a later one. If /var is full or read-only, only
- * the state file has the report. If /run is full, the state file has an older one.
+ * Adds the report from /run/muster/state.json to the runs stored under /var, unless they include it or a later one. It
+ * is missing there if /var is full or read-only. If /run is full, state.json is the outdated one.
  */
 export function addIfNotKept(records: readonly BootRecord[], report: Report): readonly BootRecord[] {
   const record = records.find(({ bootId }) => bootId === report.bootId);
@@ -76,7 +85,10 @@ export function addIfNotKept(records: readonly BootRecord[], report: Report): re
   return [longer, ...records.filter(one => one !== record)];
 }
 
-/** Compares the chosen run with the boot before it (`against` is true), with another boot, or with all kept boots. */
+/**
+ * Builds the comparison for `muster report --compare`. `against` is `true` for the previous boot, `all` for all stored
+ * boots, or else the offset or id of one boot.
+ */
 export function comparisonOf(
   boots: Boots,
   boot: KeptBoot,

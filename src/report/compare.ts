@@ -12,36 +12,57 @@ export interface Comparison {
   readonly run: KeptRun;
   /** The runs that `run` is compared with, the newest first. */
   readonly against: readonly [KeptRun, ...KeptRun[]];
-  /** The runs of other boots that are not comparable. They had another trigger, or found all services running. */
+  /**
+   * The runs of other boots whose times are not comparable with `run`. For example, they were started by hand instead
+   * of at boot, or found all services running.
+   */
   readonly leftOut: readonly KeptRun[];
   readonly measures: readonly Compared[];
-  /** The differences from the newest run in `against`. */
+  /**
+   * What changed apart from durations, such as a new prerequisite, since the newest of the runs that `run` is compared
+   * with.
+   */
   readonly differences: readonly Difference[];
-  /** The number of runs in `against` that had each outcome. */
+  /** Counts the other runs of the comparison by outcome, such as `ready` or `failed`. */
   readonly outcomes: Readonly<Partial<Record<Outcome, number>>>;
-  /** True if the time until ready is outside the usual range. It is null if that range is unknown. */
+  /**
+   * True if this run took unusually long or short until all services were ready. It is null if there are too few other
+   * runs to tell.
+   */
   readonly outlier: boolean | null;
 }
 
 export interface Compared extends Measure {
-  /** The time of the other run, or the median of the other runs. It is null if none of them has this time. */
+  /**
+   * How long this step took in the other run, or its median if there are several. It is null if no other run measured
+   * the step.
+   */
   readonly usual: Milliseconds | null;
-  /** The range that holds half of the other runs' times. It is null if too few of them have this time. */
+  /**
+   * The range that holds the middle half of this step's durations in other runs. It is null if too few runs measured
+   * the step.
+   */
   readonly quartiles: Quartiles | null;
-  /** The number of other runs that have this time. */
+  /** The number of other runs that measured this step. */
   readonly samples: number;
-  /** The trend of this time. It is null if this run or all other runs lack the time. */
+  /**
+   * Says whether this step was slower or faster than in the other runs. It is null if either side did not measure the
+   * step.
+   */
   readonly change: 'slower' | 'faster' | 'same' | null;
 }
 
-/** A difference counts if it is at least this long, and at least this part of the shorter time. */
+/**
+ * A step counts as slower or faster only if its two durations differ enough. They must differ by `duration`
+ * milliseconds, and by the fraction `part` of the shorter one.
+ */
 const noise = { duration: 1000, part: 0.2 };
-/** muster needs at least this many values to know what is usual. */
+/** muster needs a step's duration from at least this many runs before it computes a usual range for that step. */
 export const fewest = 5;
 
 /**
- * Compares `run` with the runs in `against`. The runs in `spreadFrom` define the usual range, so other boots can supply
- * it when only two runs are compared.
+ * Compares `run` with the runs in `against`. The usual range of each duration comes from the runs in `spreadFrom`. So a
+ * comparison of only two runs can still use all boots to recognise normal variation.
  */
 export function compare(
   run: KeptRun,
@@ -67,7 +88,10 @@ export function compare(
   return { run, against, leftOut, measures, differences, outcomes, outlier };
 }
 
-/** Returns the run that represents a boot. That is preferably its last run with this trigger that started a service. */
+/**
+ * Picks the one run of a boot to use in a comparison. It prefers the last run that began in the given way (at boot or
+ * by hand) and started a service.
+ */
 export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
   const runs = runsOf(boot).toReversed();
   const isAlike = ({ report }: KeptRun) => report.trigger === trigger;
@@ -77,16 +101,16 @@ export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
 }
 
 /**
- * True if the times of two runs are comparable. They need the same trigger, and both or neither must have started a
- * service.
+ * True if the durations of two runs are comparable. Both must have begun in the same way (at boot or by hand), and both
+ * or neither must have started a service.
  */
 export function isLike(one: KeptRun, other: KeptRun): boolean {
   return one.report.trigger === other.report.trigger && startedSomething(one.report) === startedSomething(other.report);
 }
 
 /**
- * Two times count as the same if both are usual, however far apart they are. For example, a device may appear at once
- * or at the next poll.
+ * Says whether a step became slower or faster. Two durations within the usual range of other boots count as the same.
+ * For example, a disk may appear at once or one poll later.
  */
 function trendOf(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
   const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
@@ -101,7 +125,7 @@ function timesIn(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[]
   return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
 }
 
-/** A difference between two runs, other than in a time. */
+/** A change between two runs that is not a duration, such as a new prerequisite or another outcome. */
 export interface Difference {
   readonly change: 'new' | 'gone' | 'changed';
   readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
@@ -114,7 +138,10 @@ export interface Difference {
 }
 
 function differencesOf(now: Report, before: Report): Difference[] {
-  /** Lists the items that are new, changed or gone. `changes` compares an item that both runs have. */
+  /**
+   * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. `changes`
+   * describes how an item that both runs have differs.
+   */
   function among<Item>(
     what: Difference['what'],
     itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
@@ -162,7 +189,7 @@ function changed(now: string, before: string): string[] {
   return now === before ? [] : [`${now}, before ${before}`];
 }
 
-/** A time of a run that can be compared with that of another run. */
+/** The duration of one step of a run, such as the start of corosync, for comparison with other runs. */
 interface Measure {
   /**
    * `ready` lasts until the last service works, and `gate` until all prerequisites are met together. `wait` is the wait
@@ -170,15 +197,15 @@ interface Measure {
    * works.
    */
   readonly phase: 'ready' | 'gate' | 'wait' | 'start' | 'verify';
-  /** The name of the prerequisite or unit. It is empty for a time of the whole run. */
+  /** The name of the prerequisite or unit that was timed. It is empty if the duration concerns the whole run. */
   readonly name: string;
-  /** The duration, or null if this run has no such time. */
+  /** How long the step took, or null if this run did not complete it. */
   readonly took: Milliseconds | null;
 }
 
 /**
- * Lists the times of a run, `ready` first and the others in the order of a run. A service that was found running has no
- * times.
+ * Lists the durations to compare: first the total until all services were ready, then each wait and each service's
+ * start. The durations of a service that was already running are null.
  */
 function measuresOf(report: Report): Measure[] {
   return [

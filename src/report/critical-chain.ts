@@ -1,6 +1,6 @@
 /**
- * Finds the critical chain of a run. Of all that happened at each moment, the chain holds the one thing that the run
- * waited for.
+ * Finds the critical chain of a run, which is the sequence of waits that explains its duration. For each moment, the
+ * chain names the one prerequisite, service or other cause that delayed the run.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
@@ -28,7 +28,9 @@ export function lengthOf({ from, to }: Stretch): Milliseconds {
   return to - from;
 }
 
-/** Returns the segments in order of time. They cover the whole run without a gap. */
+/**
+ * Returns what delayed the run at each moment, as segments in order of time. They cover the whole run without a gap.
+ */
 export function criticalChain(report: Report, spans = spansOf(report)): ChainSegment[] {
   const isGatePassed = spans.events.some(({ type }) => type === 'gate-passed');
   const walk: Walk = { ...spans, isGatePassed, segments: [], cursor: spans.end };
@@ -38,8 +40,8 @@ export function criticalChain(report: Report, spans = spansOf(report)): ChainSeg
 }
 
 /**
- * Returns the parts of the chain, longest first. Segments of the same name and kind are added up, and keep the words of
- * the longest.
+ * Returns what the run waited for, longest first. Waits of the same kind for the same prerequisite or unit are added
+ * up, and keep the description of the longest.
  */
 export function longestOf(chain: readonly ChainSegment[]): (ChainSegment & { readonly took: Milliseconds })[] {
   return Array.from(Map.groupBy(chain, ({ kind, name }) => `${kind} ${name}`).values(), segments => ({
@@ -50,17 +52,23 @@ export function longestOf(chain: readonly ChainSegment[]): (ChainSegment & { rea
 
 const begin: Moment = { at: 0, index: -1 };
 
-/** The state of the walk that builds the chain, from the end of the run back to its start. */
+/**
+ * The working state while muster builds the critical chain. It moves a cursor from the end of the run back to its
+ * start, and records what the run waited for at each time.
+ */
 interface Walk extends Spans {
   readonly isGatePassed: boolean;
-  /** The segments so far, the latest first. They cover the time from the cursor to the end. */
+  /** The waits found so far, the latest first. They cover the time from `cursor` to the end of the run. */
   readonly segments: ChainSegment[];
   cursor: Moment;
 }
 
 type Cause = Pick<ChainSegment, 'kind'> & Partial<Pick<ChainSegment, 'name' | 'words' | 'failed'>>;
 
-/** Moves the cursor back and records the cause of that time. Neighbours with the same cause become one segment. */
+/**
+ * Moves `walk.cursor` back to `from`, and records what the run waited for in between. Neighbouring periods with the
+ * same cause become one segment.
+ */
 function backTo(walk: Walk, from: Moment, { kind, name = '', words = phases[kind], failed = false }: Cause): void {
   const { segments, cursor } = walk;
   walk.cursor = from;
@@ -75,8 +83,8 @@ function causeOf(span: Span, required = true): Cause {
 }
 
 /**
- * Moves the cursor back one step. `next` is the span that begins at the cursor before the step, and the result is the
- * one after it. No span begins at the end of the run or of an attempt to start the cluster.
+ * Extends the critical chain one step back in time. `next` is the service phase that was added last, and the result is
+ * the phase that it waited for. Both are undefined where no such phase exists, as at the end of the run.
  */
 function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
   const floor = lastBefore(walk, 'stack-retry', walk.cursor) ?? begin;
@@ -97,7 +105,7 @@ function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
   return span.kind === 'lost' ? undefined : span;
 }
 
-/** Returns the cause of the time after the last span of a service. */
+/** Says what the run did after the last phase of its services: diagnosing a failure, or just finishing. */
 function finishAfter({ events }: Walk, { to }: Span): Cause {
   const isDiagnosed = events.some(({ type, index }) => index > to.index && type === 'diagnosis');
   return isDiagnosed ? { kind: 'finish', words: 'diagnosis' } : { kind: 'finish' };
@@ -106,12 +114,13 @@ function finishAfter({ events }: Walk, { to }: Span): Cause {
 function backThroughService(walk: Walk, span: Span): void {
   const { kind, name, from, to } = span;
   if (kind === 'lost') {
-    // A lost service delays nothing while others start and are verified, so it counts only after the last of them.
+    // A service that stopped working does not delay the run while other services still start or are verified. So it
+    // enters the critical chain only after the last of them.
     const ends = walk.services.flatMap(each => (each.to.index < to.index ? each.to : []));
     backTo(walk, ends.reduce(laterOf, from), causeOf(span));
   } else if (kind === 'requires') {
-    // A service may wait for more than it requires. Before corosync's next attempt, all its prerequisites must be met
-    // again.
+    // The events say which prerequisites a service waited for, because they can be more than those that list it in
+    // `requiredBy`. For example, corosync waits for all its prerequisites again before a retry.
     const waits = walk.events.slice(from.index, to.index).filter(event => event.type === 'service-waiting');
     const named = new Set(waits.flatMap(({ unit, prerequisites }) => (unit === name ? prerequisites : [])));
     const isAwaited: Awaits = each => named.has(each.name) || each.requiredBy.includes(name);
@@ -119,27 +128,35 @@ function backThroughService(walk: Walk, span: Span): void {
   } else backTo(walk, from, causeOf(span));
 }
 
-/** Returns the span that had to end before this span could begin. */
+/**
+ * Returns the service phase that had to end before the given phase could begin. For example, corosync's start precedes
+ * pacemaker's start.
+ */
 function predecessor({ services }: Walk, { name, kind, from, attempt }: Span, floor: Moment): Span | undefined {
   const last = (fits: (each: Span) => boolean, after = floor) => lastOf(services.filter(fits), from, after);
-  // A service that was found running has no start: muster checked it in its turn, after those before it.
+  // The readiness check of a service follows its own start. A service that was already running (attempt 0) has no
+  // start, so its check follows the services before it.
   if (kind === 'readiness' && attempt > 0) return last(each => each.name === name && each.kind === 'start', begin);
   if (kind === 'stop') return last(() => true);
   if (kind === 'backoff') return last(each => each.name === name);
-  // A service that works delays no later service, because later services wait only for its start.
+  // A later service waits only for the start of an earlier one, not for its readiness check. So such a check counts as
+  // a predecessor only if it failed.
   return last(each => (each.kind !== 'readiness' && each.kind !== 'lost') || each.end === 'failed');
 }
 
 /**
- * Returns the span that ended last between the two moments. In a tie it prefers a span that is not `lost`, then a
- * failed one, then the longest.
+ * Returns the service phase that ended last between `floor` and the given moment. In a tie, a phase in which a ready
+ * service had stopped working (`lost`) ranks last. Otherwise a failed phase wins, then the longest.
  */
 function lastOf(spans: readonly Span[], { index }: Moment, floor: Moment): Span | undefined {
   const ended = spans.filter(({ from, to }) => from.index < index && to.index <= index && to.index > floor.index);
   return latest(ended, span => [span.to.at, (span.kind === 'lost' ? 0 : 2) + Number(hasFailed(span))]);
 }
 
-/** Returns the span with the latest time. A tie goes to the highest rank, and then to the earliest start. */
+/**
+ * Returns the span to which `weigh` gives the latest time. In a tie, the higher rank from `weigh` wins, and then the
+ * span that began first.
+ */
 function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank: number]): Span | undefined {
   let best: { span: Span; at: number; rank: number } | undefined;
   for (const span of spans) {
@@ -153,8 +170,9 @@ function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank
 type Awaits = (prerequisite: RecordedPrerequisite) => boolean;
 
 /**
- * Goes back to `floor` through a wait for prerequisites. It begins with the one that was met last. It continues with
- * what the run waited for before that one was checked or lost. `backWhileMet` covers the times in which none was unmet.
+ * Adds a wait for prerequisites to the critical chain, backwards in time until `floor`. It begins with the prerequisite
+ * that was met last, then adds what delayed that one, and so on. The callback `backWhileMet` explains periods in which
+ * none was unmet.
  */
 function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhileMet: (to: Moment) => void): void {
   const names = new Set([...walk.planned.values()].filter(isAwaited).map(({ name }) => name));
@@ -168,7 +186,7 @@ function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhile
 
   let mayPrecede: (each: Span) => boolean = () => true;
   while (walk.cursor.index > floor.index) {
-    // The walk only goes back, so it never needs the spans after the cursor again.
+    // The chain is built backwards in time, so waits that began after the cursor are no longer needed and are dropped.
     for (const spans of byName) while ((spans.at(-1)?.from.index ?? -1) >= walk.cursor.index) spans.pop();
     const candidates = byName.flatMap(spans => spans.at(-1) ?? []).filter(mayPrecede);
     const span = latest(candidates, each => [endOf(each).at, (hasFailed(each) ? 2 : 0) + Number(isRequired(each))]);
@@ -181,7 +199,8 @@ function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhile
 }
 
 /**
- * Returns a test for the spans that may have come before this one. They delayed its first check or preceded its loss.
+ * Returns a filter for the waits that can precede this prerequisite's wait in the critical chain. Usually these are the
+ * prerequisites in its `after` list. After a loss or a reload of muster.yaml, any wait can.
  */
 function enabledBy(walk: Walk, { name, kind, wasLost, from }: Span): (each: Span) => boolean {
   if (kind === 'stable') return each => each.name === name;
@@ -190,7 +209,10 @@ function enabledBy(walk: Walk, { name, kind, wasLost, from }: Span): (each: Span
   return each => after.includes(each.name);
 }
 
-/** Goes back through whatever delayed the start after all prerequisites were met. */
+/**
+ * Adds to the critical chain what delayed corosync's start after all prerequisites were met, such as other systemd jobs
+ * or a pause after a crash.
+ */
 function backThroughGate(walk: Walk, allMet: Moment): void {
   for (const event of walk.events.slice(0, walk.cursor.index).reverse()) {
     const delay = delayAfter(event, allMet);

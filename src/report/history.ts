@@ -30,19 +30,19 @@ const schema = z.looseObject({
  */
 const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 
-/** Matches the temporary file that a run leaves behind if it is killed while it writes. */
+/** Matches the name of the temporary file that muster leaves behind if it is killed while it stores a report. */
 const temporaryPattern = /^\..*\.json\.\d+\.\d+\.tmp$/;
 
 export interface History {
   readonly files: Pick<Files, 'list' | 'entry' | 'read' | 'write' | 'remove'>;
   readonly folder: string;
-  /** Reports a file or run that is skipped because it cannot be read or written. */
+  /** Warns the user that a stored report cannot be read, written or removed. muster then continues without it. */
   readonly notice: (...message: Message) => void;
 }
 
 /**
- * Adds a finished run to its boot and removes the oldest ones. If the run cannot be stored, it reports why and returns
- * false.
+ * Appends a finished run to the file of its boot, and removes the oldest runs and boots beyond the limits. If the run
+ * cannot be stored, it warns and returns false.
  */
 export async function addRun(history: History, report: Report): Promise<boolean> {
   const { files, folder, notice } = history;
@@ -53,8 +53,8 @@ export async function addRun(history: History, report: Report): Promise<boolean>
   }
 
   const name = `${bootId}.json`;
-  // Earlier runs stay, because systemd starts a late run again and a manual run must not replace the boot's run. Only
-  // readers validate the runs, because validating twenty large ones takes 100 MB.
+  // The new run is appended, so that a retry or a manual `muster up` does not replace the first run of the boot. The
+  // earlier runs are not validated here, because validating twenty large reports takes 100 MB of memory.
   const earlier = (await readFile(history, name))?.runs ?? [];
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
 
@@ -82,7 +82,8 @@ export async function readLastRun(history: History): Promise<Report | undefined>
 export async function readLastBootRun(history: History): Promise<Report | undefined> {
   for (const name of (await list(history)).filter(isRecordName)) {
     const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
-    // A later `systemctl restart muster` finds what somebody has made by hand since.
+    // The first run that got as far as starting corosync counts. A later `systemctl restart muster` may succeed only
+    // because somebody has fixed things by hand since.
     if (runs.length > 0) return runs.find(({ gateMs }) => gateMs !== null) ?? runs.at(-1);
   }
   return undefined;
@@ -133,7 +134,7 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
   }
 }
 
-/** Lists the names of the files in the folder, the newest first. */
+/** Lists the names of the files in the folder of stored runs, the most recently modified first. */
 async function list({ files, folder, notice }: History): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {

@@ -14,12 +14,17 @@ import { isUnseen, toneOfPrerequisite } from './phrases/phase.ts';
 interface Case {
   readonly name: string;
   readonly tookMs: Milliseconds;
-  /** The element that holds the type, the message and the body. A case that passed has none. */
+  /**
+   * The XML element inside `<testcase>` that says why the case did not pass. It is undefined for a case that passed.
+   */
   readonly element: 'failure' | 'skipped' | undefined;
   readonly type: string;
   readonly message: string;
   readonly body: readonly string[];
-  /** A line for the suite's output, because nothing else is shown of a case that passed. */
+  /**
+   * A line about this test case for the suite's `<system-out>`, because a case that passed has no other place for
+   * details.
+   */
   readonly note: string;
 }
 
@@ -63,7 +68,8 @@ function prerequisiteCase(one: ReportedPrerequisite): Case {
 function serviceCase(service: ReportedService, report: Report): Case {
   const { unit, state, detail, attempts, requestedMs, readyMs, log } = service;
   const failed = attempts.flatMap((one, i) => (one.detail ? [`attempt ${i + 1}: ${one.detail}`, ...one.log] : []));
-  // A service that is missing after a run that ended well is not required.
+  // If the run ended well although this service is not ready, the service was optional. Its test case is then skipped
+  // instead of failed.
   const missing = state === 'skipped' || endedWell(report) ? 'skipped' : 'failure';
   const element = state === 'ready' ? undefined : missing;
   const tookMs = between(requestedMs, readyMs) ?? 0;
@@ -81,7 +87,7 @@ function serviceCase(service: ReportedService, report: Report): Case {
 
 function findingCases(findings: Report['findings']): Case[] {
   return findings.map(({ code, severity, message, remedy }, index) => {
-    // GitLab merges cases with the same name.
+    // GitLab merges test cases with the same name, so a repeated finding code gets a number.
     const before = findings.slice(0, index).filter(other => other.code === code).length;
     const name = before === 0 ? code : `${code} (${before + 1})`;
     const element = severity === 'error' ? 'failure' : 'skipped';
@@ -91,7 +97,8 @@ function findingCases(findings: Report['findings']): Case[] {
 
 function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report): string {
   const { version, trigger, outcome, exitCode, bootId, startedAt } = report;
-  // Ant's schema wants the wall clock of the node without a zone. The property `startedAt` has the whole time.
+  // Ant's JUnit schema allows no time zone in `timestamp`, so it gets the node's local time. The suite's property
+  // `startedAt` has the time with its zone.
   const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(startedAt)?.[0] ?? '1970-01-01T00:00:00';
   const hostname = token(report.host) || 'localhost';
 
@@ -123,13 +130,16 @@ function xmlAttributes(attributes: Readonly<Record<string, string | number>>): s
     .join('');
 }
 
-/** Joins the lines and drops repeated ones, because a detail is often the reason as well. */
+/**
+ * Joins lines into the escaped text of an XML element. It drops duplicates, because several fields of a report often
+ * hold the same message.
+ */
 function content(lines: readonly string[]): string {
   const all = lines.flatMap(line => line.split('\n')).filter(line => line !== '');
   return Array.from(new Set(all), escapeXml).join('\n');
 }
 
-/** Trims a name and collapses its blanks, as the schemas demand. */
+/** Trims a name and collapses its blanks, as the JUnit XML schemas demand for host names and test names. */
 function token(text: string): string {
   return safeLine(text).trim().replace(/ +/g, ' ');
 }

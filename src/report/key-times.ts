@@ -16,15 +16,16 @@ export function between(from: Milliseconds | null, to: Milliseconds | null): Mil
   return from === null || to === null ? null : to - from;
 }
 
-/** Less than a tenth of a second is no wait. */
+/** A wait that is shorter than this is too short to report. */
 const shortest: Milliseconds = 100;
 
 /**
- * Returns the prerequisite with the longest wait. Returns undefined if none kept the run waiting, or if systemd's jobs
- * took longer.
+ * Returns the prerequisite that kept the run waiting longest. Returns undefined if none did, or if the run waited
+ * longer for other jobs in systemd's queue.
  */
 export function longestWait(report: Report): ReportedPrerequisite | undefined {
-  // If some prerequisites ended the run, only they count, because the other unmet ones might still have been met.
+  // If required prerequisites were late or broken, only they are candidates. They ended the run, and the other unmet
+  // ones might still have been met.
   const decisive = report.prerequisites.filter(one => one.required && (one.state === 'late' || one.state === 'broken'));
   const least = (decisive.length > 0 ? undefined : queueWait(report)) ?? shortest;
   return (decisive.length > 0 ? decisive : report.prerequisites)
@@ -32,7 +33,10 @@ export function longestWait(report: Report): ReportedPrerequisite | undefined {
     .sort((one, other) => other.waitedMs - one.waitedMs)[0];
 }
 
-/** Returns how long the run waited for systemd's jobs alone. */
+/**
+ * Returns how long only other jobs in systemd's queue delayed corosync's start. Returns undefined if that delay was
+ * negligible.
+ */
 export function queueWait(report: Report): Milliseconds | undefined {
   return longestOf(criticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= shortest)?.took;
 }
@@ -42,12 +46,14 @@ export function startedSomething({ services }: Report): boolean {
   return services.some(({ requestedMs }) => requestedMs !== null);
 }
 
-/** A prerequisite that corosync waits for. */
+/** The result of the wait for one prerequisite of corosync: whether it was met or skipped, and when. */
 export interface Settled {
   readonly name: string;
   readonly required: boolean;
   readonly met: boolean;
-  /** True if the run continues without the prerequisite, on request or because it was removed from the file. */
+  /**
+   * True if the run continues without the prerequisite, after `muster skip` or because it was removed from muster.yaml.
+   */
   readonly skipped: boolean;
   /** The time since the start of the run at which the prerequisite was finally met or given up. */
   readonly at: Milliseconds;
@@ -62,7 +68,10 @@ interface GateWait {
   readonly missing: readonly string[];
 }
 
-/** Sums up the wait for these prerequisites. Returns undefined if a required one is neither met nor skipped. */
+/**
+ * Computes when the required prerequisites were all met, and how much longer the optional ones took. Returns undefined
+ * if a required one is neither met nor skipped.
+ */
 export function gateWait(all: readonly Settled[]): GateWait | undefined {
   if (all.some(({ required, met, skipped }) => required && !met && !skipped)) return undefined;
 
@@ -76,15 +85,18 @@ export function gateWait(all: readonly Settled[]): GateWait | undefined {
   };
 }
 
-/** Sums up a run's wait for corosync's prerequisites. Returns undefined if the run never passed the gate. */
+/**
+ * Sums up a run's wait for corosync's prerequisites. Returns undefined if the run never got as far as starting
+ * corosync.
+ */
 export function gateWaitOf(report: Report): GateWait | undefined {
   const settled = settledAtGate(report);
   return settled && gateWait(settled);
 }
 
 /**
- * Returns the state of corosync's prerequisites when the run last passed the gate, if it did. They may be lost and met
- * again while corosync fails to start.
+ * Returns the state of corosync's prerequisites at the moment when corosync was last allowed to start, or undefined if
+ * it never was. Their final state can differ, because they may be lost and met again while corosync fails to start.
  */
 export function settledAtGate({ prerequisites, gateMs, events }: Report): Settled[] | undefined {
   if (gateMs === null) return undefined;

@@ -1,4 +1,4 @@
-/** Prints `muster plan --format dot`, which shows Graphviz what `muster up` would do. */
+/** Prints `muster plan --format dot`: a Graphviz graph of what `muster up` would wait for and start. */
 import type { Plan, PlannedPrerequisite } from '../config/plan.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
@@ -10,8 +10,8 @@ import { bySeverity } from './phrases/outcome.ts';
 import { isForCorosync } from './phrases/phase.ts';
 
 /**
- * Returns the graph, in which each arrow points to the thing that waits. Nodes are named `prerequisite NAME`, `gate`
- * and `service UNIT`.
+ * Returns the plan in Graphviz's DOT language. An arrow from A to B means that B waits for A. The nodes are
+ * `prerequisite NAME`, `service UNIT` and `gate`, the point at which all of corosync's prerequisites are met.
  */
 export function planDot({ prerequisites, services, deadline, longest }: Plan, findings: readonly Finding[]): string {
   const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
@@ -48,7 +48,7 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
   return `digraph muster {\n${lines.map(line => `  ${line}\n`).join('')}}\n`;
 }
 
-/** A label is as wide as the longest allowed name. */
+/** Graphviz labels wrap at this many columns, which is the longest allowed name of a prerequisite. */
 const widest = 64;
 
 /** Wraps and escapes the lines of a label. In a label, `&` begins an entity and a backslash begins an escape. */

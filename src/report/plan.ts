@@ -9,7 +9,10 @@ import { addFindings } from './text/report.ts';
 import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
 import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
 
-/** Returns the plan as text. `findings` must not repeat the reasons of `nextBoot`. */
+/**
+ * Returns the output of `muster plan` as text. `nextBoot` predicts whether the node starts after a reboot. Its reasons
+ * must not be in `findings` too, or they would be printed twice.
+ */
 export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
   const page = new Page(style);
   if (nextBoot) addNextBoot(page, nextBoot);
@@ -55,8 +58,8 @@ export function startPhrases({
 }
 
 /**
- * Describes the prerequisites that a service itself waits for. It only names those that corosync waits for too, because
- * the table describes them.
+ * Returns the `waits for …` text of a service that has its own prerequisites. Those that corosync also needs appear by
+ * name only, because the plan's table of prerequisites already describes them.
  */
 function requiredText({ requires, longestRequired }: PlannedService, { prerequisites }: Plan): string {
   if (requires.length === 0) return '';
@@ -79,7 +82,8 @@ function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void 
   page.section();
   page.say('Longest attempt  ', text, 'Longest attempt');
 
-  // If only the deadline ends the wait, no chain of timeouts is critical.
+  // The plan prints a "Critical path" only if a chain of prerequisites with their own timeouts ends before the run's
+  // deadline.
   const last = plan.prerequisites.find(({ name }) => name === criticalPath.at(-1));
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
 
@@ -89,13 +93,22 @@ function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void 
   page.say(fits ? title : '  ', criticalPath.join(' > '), 'Critical path');
 }
 
-/** A prerequisite in the tree. `under` stands in place of the label on its further lines. */
+/**
+ * One prerequisite in the tree that `muster plan` prints. `label` is its name with the tree's branch characters.
+ * `under` holds the tree's vertical lines for its continuation lines.
+ */
 type Row = Readonly<Record<'label' | 'under' | 'text' | 'flags' | 'limit', string>>;
 
-/** The deepest indent, in columns. Deeper prerequisites are not indented further, and name all their predecessors. */
+/**
+ * The deepest indent of the tree of prerequisites, in columns. Deeper prerequisites are not indented further, so they
+ * name everything that they come after.
+ */
 const deepestIndent = 17;
 
-/** Puts each prerequisite below the predecessor that it waits for longest, and names its other predecessors. */
+/**
+ * Arranges the prerequisites as a tree by their `after` lists. One that comes after several others stands below the one
+ * that can take longest, and names the rest.
+ */
 function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Row[] {
   const [fork, corner, trunk] = style.utf8 ? ['├─ ', '└─ ', '│  '] : ['|- ', '`- ', '|  '];
   const latest = new Map(prerequisites.map(one => [one.name, one.latest]));
@@ -105,7 +118,8 @@ function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Ro
     (below.get(parent) ?? []).toReversed().map((one, index) => ({ one, parent, indent, isFlat, isLast: index === 0 }));
 
   const rows: Row[] = [];
-  // This loop avoids recursion, because a chain may be as long as the file.
+  // The tree is walked with a stack instead of recursion, because a chain of `after` entries may be long enough to
+  // overflow the call stack.
   const stack = childrenOf(undefined, '  ');
   for (let next = stack.pop(); next; next = stack.pop()) {
     const { one, parent, indent, isFlat, isLast } = next;
@@ -129,7 +143,10 @@ export function textOf({ implicit, description, text }: PlannedPrerequisite): st
   return implicit ? text : described(description, text);
 }
 
-/** Describes a prerequisite's own timeout, and the latest time since the start of the run at which it passes. */
+/**
+ * Formats the time limit of a prerequisite for `muster plan`, as in `at most 2min`. If it may first wait for others,
+ * the form is `2min, by 5min at the latest`, counted from the run's start.
+ */
 function limitOf({ timeout, latest }: PlannedPrerequisite): string {
   const by = formatDuration(latest);
   if (timeout === undefined || timeout >= latest) return `at most ${by}`;
@@ -144,12 +161,13 @@ const widestLabel = 32;
 const leastText = 12;
 
 /**
- * Adds the tree as a table. A name is never cut, because people type it. A name that is too long for its column gets
- * its own line.
+ * Prints the tree of prerequisites with columns for name, description and time limit. A name that is too long for its
+ * column gets its own line instead of being cut, because people type it.
  */
 function addTable(page: Page, rows: readonly Row[]): void {
   const { style } = page;
-  // If a name has its own line, only the trunk of the tree stands beside its description.
+  // A name that is too long gets its own line, so only the tree's vertical lines below it count for the first column's
+  // width.
   const labelWidth = Math.max(
     ...rows.map(({ label, under }) => widthOf(widthOf(label) <= widestLabel ? label : under)),
   );
@@ -177,7 +195,10 @@ function addTable(page: Page, rows: readonly Row[]): void {
   }
 }
 
-/** Wraps the description of a prerequisite. The first line is narrower, because the limit stands beside it. */
+/**
+ * Wraps the description of a prerequisite. The first line is narrower, because the column with the time limit stands
+ * beside it.
+ */
 function textLines(text: string, firstWidth: number, width: number, style: Style): string[] {
   const words = clean(text, style).replaceAll(/ +/g, ' ');
   const [first = ''] = wrapWhole(words, firstWidth, style);

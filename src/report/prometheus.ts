@@ -85,10 +85,10 @@ function* samplesOf(report: Report): Iterable<Sample> {
 export function exposition(samples: Iterable<Sample>): string {
   const known = [...samples].filter(([, value]) => value !== null && !Number.isNaN(value));
   const gauges = Object.entries(helps).map(([name, help]) => {
-    // A duplicate sample would invalidate the whole file.
+    // The map keeps one sample for each set of labels, because a duplicate would make the whole metrics file invalid.
     const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [labelSet(labels), value]));
     const lines = Array.from(own, ([labels, value]) => `muster_${name}${labels} ${Number(value)}\n`);
-    // A HELP without a sample would stand for a metric that is not there.
+    // A metric without samples gets no HELP and TYPE lines, because they would announce a metric that is not there.
     return prefixed(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
   });
   return gauges.join('');

@@ -6,7 +6,7 @@ import type { Report } from './report.ts';
 /** A moment of the run. If two moments have the same time, the order of their events decides. */
 export interface Moment {
   readonly at: Milliseconds;
-  /** The number of the event. */
+  /** The position of the event in the run's list of events. It orders events that have the same time. */
   readonly index: number;
 }
 
@@ -29,7 +29,7 @@ const planned = z.object({
   name: text,
   required: z._default(z.boolean(), true),
   after: z._default(names, []),
-  // Events of earlier versions have no such key.
+  // Reports from older versions of muster lack `requiredBy`, so it has a default.
   requiredBy: z._default(names, []),
 });
 
@@ -78,7 +78,10 @@ export type RecordedPrerequisite = z.infer<typeof planned>;
 export type RecordedCluster = z.infer<typeof cluster>;
 export type RecordedEvent = z.infer<typeof eventSchema> & Moment;
 
-/** Leaves out unknown and damaged events. Their order stays, and their times never go back or beyond the end. */
+/**
+ * Returns the report's events in their order, without unknown and damaged ones. Their times are clamped, so that they
+ * never decrease or exceed the run's duration.
+ */
 export function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
   let at: Milliseconds = 0;
   const known = events.flatMap(each => eventSchema.safeParse(each).data ?? []);

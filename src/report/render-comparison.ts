@@ -46,7 +46,8 @@ export function renderComparison(comparison: Comparison, options: TextOptions): 
     if (differences.length > 0) page.section(title);
     for (const { what, name, detail } of differences) {
       const first = what === 'run' ? `  ${name}: ` : `  ${what} ${page.clean(name)}: `;
-      // A finding has its whole message as its name.
+      // A long name would leave no room for the text beside it, so both wrap together. This happens with findings,
+      // whose name includes their whole message.
       if (first.length > 40) page.say('  ', first.trimStart() + detail);
       else page.say(first, detail);
     }

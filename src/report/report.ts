@@ -27,27 +27,30 @@ const lines = z.array(text);
 const prerequisite = z.looseObject({
   name: text,
   kind: text,
-  /** The description from the prerequisites file. It is empty if the file gives none. */
+  /** The prerequisite's `description` from muster.yaml. It is empty if the file gives none. */
   description: z._default(text, ''),
   text,
   required: z.boolean(),
   state: z.enum(['met', 'unmet', 'broken', 'late', 'skipped']),
   /** The time from the first check until the prerequisite was finally met, or until the run stopped waiting. */
   waitedMs: number,
-  /** The services that alone wait for this prerequisite. If the list is empty, corosync waits for it. */
+  /**
+   * The services that wait for this prerequisite while the rest of the cluster starts without it. If the list is empty,
+   * corosync waits for it.
+   */
   requiredBy: z._default(lines, []),
   /** The prerequisite's own timeout, counted from its first check. */
   timeoutMs: numberOrNull,
-  /** The time of the first check, or null if the prerequisite's turn never came. */
+  /** The time of the prerequisite's first check, or null if muster never began to check it. */
   watchedMs: numberOrNull,
   /** The time at which the prerequisite was finally met, or null if it is not met. */
   metMs: numberOrNull,
   /**
-   * The result of the last check, or null if there was none. An unmet prerequisite has `met` here while it is not
-   * stable yet.
+   * The result of the prerequisite's last check, or null if there was none. It can be `met` while `state` is `unmet`,
+   * if the prerequisite has not yet held for its `stable` time.
    */
   seen: z._default(z.nullable(z.enum(['met', 'unmet', 'broken', 'unknown'])), null),
-  /** The last observation. */
+  /** What the last check of the prerequisite found, in words, or why it was skipped or not checked. */
   detail: text,
   hint: text,
   /** The number of times that the prerequisite was lost after it had been met. */
@@ -115,11 +118,14 @@ const diagnosis = z.looseObject({
   outputs: z.array(z.looseObject({ command: text, exitCode: numberOrNull, problem: text, lines, cut: number })),
 });
 
-/** The report keeps events as they are, and this schema checks only their time and type. */
+/** The schema of one event of the run. It checks only `at` and `type`, and keeps all other keys unchanged. */
 const event = z.custom<RunEvent>(value => eventHead.safeParse(value).success);
 const eventHead = z.looseObject({ at: number, type: text });
 
-/** The keys of version 1 in their order. A file may have more. Keys that earlier releases lacked have defaults. */
+/**
+ * The schema of the JSON report (`muster.report/1`), with its keys in output order. Unknown keys are accepted, and keys
+ * that older versions of muster did not write have defaults.
+ */
 export const reportSchema = z.looseObject({
   schema: z.literal('muster.report/1'),
   /** The version of muster. */
@@ -128,7 +134,10 @@ export const reportSchema = z.looseObject({
   bootId: text,
   trigger: z.enum(['boot', 'manual', 'rehearsal']),
   dryRun: z.boolean(),
-  /** The earlier attempts, if muster.service began this run again by itself. It is null for the first run. */
+  /**
+   * Set if this run is an automatic retry by muster.service: its number, the time tried so far and how the last try
+   * ended. It is null for the first run.
+   */
   attempt: z._default(z.nullable(z.looseObject({ number, triedMs: number, last: text })), null),
   /** The time at which the run began, in ISO 8601. */
   startedAt: text,
@@ -140,11 +149,11 @@ export const reportSchema = z.looseObject({
   /** The reason for the outcome. For a run in progress, it says what the run waits for. */
   reason: text,
   advice: text,
-  /** The limit for all prerequisites together. */
+  /** The `deadline` from muster.yaml, which limits the wait for all prerequisites together. */
   deadlineMs: number,
   /**
-   * The time at which corosync was allowed to start, if ever. All required prerequisites were met then, and muster
-   * waited for no optional one or queued job.
+   * The time at which muster allowed corosync to start, or null if it never did. By then all required prerequisites
+   * were met, and the wait for optional ones and for other systemd jobs was over.
    */
   gateMs: numberOrNull,
   prerequisites: z.array(prerequisite),
@@ -153,7 +162,10 @@ export const reportSchema = z.looseObject({
   findings: z.array(finding),
   /** The diagnosis that muster made when the cluster did not come up, or null if none was needed. */
   diagnosis: z._default(z.nullable(diagnosis), null),
-  /** This list is empty, except in stored reports of older versions. Those list the events that came out of order. */
+  /**
+   * Internal errors that older versions of muster recorded when events came out of order. New reports always leave this
+   * list empty.
+   */
   defects: lines,
   events: z.array(event),
 });

@@ -22,9 +22,15 @@ export function runsDocument(kept: readonly KeptRun[]) {
   return { schema: 'muster.runs/1', runs };
 }
 
-/** A terminal of 80 columns always leaves this much room for the longest wait, so each run fits on one line there. */
+/**
+ * The least width of the "Longest wait" column of `muster report --list`. With less room, the runs are not printed as a
+ * table. A terminal of 80 columns always has enough.
+ */
 const leastWait = 11;
-/** These columns are aligned to the right. */
+/**
+ * The indexes of the columns Boot, Run and Ready of `muster report --list`, which hold numbers and are aligned to the
+ * right.
+ */
 const numberColumns = [0, 2, 6];
 
 export function renderRuns(runs: readonly KeptRun[], style: Style): string {
@@ -65,7 +71,8 @@ function describeWait(page: Page, report: Report, columns: number): string {
   const whole = `${page.clean(name)} ${formatDuration(waitedMs)}`;
   if (widthOf(whole) <= columns) return whole;
 
-  // The name says more than the seconds do.
+  // If the column is too narrow, a wait of over a minute is rounded to minutes. That leaves more room for the
+  // prerequisite's name.
   const time = formatDuration(waitedMs < 60_000 ? waitedMs : Math.round(waitedMs / 60_000) * 60_000);
   return `${cut(page.clean(name), columns - time.length - 1, page.style)} ${time}`;
 }

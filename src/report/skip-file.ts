@@ -1,13 +1,13 @@
 /**
- * `muster skip` reaches the run in progress through a file in the runtime folder, which names the run that it is for.
- * A file needs no socket to be served, and only root can write there.
+ * `muster skip` passes its requests to the running `muster up` through a file in /run/muster, which names the run that
+ * they are for. Unlike a socket, a file needs no server, and only root can write there.
  */
 import * as z from 'zod/mini';
 import { parseJson, type Known } from './report.ts';
 
 export const skipFileName = 'skip.json';
 
-/** Identifies a run within this boot, so that an old request never acts on a later run. */
+/** Identifies a run within this boot, so that an old `muster skip` request never acts on a later run. */
 export interface RunKey {
   readonly pid: number;
   readonly startedAt: string;
@@ -26,7 +26,10 @@ export function writeSkips({ pid, startedAt }: RunKey, requests: readonly SkipRe
   return `${JSON.stringify({ schema: 'muster.skip/1', pid, startedAt, requests })}\n`;
 }
 
-/** Returns the requests for this run. There are none if the file is for another run or cannot be parsed. */
+/**
+ * Parses skip.json and returns the `muster skip` requests for this run. There are none if the file is for another run
+ * or cannot be parsed.
+ */
 export function parseSkips(text: string | undefined, { pid, startedAt }: RunKey): readonly SkipRequest[] {
   const found = text === undefined ? undefined : skipSchema.safeParse(parseJson(text)).data;
   return found?.pid === pid && found.startedAt === startedAt ? found.requests : [];

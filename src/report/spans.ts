@@ -1,4 +1,7 @@
-/** Turns the events of a run into spans of time, from which the critical chain and the timeline are made. */
+/**
+ * Turns the events of a run into spans, such as a prerequisite's wait or a service's start. The timeline picture and
+ * the list of what the run waited for are built from them.
+ */
 import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { recordedEvents, type Moment, type RecordedEvent, type RecordedPrerequisite } from './recorded-events.ts';
@@ -6,7 +9,7 @@ import type { Report } from './report.ts';
 import { prefixed } from './text/layout.ts';
 import { isForCorosync, phases, type Phase } from './phrases/phase.ts';
 
-/** The time that a prerequisite or a service spent in one phase. */
+/** A period that a prerequisite or a service spent in one phase, such as unmet, queued or starting. */
 export interface Span {
   readonly kind: Phase;
   /** The name of the prerequisite or unit. */
@@ -14,23 +17,29 @@ export interface Span {
   readonly from: Moment;
   readonly to: Moment;
   /**
-   * The way the span ended. `skipped` means that something else made it pointless. `open` means that it ended with the
-   * run, or has not ended.
+   * How the wait or start ended. `skipped` means that muster abandoned it, as after `muster skip`. `open` means that it
+   * had no result when the run ended, or is still going on.
    */
   readonly end: 'done' | 'failed' | 'late' | 'broken' | 'skipped' | 'open';
   /**
-   * The last observation in the span, or the reason for its end. If a prerequisite was met in the end, this is the
-   * observation that lasted longest.
+   * What the last check in this period found, or why the period ended. For a prerequisite that was met in the end, it
+   * is the reason that kept it unmet longest.
    */
   readonly words: string;
   /** True if the prerequisite was met earlier and then lost. */
   readonly wasLost: boolean;
-  /** The number of the service's start, or 0 if the service was found running. */
+  /**
+   * Which attempt to start the service this period belongs to, counted from 1. It is 0 if the service was already
+   * running.
+   */
   readonly attempt: number;
 }
 
 export interface Spans {
-  /** The latest settings of each prerequisite, by name. Prerequisites that were removed from the file are included. */
+  /**
+   * The latest settings of each prerequisite, by name. Prerequisites that were removed from muster.yaml during the run
+   * are included.
+   */
   readonly planned: ReadonlyMap<string, RecordedPrerequisite>;
   readonly prerequisites: readonly Span[];
   readonly services: readonly Span[];
@@ -51,7 +60,9 @@ export function hasFailed({ end }: Span): boolean {
   return end === 'failed' || end === 'late' || end === 'broken';
 }
 
-/** Describes the phase of a span, with its last observation. */
+/**
+ * Describes a period of waiting or starting together with what muster last saw, as in `not met: connection refused`.
+ */
 export function spanWords(span: Span, required = true): string {
   const { kind, end, attempt, words } = span;
   if (kind === 'prerequisite') return unmetWords(span, required);
@@ -72,15 +83,24 @@ function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
   return `${end === 'late' ? 'not met in time' : end}${rest}`;
 }
 
-/** A prerequisite counts as met this soon after a check finds it met, unless it has to be stable. */
+/**
+ * A prerequisite normally counts as met within this time after a successful check. A longer gap means that it waited
+ * out its `stable` time, which is shown as a separate phase.
+ */
 const metAtOnce: Milliseconds = 100;
-/** A start counts as queued only after this time, because an unblocked job leaves systemd's queue sooner. */
+/**
+ * A service's start is shown as queued only if it stayed in systemd's queue at least this long. A job that nothing
+ * blocks leaves the queue sooner.
+ */
 const atOnce: Milliseconds = 50;
 
-/** A span that has not ended yet. If the last check found the prerequisite met, `metFrom` says since when. */
+/** A wait or start that has not ended yet. If the last check found the prerequisite met, `metFrom` says since when. */
 type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefined };
 
-/** Collects spans in the order in which they end. Two spans of one name never overlap. */
+/**
+ * Collects the phases (spans) of prerequisites or services, in the order in which they end. Beginning a phase ends the
+ * previous one of the same prerequisite or unit.
+ */
 class Recorder {
   readonly open = new Map<string, OpenSpan>();
   readonly #spans: Span[] = [];
@@ -111,13 +131,13 @@ class Recorder {
 }
 
 /**
- * Finds the reason that lasted longest in a wait. The last reason is often a mere step of the repair, such as `is
- * starting`.
+ * Measures how long each reason kept a prerequisite unmet, so that the report can name the longest. The last reason,
+ * such as `is starting`, often shows only the recovery and not the cause.
  */
 class ReasonTimes {
   readonly #waits = new Map<string, { until: Milliseconds; readonly took: Map<string, Milliseconds> }>();
 
-  /** Adds the time since the last call to the span's present reason. */
+  /** Adds the time since the last call to the total of the reason for which the prerequisite is currently unmet. */
   count(span: OpenSpan | undefined, until: Milliseconds): void {
     if (!span) return;
     const wait = this.#waits.get(keyOf(span)) ?? { until: span.from.at, took: new Map<string, Milliseconds>() };
@@ -146,7 +166,8 @@ function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[
     if (event.type === 'run-started' || event.type === 'config-reloaded')
       forLaterServices = new Set(event.prerequisites.flatMap(each => (isForCorosync(each) ? [] : each.name)));
     if (event.type === 'stack-retry') met.clear();
-    // From now on the run waits only for the prerequisites of later services.
+    // Once the cluster begins to start, the waits for corosync's prerequisites end. Only the waits for prerequisites of
+    // later services stay open.
     if (event.type === 'gate-passed' || event.type === 'service-requested')
       for (const name of spans.open.keys()) if (!forLaterServices.has(name)) spans.close(name, event, 'open');
     if ('name' in event) recordPrerequisite(waits, event);
@@ -154,7 +175,9 @@ function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[
   return spans.finish(end);
 }
 
-/** The waits for prerequisites, as far as the events have been read. */
+/**
+ * The working state while the run's events are read in order and turned into periods in which prerequisites were unmet.
+ */
 interface Waits {
   readonly spans: Recorder;
   /** The names of the prerequisites that are met at present. */
@@ -203,7 +226,7 @@ function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
     if (event.type === 'service-requested') attempts.set(unit, event.attempt);
     const attempt = attempts.get(unit) ?? 1;
 
-    // Each event concerns at most one of these steps.
+    // Each event matters to at most one of the four functions below, so their order is irrelevant.
     recordWait(spans, event, unit);
     recordStart(spans, event, unit, attempt);
     recordReadiness(spans, event, unit, attempt);
@@ -236,7 +259,8 @@ function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attemp
       return;
     case 'service-attempt-ended':
       if (!event.active) spans.close(unit, event, 'failed', event.detail || event.jobResult);
-      // systemd may report the state before the result of the job.
+      // systemd may report a unit as active before it reports the start job's result. The start phase has then ended
+      // already, and the next phase must stay open.
       else if (open?.kind === 'start') spans.close(unit, event, 'done');
       return;
     case 'service-retry':

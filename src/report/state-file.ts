@@ -1,6 +1,6 @@
 /**
- * Writes the run in progress to /run/muster/state.json for other processes. The file is replaced as a whole, and not
- * too often.
+ * Writes the report of the run in progress to /run/muster/state.json, so that commands such as `muster status` can read
+ * it. Each write replaces the whole file.
  */
 import * as z from 'zod/mini';
 import type { EventSink } from '../engine/event.ts';
@@ -14,7 +14,7 @@ import { toReport } from './to-report.ts';
 
 export const stateFileName = 'state.json';
 
-/** The least time between two writes. */
+/** The least time between two writes of /run/muster/state.json. */
 const pause: Milliseconds = 250;
 
 const schema = z.looseObject({
@@ -37,19 +37,19 @@ export interface StateFileOptions {
   readonly folder: string;
   readonly clock: Clock;
   readonly pid: number;
-  /** Reports, only once, that the file cannot be written. The run continues without the file. */
+  /** Warns, only once, that state.json cannot be written. The run continues without the file. */
   readonly notice: (...message: Message) => void;
 }
 
 export interface StateFile {
   readonly sink: EventSink;
-  /** Writes the remaining changes. Resolves when no write and no timer is left. */
+  /** Writes the pending changes to state.json at once. Resolves when the last write has finished. */
   close(): Promise<void>;
 }
 
 /**
- * Writes the file at once when the run starts and when it ends. In between it writes after each event, but at most four
- * times a second. Writes never overlap, and nothing runs while no event comes.
+ * Keeps /run/muster/state.json up to date with the run's events. It writes at once when the run starts and ends, and at
+ * most four times a second in between. Writes never overlap, and no timer runs while nothing happens.
  */
 export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFile {
   let state = initialState;
@@ -72,7 +72,7 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
   };
 
   const writeWhileDirty = async () => {
-    // Events of one moment go into one file.
+    // Yielding once lets events that are emitted together go into a single write of state.json.
     await Promise.resolve();
     while (dirty) {
       dirty = false;

@@ -8,8 +8,8 @@ import { describeNow } from './phrases/run.ts';
 import { detailOf } from './phrases/phase.ts';
 
 /**
- * Builds the report of a finished run, or of a run in progress at `now` on the events' clock. Returns undefined before
- * the run begins.
+ * Builds the report of a finished run, or of a run in progress at the time `now`. `now` uses the same clock as the
+ * run's events. Returns undefined before the run begins.
  */
 export function toReport(state: RunState, now: Milliseconds = state.at): Report | undefined {
   const { run, end } = state;
@@ -44,7 +44,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
   };
 }
 
-/** Converts a time on the events' clock to a time since the start of the run. */
+/** Converts the timestamp of an event to the milliseconds since the start of the run. */
 type Since = (at: Milliseconds | undefined) => Milliseconds | null;
 
 /** Builds the entry of one prerequisite. `until` is the end of the run, or the present moment. */
@@ -79,7 +79,8 @@ function reportPrerequisite(
 }
 
 function reportCluster({ cluster, services }: RunState): ReportedCluster | null {
-  // This node is part of a quorum only while its corosync runs.
+  // The report omits the last seen cluster state if corosync has stopped, because this node is part of a quorum only
+  // while corosync runs.
   const status = services.get(corosync)?.status;
   if (!cluster || status === 'stopped' || (status === 'failed' && cluster.quorate)) return null;
   const { quorate = null, waitForAll = null, dc = null, standby = null, maintenance = null } = cluster;
@@ -87,7 +88,8 @@ function reportCluster({ cluster, services }: RunState): ReportedCluster | null 
 }
 
 function reportService(row: ServiceState, since: Since, ended: boolean): ReportedService {
-  // A run that is asked to stop does not cancel a start in progress.
+  // If muster is told to stop, it does not cancel a start job that it gave systemd. The report says so, because the
+  // service may still come up.
   const isLeftToRun = ended && (row.status === 'requested' || row.status === 'starting');
   return {
     unit: row.unit,
@@ -106,7 +108,7 @@ function reportService(row: ServiceState, since: Since, ended: boolean): Reporte
 
 function serviceState({ status }: ServiceState): ReportedService['state'] {
   if (status === 'active' || status === 'ready' || status === 'failed' || status === 'skipped') return status;
-  // A stopped service was started and is down, so a script must not take it for running.
+  // A service that muster started and then stopped is reported as `failed`, so that no script takes it for running.
   return status === 'stopping' || status === 'stopped' ? 'failed' : 'pending';
 }
 

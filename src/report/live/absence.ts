@@ -1,4 +1,4 @@
-/** Follows a run at boot, and leaves a message that says why this node is not in its cluster. */
+/** Follows a run at boot, and leaves a login message that tells administrators why this node is not in its cluster. */
 import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
 import { restartStatus } from '../../engine/ending.ts';
@@ -9,13 +9,13 @@ import type { Clock } from '../../ports.ts';
 
 export interface Absence {
   readonly sink: EventSink;
-  /** Resolves when every message is written. */
+  /** Resolves when the login message about this node's absence from the cluster has been written or removed. */
   close(): Promise<void>;
 }
 
 /**
- * muster writes no message before this time. Nobody logs in sooner, and a usual boot then runs no program for the
- * message.
+ * muster waits this long before it writes the login message that the cluster has not started yet. Nobody logs in
+ * sooner, and a quick boot saves the work of writing it.
  */
 const quietTime: Milliseconds = 3000;
 const waits = 'muster waits for its prerequisites before it starts the cluster on this node';
@@ -41,7 +41,8 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
       if (event.type === 'gate-passed' || event.type === 'service-found-active') endWait();
       if (event.type !== 'run-ended') return;
       endWait();
-      // A run may fail because of pcsd or a later service, while the node is in its cluster.
+      // A run may fail because of pcsd or a later service, although the node has joined its cluster. The login message
+      // is then removed.
       const isInCluster = last === undefined || state.services.get(last)?.status === 'ready';
       const fact = isInCluster ? undefined : factAfter(event);
       void (fact === undefined ? withdraw() : point(fact));

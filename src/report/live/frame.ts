@@ -1,4 +1,7 @@
-/** Builds the frame of the live view, which is the lines that show what is still in progress. */
+/**
+ * Builds the frame: the lines at the bottom of the terminal that `muster up` keeps redrawing to show what is still in
+ * progress.
+ */
 import type { RunState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/text.ts';
@@ -17,19 +20,22 @@ import {
 import { described, describeService, lastSeen, marksOf, timeWords } from '../phrases/phase.ts';
 
 export interface FrameStyle extends Style {
-  /** The height of the terminal. The frame leaves at least half of it to the lines above. */
+  /**
+   * The height of the terminal in lines. The redrawn progress lines take at most half of it, so that earlier output
+   * stays visible.
+   */
   readonly rows: number;
 }
 
 /** In fewer columns than this, each prerequisite takes two lines: one for its time and one for its last result. */
 const narrow = 60;
-/** Each prerequisite also takes two lines if any name is longer than this. */
+/** If any prerequisite's name is longer than this, the live view gives each prerequisite two lines instead of one. */
 const longestName = 20;
 
 /**
- * Returns the frame at `now`, a time on the events' clock, in lines that fit the terminal. It shows the unmet
- * prerequisites with their times and last results, or the services that are starting. The frame is empty before the run
- * begins and after it ends.
+ * Returns the progress lines to redraw on the terminal: the unmet prerequisites with their last results, or the
+ * services that are starting. `now` uses the same clock as the run's events. There are no lines before the run begins
+ * or after it ends.
  */
 export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle): string[] {
   if (!state.run || state.end) return [];
@@ -39,8 +45,8 @@ export function liveFrame(state: RunState, now: Milliseconds, style: FrameStyle)
 }
 
 /**
- * `most` limits the number of lines below the heading. With `isWhole`, a prerequisite's last result is wrapped and not
- * cut.
+ * Options for the lines that show a run's progress. `most` limits the number of lines below the heading. With
+ * `isWhole`, a long result of a check is wrapped instead of cut.
  */
 type ProgressStyle = Style & { readonly most: number; readonly isWhole?: boolean };
 
@@ -48,7 +54,8 @@ export function progressLines(state: RunState, now: Milliseconds, style: Progres
   const page = new Page(style);
   if (isStarting(state)) addStarting(page, state, now, style);
   else addWaiting(page, state, now, style);
-  // The live view has already printed the decisive prerequisite above its frame.
+  // A required prerequisite that is late or broken is named first, except in the live view, which has already printed a
+  // line about it.
   const [decisive] = style.isWhole ? decisiveWords(state) : [];
   return decisive === undefined ? page.lines : [...wrap('', page.clean(decisive), style.columns), ...page.lines];
 }
@@ -58,7 +65,8 @@ function addWaiting(page: Page, state: RunState, now: Milliseconds, style: Progr
   page.section(fit(waitHead(state, now, isNarrow), style));
 
   const unmet = unmetPrerequisites(state);
-  // Prerequisites that only services after pacemaker need delay nothing yet.
+  // If all of corosync's prerequisites are met, the view shows what else delays its start. Prerequisites that only
+  // later services need are not listed, because they delay nothing yet.
   if (!unmet.some(isAtTheGate)) {
     const lines = present(holdUpWords(state, now)).flatMap(text => wrap('  ', page.clean(text), style.columns));
     page.add(...lines.slice(0, style.most).map(line => fit(line, style)));
@@ -93,13 +101,16 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
 
   page.section(fit(startHead(state, now), style));
   for (const lines of blocks) {
-    // The lines that do not fit are joined to the last one.
+    // If a service has more lines than its share of the height, the surplus is appended to its last line and cut there.
     const rest = lines.splice(share).map(line => line.trimStart());
     page.add(...lines.with(-1, [lines.at(-1), ...rest].join(' ')).map(line => fit(line, style)));
   }
 }
 
-/** Nothing else shows the current observation of a service, so it moves below the time if it does not fit beside it. */
+/**
+ * Formats what a starting service is doing, and the last detail known about it. If both do not fit on one line, the
+ * detail moves below instead of being cut, because it appears nowhere else.
+ */
 function linesOfService({ doing, seen }: ReturnType<typeof describeService>, style: Style): string[] {
   const [what, detail] = [clean(doing, style), clean(seen, style)];
   const whole = detail === '' ? `  ${what}` : `  ${what}: ${detail}`;

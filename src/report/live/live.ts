@@ -12,9 +12,9 @@ import { liveFrame, type FrameStyle } from './frame.ts';
 import type { Screen } from './screen.ts';
 
 export interface LiveOptions {
-  /** The screen to draw on. An error from the screen ends the view, but not the run. */
+  /** The terminal screen to draw on. An error from it ends the live view, but not the cluster's start. */
   readonly screen: Promise<Screen>;
-  /** Writes the lines that come after the view is closed. */
+  /** Prints text directly to the terminal. It is used for messages that arrive after the live view is closed. */
   readonly write: (text: string) => void;
   /** Returns the terminal's present style. The view calls it before each drawing, because a terminal may be resized. */
   readonly style: () => FrameStyle;
@@ -23,17 +23,22 @@ export interface LiveOptions {
 
 export interface Live {
   readonly sink: EventSink;
-  /** Prints whole lines that do not come from events, above the frame. */
+  /**
+   * Prints messages that are not events of the run, such as warnings, above the progress lines that are being redrawn.
+   */
   readonly err: (text: string) => void;
-  /** Draws the remaining lines, removes the frame and releases the terminal. Resolves when no timer is left. */
+  /**
+   * Ends the live view: prints the pending lines, erases the progress lines and stops redrawing. Resolves when its
+   * timers have stopped.
+   */
   close(): Promise<void>;
 }
 
 /** The view shows whole seconds, so it is redrawn once a second. */
 const tick: Milliseconds = 1000;
 /**
- * A longer gap between drawings means that muster was suspended (Ctrl-Z, fg). The shell has then written below the last
- * frame.
+ * If two redraws are further apart than this, muster assumes that it was suspended with Ctrl-Z. The shell has written
+ * to the terminal since, so the view continues below that output.
  */
 const suspended: Milliseconds = 2000;
 /** The least time between two drawings, because events come in bursts. */
@@ -41,7 +46,8 @@ const pause: Milliseconds = 50;
 
 export function startLive({ screen: opening, write, style, clock }: LiveOptions): Live {
   const closing = new AbortController();
-  // A failure is handled when there is something to draw. Until then it must not count as unhandled.
+  // If the screen fails to open, the error is handled at the first drawing. This empty handler keeps Node.js from
+  // reporting an unhandled rejection until then.
   opening.catch(() => undefined);
 
   let state = initialState;
@@ -73,7 +79,8 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   };
   let drawing: Promise<void> | undefined;
   const drawSoon = () => {
-    // Neither a lost terminal nor the abort at the end may disturb the run.
+    // Errors of the drawing loop are ignored, because neither a lost terminal nor closing the view may disturb the
+    // cluster's start.
     drawing ??= run().catch(() => undefined);
     wake?.abort(new Error('something happened'));
   };
@@ -108,7 +115,8 @@ interface Narrated {
 }
 
 /**
- * These events get no permanent line. The frame shows them while they last, and the report shows the end of the run.
+ * The live view prints no lasting line for these events. Its redrawn progress lines show them while they matter, and
+ * the final report shows the end of the run.
  */
 const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
   'run-started',

@@ -5,10 +5,14 @@ import { widthOf } from '../text/wrap.ts';
 
 export interface Screen {
   /**
-   * Replaces the frame, and prints the `permanent` lines above it. Lines that are wider than the terminal are wrapped.
+   * Erases the previous progress lines, prints the `permanent` lines, and draws the new progress lines (`frame`) below
+   * them. Lines that are wider than the terminal are wrapped.
    */
   draw(permanent: readonly string[], frame: readonly string[], columns: number): void;
-  /** Leaves the frame where it is. The next frame is drawn below whatever is on the terminal by then. */
+  /**
+   * Keeps the current progress lines on the terminal instead of erasing them. The next `draw` begins below whatever is
+   * on the terminal by then.
+   */
   leave(): void;
 }
 
@@ -26,17 +30,20 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
     done();
   };
   const terminal = Object.assign(new Writable({ decodeStrings: false, write: collect }), { columns: 0 });
-  // The caller limits the height of a frame.
+  // log-update gets an unlimited height, because the caller already limits the number of lines to redraw.
   const update = createLogUpdate(terminal, { showCursor: true, defaultHeight: Number.POSITIVE_INFINITY });
 
-  /** The widths of the frame's rows, as they were last written. */
+  /**
+   * The width of each terminal row that the last drawing wrote. It shows how many rows to erase if the terminal has
+   * become narrower.
+   */
   let rows: number[] = [];
   return {
     draw(permanent, frame, columns) {
       terminal.columns = columns;
       drawing = '';
       if (permanent.length > 0 || frame.length === 0) update.clear();
-      // log-update would break long lines for good, so these bypass it.
+      // Permanent lines bypass log-update, because it would insert hard line breaks into long ones.
       drawing += permanent.map(line => `${line}\n`).join('');
       if (frame.length > 0) update(frame.join('\n'));
       if (drawing !== '') write(`${clearBroken(rows, columns)}${drawing}`);
@@ -50,8 +57,9 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
 }
 
 /**
- * Returns the escapes that clear what log-update misses. It clears as many rows as it wrote, but a terminal that became
- * narrower has wrapped them into more. The terminal may also have echoed a key (^C) on the cursor's row.
+ * Returns escape sequences that erase the terminal rows that the log-update package misses. It erases as many rows as
+ * it wrote, but a terminal that became narrower has wrapped them into more. They also erase an echoed key (^C) on the
+ * cursor's row.
  */
 function clearBroken(rows: readonly number[], columns: number): string {
   if (rows.length === 0) return '';

@@ -1,4 +1,7 @@
-/** Sends systemd the line for `systemctl status`, and signs of life, while a run lasts. */
+/**
+ * While a run lasts, sends systemd the status line for `systemctl status muster`, and extends the start timeout of
+ * muster.service.
+ */
 import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
@@ -10,7 +13,7 @@ import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../
 import { describeNow } from '../phrases/run.ts';
 
 export interface StatusNotifierOptions {
-  /** Sends assignments to systemd, as sd_notify(3) does. It never rejects. */
+  /** Sends assignments such as `STATUS=…` to systemd, as sd_notify(3) does. The promise never rejects. */
   readonly notify: (assignments: readonly string[]) => Promise<void>;
   readonly clock: Clock;
   /** Returns how long a run can last if its prerequisites have this deadline. */
@@ -19,27 +22,39 @@ export interface StatusNotifierOptions {
 
 export interface StatusNotifier {
   readonly sink: EventSink;
-  /** Sends the result of the run. Resolves when systemd has it and no timer is left. */
+  /**
+   * Sends the run's outcome to systemd as the final status line. Resolves when it is sent and the periodic updates have
+   * stopped.
+   */
   close(): Promise<void>;
 }
 
-/** The wait after an event. It gathers the events that follow, and lets muster do its urgent work first. */
+/**
+ * muster waits this long after an event before it updates systemd's status line. So one update covers a burst of
+ * events, and urgent work goes first.
+ */
 const gathering: Milliseconds = 250;
-/** The least time between two messages, because each one runs a program. */
+/** The least time between two status messages to systemd, because muster has to run a program for each. */
 const pause: Milliseconds = 1000;
 /**
- * The shortest and the longest time between updates of the elapsed time. Updates are frequent while people watch, and
- * rare later, because each costs 9 ms of CPU.
+ * The shortest and the longest interval at which muster refreshes the elapsed time in `systemctl status`. Refreshes are
+ * frequent at first, while people watch, and rare later, because each costs 9 ms of CPU.
  */
 const soonest: Milliseconds = 10_000;
 const latest: Milliseconds = 120_000;
-/** The time between updates is this share of the elapsed time, so it reaches `latest` after ten minutes. */
+/**
+ * The interval between refreshes of the status line is this fraction of the run's elapsed time. So it grows to two
+ * minutes after ten minutes.
+ */
 const share = 1 / 5;
-/** Each message gives the start this much more time, however short TimeoutStartSec= is. */
+/**
+ * Each status message asks systemd (EXTEND_TIMEOUT_USEC=) to give muster.service this much more time to start, however
+ * short TimeoutStartSec= is.
+ */
 const extension: Milliseconds = 600_000;
 /**
- * muster may extend its start timeout for at least this long. It stops at some point, because a run that misses its own
- * limits must not block a boot.
+ * muster keeps extending the start timeout of muster.service for this long, or for twice the run's longest possible
+ * duration if that is more. It then stops, so that a hung run cannot block the boot.
  */
 const leastBound: Milliseconds = 3 * 3_600_000;
 
@@ -61,8 +76,8 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
     if (!run) return;
 
     const mayLast = Math.max(leastBound, 2 * longest(run.deadline));
-    // After an order to stop, a message would extend TimeoutStopSec= too. That is only right while muster stops the
-    // stack in order, where pacemaker alone may take half an hour.
+    // Once muster is told to stop, EXTEND_TIMEOUT_USEC= would extend TimeoutStopSec= too. So muster then sends it only
+    // while it is stopping cluster services, because pacemaker alone may take half an hour.
     const isRollingBack = state.services.rows().some(({ status }) => status === 'stopping');
     const extend = (!stop || isRollingBack) && !end && now - run.at < mayLast;
 
@@ -104,15 +119,17 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
   };
 }
 
-/** `systemctl status` adds a label in front of the line and does not wrap it. */
+/**
+ * The status line is cut to this many columns, because `systemctl status` puts a label before it and does not wrap it.
+ */
 const columns = 120;
 
 /**
- * Describes the run at `now`, a time on the events' clock, in one line for `systemctl status`. The line has the present
- * wait with its time and last result, or the outcome of a finished run. It is empty before the run begins.
+ * Describes the run in one line for `systemctl status`: what it waits for and since when, or how it ended. `now` uses
+ * the same clock as the run's events. The line is empty before the run begins.
  */
 export function statusLine(state: RunState, now: Milliseconds): string {
-  // The reader may be at a serial console.
+  // The status line is cut with `...` instead of a Unicode ellipsis, because a serial console may lack UTF-8.
   return cut(safeLine(describe(state, now)), columns, { utf8: false });
 }
 
@@ -124,7 +141,8 @@ function describe(state: RunState, now: Milliseconds): string {
     return present(stop && stopMeaning[stop.cause], describeAttempt(run.attempt, now - run.at), text).join('; ');
   }
 
-  // This line stays for the whole boot, and an obstacle may be gone in seconds.
+  // The final status line stays for the whole boot, but a problem of the running cluster may be gone in seconds. So the
+  // line says "at that time" and points to `muster status`.
   const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
   const reason = obstacle || end.reason || outcomeMeaning[end.outcome];
   if (end.outcome === 'held') return describeHeld({ ...end, reason });
@@ -132,7 +150,10 @@ function describe(state: RunState, now: Milliseconds): string {
   return `${end.outcome} after ${formatDuration(end.at - run.at)}${again}: ${reason}`;
 }
 
-/** A held node does not recover by itself, so the advice must show, however long the reason is. */
+/**
+ * Builds the status line of a node that muster keeps out of the cluster. Such a node needs an administrator, so a long
+ * reason is cut to leave room for the advice.
+ */
 function describeHeld({ reason, advice, step = advice }: Omit<NonNullable<RunState['held']>, 'type'>): string {
   const tail = step === '' ? '' : `; ${safeLine(step)}`;
   const room = Math.max(20, columns - 'HELD: '.length - widthOf(tail));

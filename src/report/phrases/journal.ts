@@ -66,7 +66,10 @@ export function createProgressLines(style: { readonly utf8: boolean }): (event: 
   return event => narrate(event).flatMap(({ text }) => (isLeftToTheReport(event) ? [] : clean(text, style)));
 }
 
-/** True if the event is only a note. The report follows on the same screen and lists the notes anyway. */
+/**
+ * True if the event is a finding of the lowest severity, `note`. Progress output omits these, because the report that
+ * follows on the same screen lists them.
+ */
 export function isLeftToTheReport(event: RunEvent): boolean {
   return event.type === 'finding' && event.finding.severity === 'note';
 }
@@ -78,12 +81,18 @@ export function narrate(event: RunEvent, before: RunState, after: RunState): Lin
   return 'unit' in event ? serviceLines(event, before, after) : runLines(event, before, after);
 }
 
-/** Returns one line for each text that is neither empty nor false. */
+/**
+ * Turns each text into a log line of the given level. Empty and false texts are dropped, so that callers can write
+ * `condition && text`.
+ */
 function say(level: Line['level'], ...texts: (string | false)[]): Line[] {
   return present(...texts).map(text => ({ level, text }));
 }
 
-/** Returns a fact and its advice. Advice without a command stays on the line of the fact. */
+/**
+ * Returns log lines that state a fact and advise what to do. Advice with a command gets its own `to do:` lines, and
+ * other advice is appended to the fact.
+ */
 function sayWithAdvice(level: Line['level'], fact: string, advice = ''): Line[] {
   return hasCommand(advice) ? say(level, fact, ...logSteps(advice)) : say(level, fact + prefixed('; ', advice));
 }
@@ -113,7 +122,10 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
   }
 }
 
-/** A check gets a line if it finds the prerequisite unmet for a new reason, unless the reason changes all the time. */
+/**
+ * Returns the log lines for one check of a prerequisite. A check is logged only if it finds the prerequisite unmet for
+ * a new reason. Reasons that change constantly are logged only now and then.
+ */
 function observedLines(
   { name, status, reason }: EventOf<'prerequisite-observed'>,
   was: PrerequisiteState,
@@ -160,7 +172,10 @@ function lateLines(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, 
   return sayWithAdvice(levelOf(row), fact, hintToRepeat(row));
 }
 
-/** Returns the prerequisite's hint unless it has commands, because an earlier line has already listed those. */
+/**
+ * Returns the advice to log again when a prerequisite is late or repeatedly lost. Advice with commands is not repeated,
+ * because an earlier log line has listed them.
+ */
 function hintToRepeat({ observation }: PrerequisiteState): string {
   const hint = observation?.hint ?? '';
   return hasCommand(hint) ? '' : hint;
@@ -287,7 +302,8 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
     case 'stop-requested':
       return say('warning', stopMeaning[event.cause]);
     case 'diagnosis': {
-      // The other evidence is left to the report, because a journal that is read after a failure should be short.
+      // The journal gets only the diagnosed cause and the units' states, so that it stays short. Logs and command
+      // output are in `muster report -v`.
       const { cause, units } = event.diagnosis;
       const states = units.map(unit => `${unit.unit} ${factOf(unit)}`).join(', ');
       const found = cause ? `${withCode(cause)}: ${cause.seen}` : noCause;
@@ -309,14 +325,14 @@ function loneCorosyncWords({ state, detail }: EventOf<'lone-corosync'>): string 
   return state === 'stopped' ? 'stopped' : `${phases.stop}: ${detail}`;
 }
 
-/** The line that opens the wait names at most this many prerequisites. */
+/** The log line that announces the wait for prerequisites names at most this many of them. */
 const mostAwaited = 20;
 const mostChanged = 10;
 
-/** Says what the run begins to wait for. */
+/** Builds the log line that announces which prerequisites the run will wait for, and for how long at most. */
 function waitWords({ run, prerequisites, services }: RunState): string {
   const planned = prerequisites.rows().flatMap(row => (row.status === 'skipped' ? [] : row.planned));
-  // A running cluster waits for nothing.
+  // If cluster services are already running, muster checks each prerequisite only once and does not wait.
   if (services.rows().some(({ unit, foundActive }) => foundActive && unit !== 'pcsd.service'))
     return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
 

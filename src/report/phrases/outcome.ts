@@ -19,7 +19,10 @@ export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
   interrupted: 'muster was told to stop',
 };
 
-/** A dry run starts nothing, so it cannot say that anything works. */
+/**
+ * Replaces the descriptions of the outcomes `ready` and `degraded` in a dry run. It starts nothing, so it cannot claim
+ * that every service works.
+ */
 const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
   ready: 'nothing was started, and nothing is in the way',
   degraded: 'nothing was started, and only something optional or skipped is missing',
@@ -42,8 +45,8 @@ export function withCode({ message, code }: { readonly message: string; readonly
 }
 
 /**
- * Joins the effects, reasons and remedies of the findings that are obstacles. The texts are empty if there is no
- * obstacle.
+ * Sums up the findings that keep the running cluster from doing its work, which are those with an `effect`. Returns
+ * their effects, messages and remedies as three texts, which are empty if there is no such finding.
  */
 export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
@@ -124,7 +127,7 @@ export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Mi
   return `attempt ${attempt.number}, trying for ${formatDuration(attempt.triedMs + elapsed)}; last time ${attempt.last}`;
 }
 
-/** The head of a report and of a picture. */
+/** The summary at the top of a text, HTML or SVG report: the run's outcome, its reason and what to do. */
 export interface Heading {
   /** The outcome in capitals, such as `READY`. */
   readonly word: string;
@@ -137,12 +140,18 @@ export interface Heading {
   readonly lines: readonly (readonly [string, string])[];
 }
 
-/** True if the line with this label holds advice, which is printed in steps. */
+/**
+ * True if the report's summary line with this label (`To do` or `Beware`) holds advice, which is printed as a list of
+ * steps.
+ */
 export function isAdvice(label: string): boolean {
   return label === 'To do' || label === 'Beware';
 }
 
-/** Builds the head of a report or picture. `more` maps the labels of further lines to their texts. */
+/**
+ * Builds the summary at the top of a report: the run's outcome, its reason and what to do. `more` adds further lines,
+ * as a map from label to text.
+ */
 export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
   const { outcome, host, diagnosis, reason, advice, durationMs } = report;
   const obstacles = obstacleWords(report.findings).reason;
@@ -195,7 +204,10 @@ const stranded = {
   message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
   remedy: 'start pacemaker: muster up; or stop corosync: muster down',
 } as const;
-/** corosync also runs alone while a run is about to start pacemaker. Then nothing has to be done. */
+/**
+ * The notice for a node on which corosync runs and a run is about to start pacemaker. That state is normal, so the
+ * notice has no remedy.
+ */
 const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
 const noCorosync = {
   is: 'no-corosync',
@@ -206,8 +218,8 @@ const noCorosync = {
 export type Attention = typeof stranded | typeof gap | typeof noCorosync;
 
 /**
- * Finds out whether only one of corosync and pacemaker runs. Returns null if both are up, both are down, or a state is
- * unknown.
+ * Returns a notice with its remedy if only one of corosync and pacemaker runs. Returns null if both are up, both are
+ * down, or a state is unknown.
  */
 export function attentionOf(units: readonly { unit: string; active: string }[], inProgress: boolean): Attention | null {
   const stateOf = (name: string) => units.find(({ unit }) => unit === name)?.active ?? '';
@@ -226,14 +238,19 @@ export function stoppedAgain({ events }: Report): string[] {
   });
 }
 
-/** True if the run left corosync voting without pacemaker. */
+/**
+ * True if the run left corosync running without pacemaker. Such a node votes in the quorum, but cannot run resources
+ * and may be fenced.
+ */
 function isLeftStranded(report: Report): boolean {
   const { outcome, diagnosis, events } = report;
   if (outcome === null || stoppedAgain(report).includes(corosync)) return false;
 
-  // An interrupted run makes no diagnosis, but it may still have left corosync running.
+  // An interrupted run has no diagnosis with the units' states, so its events must tell whether it left corosync
+  // running without pacemaker.
   if (!diagnosis) return events.findLast(event => event.type === 'lone-corosync')?.state === 'left';
-  // A pacemaker that shuts itself down for good makes corosync do the same, which may take a moment longer.
+  // Exit status 100 means that pacemaker shut itself down permanently. It then stops corosync too, so a corosync that
+  // still runs needs no warning.
   if (diagnosis.units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100)) return false;
 
   const daemons = diagnosis.units.map(({ unit, activeState }) => ({ unit, active: activeState }));

@@ -33,7 +33,10 @@ export function queueWords(jobs: readonly string[]): string {
   return `${phases.queue}: ${joinNames(jobs, 3)}`;
 }
 
-/** Returns the name to show for a phase: that of its prerequisite or unit, or else of what causes the delay. */
+/**
+ * Returns the label for a period of waiting: the name of the prerequisite or unit. If there is none, it names the
+ * source of the delay, such as `systemd` or `muster`.
+ */
 export function phaseName({ name, kind }: { readonly name: string; readonly kind: Phase }): string {
   if (name !== '') return name;
   if (kind === 'queue') return 'systemd';
@@ -51,7 +54,10 @@ export function marksOf({ required = true, requiredBy = [], lost = 0 }: Partial<
   return present(!required && 'optional', only, lost > 0 && `lost ${times(lost)}`);
 }
 
-/** The administrator's own words come first, because they say what the name stands for. */
+/**
+ * Joins a prerequisite's `description` from muster.yaml and a fact about it. The description comes first, because it
+ * says what the prerequisite is.
+ */
 export function described(description: string | undefined, fact: string): string {
   return present(description, fact).join(': ');
 }
@@ -61,8 +67,8 @@ export function inBrackets(marks: readonly string[]): string {
 }
 
 /**
- * Returns the prerequisite's own timeout if that passes before the run's deadline. That deadline does not count if only
- * some services need the prerequisite, because their wait begins later.
+ * Returns the prerequisite's own timeout if it expires before the run's deadline, or else undefined. For a prerequisite
+ * that only later services need, it always returns the timeout, because their wait is not bound by that deadline.
  */
 export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunState): Milliseconds | undefined {
   const deadlineAt = planned.requiredBy.length > 0 ? Infinity : deadlineOf(state);
@@ -70,7 +76,10 @@ export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunSt
   return timeout !== undefined && (watchedAt ?? state.at) + timeout < deadlineAt ? timeout : undefined;
 }
 
-/** Says how long the prerequisite has been checked, with its own timeout if that counts, as in `4s of 2min`. */
+/**
+ * Says for how long muster has been checking the prerequisite, as in `4s of 2min`. The second part is its own timeout,
+ * and is omitted if the run's deadline comes first.
+ */
 export function timeWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
   return formatDuration(now - (row.watchedAt ?? now)) + timed(' of ', ownLimit(row, state));
 }
@@ -97,8 +106,8 @@ export function detailOf(row: PrerequisiteState, { prerequisites }: RunState): s
 }
 
 /**
- * True if the prerequisite's turn never came, or the run ended before its first check finished. The deadline makes an
- * unchecked prerequisite `late` too.
+ * True if muster never finished a check of the prerequisite. Its state alone does not show this, because the deadline
+ * also marks unchecked prerequisites as `late`.
  */
 export function isUnseen({ state, watchedMs, seen }: ReportedPrerequisite): boolean {
   if (watchedMs === null) return state === 'unmet' || state === 'late';
@@ -142,8 +151,8 @@ export function settledAt({ metMs, watchedMs, waitedMs }: ReportedPrerequisite):
 }
 
 /**
- * Describes a busy service. `doing` names the unit, what it does and for how long. `seen` is the last detail known
- * about it, and may be empty.
+ * Describes a service that is waiting, starting, being verified or stopping. `doing` names the unit, its activity and
+ * the time so far. `seen` is the last detail known about it, and may be empty.
  */
 export function describeService(
   row: ServiceState,

@@ -1,4 +1,4 @@
-/** Describes what a run is doing at this moment, and how its wait ended. */
+/** Describes what a run is doing at this moment, and how its wait for the prerequisites ended. */
 import { deadlineOf, type PrerequisiteState, type RunState, type ServiceState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
@@ -7,9 +7,8 @@ import { prefixed } from '../text/layout.ts';
 import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, phases } from './phase.ts';
 
 /**
- * Returns one line that says what the run waits for, and what its last check found. With `now`, a time on the events'
- * clock, the line also says for how long. Without `now`, nothing in the line grows stale. The line is empty before the
- * run begins and after it ends.
+ * Returns one line that says what the run waits for, and what the last check found. If the present time `now` is given,
+ * the line also says for how long. The line is empty before the run begins and after it ends.
  */
 export function describeNow(state: RunState, now?: Milliseconds): string {
   if (!state.run || state.end) return '';
@@ -28,7 +27,10 @@ export function describeNow(state: RunState, now?: Milliseconds): string {
   return holdUp === '' ? describeServices(state, now) : holdUp;
 }
 
-/** Says what the services are doing. A service that waits for a prerequisite comes before any other. */
+/**
+ * Says in one line which service the run is busy with. If there are several, it prefers one that waits for a
+ * prerequisite.
+ */
 function describeServices(state: RunState, now: Milliseconds | undefined): string {
   const services = state.services.rows();
   const busy = services.find(({ waitsFor }) => waitsFor.length > 0) ?? services.find(isBusy);
@@ -39,14 +41,17 @@ function describeServices(state: RunState, now: Milliseconds | undefined): strin
   return services.every(({ status }) => status === 'pending') ? 'preparing' : 'finishing';
 }
 
-/** Describes the required prerequisites that keep the cluster down. They still matter most while pcsd starts. */
+/**
+ * Describes the required prerequisites that are late or broken and so keep corosync from starting. They remain the main
+ * news even while muster starts pcsd without the cluster.
+ */
 export function decisiveWords({ prerequisites, gatePassedAt }: RunState): string[] {
   if (gatePassedAt !== undefined) return [];
   const lost = prerequisites.rows().filter(({ status }) => status === 'broken' || status === 'late');
   return lost.flatMap(row => (row.planned.required ? `${row.planned.name} is ${row.status}: ${lastSeen(row)}` : []));
 }
 
-/** Returns the heading above the unmet prerequisites. */
+/** Returns the heading above the list of unmet prerequisites, such as `Waiting 4s of at most 10min: 2 of 3 met`. */
 export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean): string {
   const { prerequisites, retriedAt, run } = state;
   const since = retriedAt ?? run?.at ?? now;
@@ -93,7 +98,8 @@ function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds):
 }
 
 /**
- * Counts the other unmet prerequisites. Optional ones are counted apart, because the cluster can start without them.
+ * Returns the part of `waiting for san and 2 more` that counts the other unmet prerequisites. Optional ones are counted
+ * separately, because the cluster can start without them.
  */
 function othersWords({ planned }: PrerequisiteState, others: readonly PrerequisiteState[]): string {
   const required = others.filter(other => other.planned.required).length;
@@ -127,12 +133,15 @@ export function isBusy({ status, waitsFor }: ServiceState): boolean {
   return waitsFor.length > 0 || ['requested', 'starting', 'ended', 'retrying', 'active', 'stopping'].includes(status);
 }
 
-/** Messages add these words if some prerequisites are only for services that start after pacemaker. */
+/**
+ * The words that turn `all prerequisites met` into `all prerequisites for corosync met`. Messages add them if other
+ * prerequisites are needed only by services after pacemaker.
+ */
 export const forCorosync = ' for corosync';
 
 /**
- * Says when corosync's prerequisites were met, which may be earlier than its start. Returns an empty string if a
- * required prerequisite is missing.
+ * Says when corosync's prerequisites were met, and which ones muster continued without. Returns an empty string if a
+ * required one is neither met nor skipped.
  */
 export function gateWords(settled: readonly Settled[], noun = ''): string {
   const wait = gateWait(settled);

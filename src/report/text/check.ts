@@ -17,8 +17,8 @@ export interface Checked extends Omit<Observation, 'reasonCode'> {
 }
 
 /**
- * Lists the unmet required prerequisites last, where the reader looks first. The findings add problems that no check
- * can detect.
+ * Returns the output of `muster check`. Unmet required prerequisites come last in the list, near the prompt, where the
+ * reader looks first. `findings` are further problems of the node or of muster.yaml.
  */
 export function renderCheck(checked: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
   const page = new Page(style);

@@ -1,4 +1,7 @@
-/** Builds texts, makes them safe, and puts them on a page for a terminal. */
+/**
+ * Helps to build terminal output: joins parts of sentences, escapes control characters, and collects wrapped and
+ * coloured lines.
+ */
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { wrapSteps } from './steps.ts';
 import { widthOf, wrap } from './wrap.ts';
@@ -26,8 +29,8 @@ export function timeCell(duration: Milliseconds | null | undefined): string {
 const unprintable = /[\p{Cc}\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
 
 /**
- * Makes foreign text safe for one line. Line feeds and tabs become blanks, and other control characters become escapes
- * such as `\x1b`.
+ * Turns untrusted text, such as a log message, into one line that cannot control the terminal. Line feeds and tabs
+ * become blanks, and other control characters become escapes such as `\x1b`.
  */
 export function safeLine(text: string): string {
   const line = text.trimEnd().replace(/\r?\n|\t/g, ' ');
@@ -37,7 +40,10 @@ export function safeLine(text: string): string {
   });
 }
 
-/** Makes text safe like safeLine(). Without UTF-8, it also replaces each character outside ASCII with `?`. */
+/**
+ * Escapes control characters with safeLine(). If the terminal lacks UTF-8, it also replaces each character outside
+ * ASCII with `?`.
+ */
 export function clean(text: string, { utf8 }: { readonly utf8: boolean }): string {
   return utf8 ? safeLine(text) : safeLine(text).replace(/[^ -~]/gu, '?');
 }
@@ -56,7 +62,7 @@ export interface Style {
   readonly utf8: boolean;
 }
 
-/** A tone says how well something went. It decides the sign and the colour: green, yellow, red or dim. */
+/** Says how well something went. It selects the status icon and the colour: green, yellow, red or dim. */
 export type Tone = 'good' | 'doubtful' | 'bad' | 'none';
 export type Paint = Tone | 'bold';
 
@@ -84,23 +90,26 @@ export class Page {
     return Math.min(most, Math.max(0, ...rows.map(({ name }) => widthOf(this.clean(name)))));
   }
 
-  /** Adds lines that are safe already. */
+  /** Appends lines unchanged. The caller must have escaped their control characters already. */
   add(...lines: readonly string[]): void {
     this.lines.push(...lines);
   }
 
-  /** Adds a text of any origin beside `first`, wrapped, and paints `word` in its first line. */
+  /**
+   * Appends `text` after the label `first`, wrapped to the terminal and with control characters escaped. It highlights
+   * `word` in the first line.
+   */
   say(first: string, text: string, word = '', how: Paint = 'bold'): void {
     const [head = '', ...rest] = wrap(first, this.clean(text), this.style.columns);
     this.add(head.replace(word, this.paint(word, how)), ...rest);
   }
 
-  /** Adds the steps of a remedy, if there is one. */
+  /** Appends advice after the label `first`, with one step per line. It does nothing if there is no advice. */
   remedy(first: string, text: string | undefined): void {
     if (text) this.add(...wrapSteps(first, this.clean(text), this.style.columns));
   }
 
-  /** Begins a section, after an empty line unless it is the first. */
+  /** Begins a section of the output with a bold title. An empty line separates it from earlier output. */
   section(title = '', rest = ''): void {
     if (this.lines.length > 0) this.add('');
     if (title) this.add(this.paint(title, 'bold') + rest);

@@ -3,7 +3,10 @@ import { shortList } from '../../lib/text.ts';
 import { isAlarming, type NextBoot } from '../../reboot/next-boot.ts';
 import { Page, type Style, type Tone } from './layout.ts';
 
-/** Returns the whole forecast, which `muster install` and `muster down` print. */
+/**
+ * Returns the text that says whether this node's cluster will start after a reboot, with all reasons. `muster install`
+ * and `muster down` print it.
+ */
 export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
   const page = new Page(style);
   addNextBoot(page, nextBoot);
@@ -11,8 +14,8 @@ export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
 }
 
 /**
- * Adds the forecast to `muster status`. Reasons that raise no alarm are left out, because they would hide the `to do:`
- * of the status.
+ * Adds the "After a reboot" line to `muster status`. Its reasons are listed only if the prediction is alarming, because
+ * they would distract from the advice about the node's present state.
  */
 export function addBriefly(page: Page, nextBoot: NextBoot): void {
   addNextBoot(page, isAlarming(nextBoot) ? nextBoot : { ...nextBoot, reasons: [] });

@@ -42,7 +42,10 @@ export interface TextOptions extends Style {
    * met last are listed.
    */
   readonly all: boolean;
-  /** The height of the terminal, if there is one. A longer report repeats its head at the end. */
+  /**
+   * The height of the terminal, if there is one. A report that is longer repeats its summary at the end, so that it
+   * stays visible.
+   */
   readonly rows?: number | undefined;
 }
 
@@ -61,7 +64,8 @@ export function renderText(report: Report, options: TextOptions): string {
     page.say('  ', describeCluster(report.cluster));
   }
 
-  // The head already lists the obstacles.
+  // Findings with an `effect` keep the running cluster from working. The summary at the top already lists them, so they
+  // are not repeated here.
   const findings = report.findings.filter(({ effect }) => effect === undefined);
   addFindings(page, findings);
   if (report.defects.length > 0) {
@@ -71,13 +75,14 @@ export function renderText(report: Report, options: TextOptions): string {
   }
   if (report.diagnosis) addDiagnosis(page, report, report.diagnosis, all);
 
-  // The head may have left the screen when the prompt appears, and a serial line cannot scroll back.
+  // A report that is taller than the terminal repeats its summary at the end, because a serial console cannot scroll
+  // back.
   const heightOf = (line: string) => Math.max(1, Math.ceil(widthOf(stripVTControlCharacters(line)) / columns));
   if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) addHead(page, report);
   return String(page);
 }
 
-/** Adds the head of the report: the outcome, its reason and cause, what the run left behind, and what to do. */
+/** Adds the summary at the top of the report: the outcome, its reason and cause, any warning, and what to do. */
 function addHead(page: Page, report: Report): void {
   const { word, sentence, lines } = headingOf(report);
   const lead = report.trigger === 'rehearsal' ? 'REHEARSAL: ' : '';
@@ -90,13 +95,16 @@ function addHead(page: Page, report: Report): void {
   }
 }
 
-/** A run that is shorter than this gets no list of its waits. */
+/** The report of a run that is shorter than this has no "Waited for" section. */
 const shortRun: Milliseconds = 1000;
-/** Without `all`, the list has only the longest waits, and none below this. */
+/** The report's "Waited for" section hides waits that are shorter than this, unless the user passes `-v`. */
 const shortestWait: Milliseconds = 100;
 const mostWaits = 8;
 
-/** Adds one line for each thing that the run really waited for. Returns the names that it has listed. */
+/**
+ * Adds the "Waited for" section, with one line for each prerequisite, service or pause that delayed the run. Returns
+ * the names that it has listed.
+ */
 export function addChain(page: Page, report: Report, all: boolean): string[] {
   const chain = report.durationMs < shortRun ? [] : criticalChain(report);
   const longest = chain.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, mostWaits);
@@ -115,14 +123,17 @@ export function addChain(page: Page, report: Report, all: boolean): string[] {
   return shown.map(({ name }) => name);
 }
 
-/** The report lists this many met prerequisites. It keeps the last ones, because the node waited for them. */
+/**
+ * Without `-v`, the report lists at most this many met prerequisites. It keeps those that were met last, because the
+ * node waited for them.
+ */
 const mostMet = 15;
-/** The report lists this many unmet prerequisites, because nobody reads more. */
+/** Without `-v`, the report lists at most this many unmet prerequisites, because nobody reads more. */
 const mostUnmet = 20;
 
 /**
- * Lists the prerequisites that decided the outcome last. The met ones come in order of time, then the unmet optional
- * ones, then the required ones.
+ * Adds the "Prerequisites" section. The met ones come first in order of time, then the unmet optional ones. The unmet
+ * required ones come last, because they decided the outcome.
  */
 function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: readonly string[]): void {
   const timeOf = ({ metMs, waitedMs }: ReportedPrerequisite) => metMs ?? waitedMs;
@@ -130,7 +141,8 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   if (sorted.length === 0) return;
 
   const { met = [], unmet = [] } = Object.groupBy(sorted, ({ state }) => (state === 'met' ? 'met' : 'unmet'));
-  // The last rows stay, because they matter most. So do the rows that the list of waits names.
+  // A list of prerequisites that is too long loses its first rows, because the last ones matter most. Prerequisites
+  // that the "Waited for" section names are never hidden.
   const surplus = (rows: ReportedPrerequisite[], most: number) =>
     new Set(all ? [] : rows.filter(({ name }) => !waitedFor.includes(name)).slice(0, Math.max(0, rows.length - most)));
   const [hiddenMet, hiddenUnmet] = [surplus(met, mostMet), surplus(unmet, mostUnmet)];
@@ -145,7 +157,8 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
     const indent = addPrerequisiteRow(page, row, names);
-    // Each hint stands only once: in the head of the report, or at the first prerequisite that has it.
+    // Each piece of advice is printed only once: in the summary at the top, or else at the first prerequisite that has
+    // it.
     if (row.state === 'met' || hints.has(row.hint) || advice.includes(row.hint)) continue;
     hints.add(row.hint);
     page.remedy(indent, row.hint);
@@ -216,13 +229,17 @@ function addServices(page: Page, { services, reason }: Report): void {
       if (service.requestedMs !== null) page.say('    ', times.join(', '));
     }
 
-    // The reason why a service was not started is often that of the whole run, which the head of the report has.
+    // A service that was not started often has the same reason as the whole run. The summary at the top shows that
+    // reason, so it is not repeated.
     if (page.clean(detail) && (state !== 'skipped' || detail !== reason)) page.say('    ', detail);
     addAttempts(page, service);
   }
 }
 
-/** Adds the attempts if there was more than one. Adds the journal lines of failed attempts without repeating them. */
+/**
+ * Lists a service's start attempts if there was more than one, and the journal lines of those that failed. Identical
+ * journal lines are not repeated.
+ */
 function addAttempts(page: Page, { attempts, log }: ReportedService): void {
   const logs = attempts.map(attempt => attempt.log.join('\n'));
   for (const [index, attempt] of attempts.entries()) {
@@ -246,7 +263,10 @@ function writeTime(at: Milliseconds | null): string {
   return `${whole}${((hundredths % 6000) / 100).toFixed(2)}s`;
 }
 
-/** Adds what muster found when the cluster did not come up. The remedy is in the head of the report. */
+/**
+ * Adds the "Diagnosis" section, which shows the cause and the evidence if the cluster did not come up. The remedy is in
+ * the summary at the top instead.
+ */
 function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Diagnosis, all: boolean): void {
   page.section('Diagnosis');
   if (cause) {
@@ -269,12 +289,16 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
   }
   if (all) return;
 
-  // Only failed commands are listed, because the services and the cluster have their own sections.
+  // Without `-v`, the diagnosis lists only those diagnostic commands that failed. The sections "Services" and "Cluster"
+  // already show the state that the others report.
   for (const { command, problem } of outputs) if (problem) page.say(`  ${command.split(' ')[0] ?? ''}: `, problem);
   page.add('  for the logs and the output of all commands: muster report -v');
 }
 
-/** Says when the units had these states, because muster may have stopped a service since then. */
+/**
+ * Returns the line above the units' states in the diagnosis, such as `state after the last attempt:`. It names the
+ * moment, because muster may have stopped a service since then.
+ */
 function whenChecked(units: Diagnosis['units'], report: Report): string {
   const stoppedUnits = stoppedAgain(report);
   const stopped = units.filter(({ unit, activeState }) => activeState === 'active' && stoppedUnits.includes(unit));

@@ -16,7 +16,10 @@ export function wrapSteps(first: string, advice: string, columns: number): strin
   return [first.trimEnd(), head, ...rest].filter(line => line !== '');
 }
 
-/** With less room than this beside its label, few commands would fit. */
+/**
+ * Advice begins beside its label, such as `to do:`, only if this many columns remain there. Otherwise it goes below the
+ * label, because few commands would fit.
+ */
 const leastRoom = 40;
 
 function stepLines(step: AdviceStep, first: string, columns: number): string[] {
@@ -24,7 +27,10 @@ function stepLines(step: AdviceStep, first: string, columns: number): string[] {
   return [...wrap(first, leadOf(step), columns), ...commands];
 }
 
-/** A long command moves to the left. If that is not enough, its lines end with a backslash, as in a shell. */
+/**
+ * Lays out a shell command so that it can be pasted. A command that is too wide gets a smaller indent. If that is not
+ * enough, it is split into lines that end with a backslash.
+ */
 function commandLines(command: string, indent: number, columns: number): string[] {
   const fitting = [indent, narrowIndent].find(width => width + widthOf(command) <= columns);
   if (fitting !== undefined) return [' '.repeat(fitting) + command];
@@ -42,8 +48,8 @@ function commandLines(command: string, indent: number, columns: number): string[
 }
 
 /**
- * Returns the steps unwrapped, because the reader of a log decides the width. Each step begins with `to do:`, so that a
- * search finds them all.
+ * Splits advice into lines for a log, without wrapping them, because the log viewer decides the width. Each step begins
+ * with `to do:`, so that a search finds them all.
  */
 export function logSteps(advice: string): string[] {
   return stepsOf(advice).flatMap(step => {
@@ -59,7 +65,8 @@ export function foldLine(line: string, columns: number): string[] {
   const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
   const margin = ' '.repeat(first.length);
 
-  // A message is a sentence, so only a command ends one of its lines early.
+  // The clauses of a message are joined again, because it should read as one sentence. Only a command forces a line
+  // break.
   const parts: AdviceStep[] = [];
   for (const step of stepsOf(line.slice(first.length))) {
     const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
@@ -67,7 +74,8 @@ export function foldLine(line: string, columns: number): string[] {
   }
 
   if (parts[0]?.text === '' && first !== '') return commandLines(line.slice(first.length), first.length, columns);
-  // A line without a margin is no command, but a sentence that begins with the name of a program.
+  // Commands are always indented. So an unindented line that begins with a program's name is a sentence, and is wrapped
+  // as ordinary text.
   if (parts[0]?.text === '') return wrap(first, line, columns);
   return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
 }

@@ -32,7 +32,10 @@ export function padStart(text: string, columns: number): string {
   return ' '.repeat(Math.max(0, columns - widthOf(text))) + text;
 }
 
-/** With less room than this beside its label, a text would become a column of single words. */
+/**
+ * A text wraps beside its label only if this many columns remain there. Otherwise it goes below the label, because it
+ * would become a column of single words.
+ */
 const leastBeside = 24;
 export const narrowIndent = 4;
 /** Matches the blanks at which a line may break. A duration such as `1min 10s` stays together. */
@@ -75,7 +78,10 @@ export function wrapWhole(text: string, columns: number, style: { readonly utf8:
   return [...lines.slice(0, mostLines - 1), cut(lines.slice(mostLines - 1).join(' '), columns, style)];
 }
 
-/** Breaks after a separator if one is near the end of the line. */
+/**
+ * Splits a word that is wider than the line, such as a path. It breaks after one of `/ , : ; =` if that falls in the
+ * second half of the line.
+ */
 function breakWord(word: string, columns: number): string[] {
   const lines: string[] = [];
   let left = word;
