@@ -3,7 +3,7 @@ import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
 
-/** A longer timer would fire at once: Node keeps delays in 31 bits. */
+/** The longest delay that setTimeout accepts. Node keeps delays in 31 bits, so a longer timer would fire at once. */
 export const longestTimer: Milliseconds = 2 ** 31 - 1;
 
 export const systemClock: Clock = {

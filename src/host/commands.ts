@@ -1,5 +1,6 @@
 /**
- * Runs other programs. Only this file imports execa, and it waits for the first command, because loading takes 35 ms.
+ * Runs other programs with the library execa, which no other file imports. execa takes 35 ms to load, so muster imports
+ * it only when it runs the first command.
  */
 import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
@@ -21,8 +22,8 @@ const killed = { signal: 'SIGKILL', timedOut: true };
 type TextListener = (text: string) => void;
 
 /**
- * Returns the environment of every program. It inherits nothing, because a check must give the same answer by hand and
- * at boot.
+ * Returns the environment variables for every program that muster runs. None is inherited from muster, because a check
+ * must give the same answer by hand and at boot.
  */
 const environment = () => ({
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
@@ -33,7 +34,8 @@ const environment = () => ({
 export const hostCommands: Commands = {
   async run(argv, options) {
     if (options.outside !== true) return runHere(argv, options);
-    // The same command line starts the program by hand and at boot, so both find it, or miss it, in the same way.
+    // A program that must run outside the sandbox of muster.service starts through the same shell command by hand and
+    // at boot. So the search for the program has the same result in both cases.
     const run = isInSandbox() ? runOutside : runHere;
     return withStartProblem(await run(throughShell(argv, environment()), options));
   },
@@ -58,16 +60,18 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
     env: environment(),
     extendEnv: false,
     stdin: 'ignore',
-    // execa takes whole numbers only, and 0 for no limit.
+    // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
     timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
     cancelSignal: signal,
     killSignal: 'SIGKILL',
-    // No signal is stronger than SIGKILL, and execa's timer would keep muster alive.
+    // The first signal is already SIGKILL, so execa need not force a kill later. Its timer for that would keep muster
+    // from exiting.
     forceKillAfterDelay: false,
     killDescendants: true,
-    // execa's cleanup would install signal handlers beside those of muster.
+    // execa's `cleanup` option stays off, because it would install signal handlers that compete with muster's own.
     cleanup: false,
-    // At `maxBuffer` execa kills the command. Here the command goes on, and the rest of its output is dropped.
+    // With buffering, execa would kill a command that prints more than `maxBuffer`. muster collects the output itself,
+    // lets the command continue, and drops the excess.
     buffer: false,
     reject: false,
   });
@@ -77,17 +81,20 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
   const stderr = collect(subprocess.stderr, maxOutput, line);
 
   let draining: NodeJS.Timeout | undefined;
-  // Releases the pipes and the event loop, even if the process is stuck in the kernel.
+  // Closes the child's pipes and stops waiting for the child, so that muster can exit even if the child is stuck in the
+  // kernel.
   const letGo = (): void => {
     clearTimeout(draining);
     subprocess.stdout.destroy();
     subprocess.stderr.destroy();
     subprocess.nodeChildProcess.unref();
   };
-  // execa waits for the pipes, which a daemon that the command left behind may keep open.
+  // execa waits until stdout and stderr close, but a daemon that the command left behind may keep them open. So muster
+  // closes them shortly after the command exits.
   subprocess.nodeChildProcess.once('exit', () => (draining = setTimeout(letGo, grace).unref()));
 
-  // execa also waits for the exit, which never comes if the process is stuck in the kernel.
+  // execa waits for the command to exit, which never happens if it is stuck in the kernel. So muster applies a time
+  // limit of its own.
   const end = await within(subprocess, timeout + grace, systemClock, signal).finally(letGo);
   const how = end === timedOut || end.timedOut ? killed : { exitCode: end.exitCode, signal: end.signal };
   return { ...noEnd, ...how, stdout: stdout(), stderr: stderr() };
@@ -108,7 +115,8 @@ function collect(stream: Readable, limit: number, line: TextListener | undefined
 }
 
 /**
- * A longer line is passed on in parts. With execa's `lines`, a program that never ends its line would fill the memory.
+ * A line of a program's output that exceeds this length is passed on in pieces. Otherwise a program that never ends its
+ * line would fill the memory, as it would with execa's `lines` option.
  */
 const longestLine = 64 * 1024;
 
@@ -132,25 +140,29 @@ function lastLine(text: string): string {
   return text.trim().split('\n').at(-1) ?? '';
 }
 
-/** systemd-run gets more time than the program, so that it can report a timeout. It hangs only if systemd does. */
+/**
+ * The extra time that systemd-run gets beyond the timeout of the program that it runs, so that it can report that
+ * timeout. systemd-run itself hangs only if systemd does.
+ */
 const patienceForSystemd = 2000;
 let units = 0;
 
 /**
- * Runs a program as a unit of its own, outside the sandbox of muster's boot unit. A command that an administrator tried
- * by hand must see and do the same at boot. systemd-run passes on the pipes and reports how the program ended. Each try
- * is a start for systemd, so frequent checks such as crm_mon stay inside.
+ * Runs a program through systemd-run, outside the sandbox of muster.service, so that it behaves at boot as it did when
+ * tried by hand. systemd-run passes on the program's output and reports how it ended. Each call makes systemd start a
+ * unit, so frequent checks such as crm_mon do not use this function.
  */
 async function runOutside(argv: readonly string[], options: CommandOptions): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
   signal.throwIfAborted();
   units += 1;
-  // No unit of an earlier process can have this name.
+  // The name of the transient unit includes muster's process id, so that it cannot clash with a unit left by an earlier
+  // muster process.
   const unit = `muster-look-${process.pid}-${units}.service`;
 
   const kill = (): void => {
     const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };
-    // muster does not wait for the kill.
+    // On abort, muster has systemd kill the program's transient unit, and does not wait for the result.
     runHere(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(() => undefined);
   };
   signal.addEventListener('abort', kill, { once: true });
@@ -166,15 +178,16 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
 type Outside = Readonly<{ unit: string; timeout: Milliseconds }>;
 
 /**
- * Returns the systemd-run command for a program. All its processes end with it, at the latest at the timeout, even if
- * muster is gone.
+ * Returns the systemd-run command that runs a program as a transient unit. systemd kills all processes of that unit
+ * when the program ends or times out, even if muster is gone.
  */
 export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside): string[] {
   const properties = [
     ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
-    // Each try would leave three lines in the journal.
+    // Silences the transient unit, because each run of the program would otherwise leave three lines in the journal.
     'LogLevelMax=emerg',
-    // As in a shell, the writer of a pipeline ends when its reader has ended.
+    // systemd ignores SIGPIPE by default. With the signal enabled, the writer of a pipeline ends when its reader has
+    // ended, as in a shell.
     'IgnoreSIGPIPE=no',
   ];
   return [
@@ -194,20 +207,22 @@ const ending = /^Finished with result: (\S+)\nMain processes terminated with: co
  */
 export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
   const own = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
-  // Only the last such line counts, so that a program cannot fake its own result.
+  // Only the last "Finished with result" line on stderr counts as systemd-run's report, so that a program cannot fake
+  // its result by printing one.
   const end = own.lastIndexOf('Finished with result: ');
   const [, how, code, status = ''] = ending.exec(own.slice(end)) ?? [];
   if (result.spawnError !== undefined) return { ...result, stderr: own };
 
   const refusal = lastLine(own) || 'systemd does not answer';
-  // The program may never have run: its exit status would be that of systemd-run, and `not` would take it for a no.
+  // If systemd-run reported no result, the program may never have run, so muster returns a start error. A negated
+  // prerequisite (`not:`) would otherwise mistake systemd-run's exit status for the program's "no".
   if (how === undefined && (result.timedOut || Buffer.byteLength(own) < maxOutput))
     return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusal };
   if (how === undefined) return { ...result, stderr: own };
 
   const ended = { ...result, stderr: own.slice(0, end), exitCode: undefined };
   if (how === 'timeout') return { ...ended, ...killed };
-  // systemd 252 prints `KILL`, and 257 prints `9/KILL`.
+  // For the signal that killed the program, systemd-run 252 prints `KILL`, and version 257 prints `9/KILL`.
   if (code !== 'exited') return { ...ended, signal: `SIG${status.split('/').at(-1) ?? ''}` };
   return { ...ended, exitCode: parseInt(status, 10) };
 }

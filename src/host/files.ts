@@ -1,6 +1,6 @@
 /**
- * Implements the port for files. Nothing here blocks the event loop, so a dead network mount holds up only the call
- * that touches it.
+ * Implements the `Files` interface on the real file system. Nothing here blocks the event loop, so a dead network mount
+ * holds up only the call that touches it.
  */
 import { createHash } from 'node:crypto';
 import { constants, createReadStream, type Stats } from 'node:fs';
@@ -56,12 +56,13 @@ let writes = 0;
 async function replace(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
   const folder = dirname(path);
   const first = await fs.mkdir(folder, { recursive: true, mode: 0o755 });
-  // A new folder is on the disk only when its parent is.
+  // A newly created folder survives a power loss only after an fsync of its parent folder.
   for (let made = folder; first && made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
 
   const temporary = join(folder, `.${basename(path)}.${process.pid}.${++writes}.tmp`);
   try {
-    // A killed process with the same id may have left a file of this name.
+    // A killed muster process with the same process id may have left a temporary file of this name, so muster removes
+    // that first.
     await fs.rm(temporary, { force: true });
     await writeNew(temporary, mode, content);
     await fs.rename(temporary, path);
@@ -76,7 +77,7 @@ async function replace(path: string, mode: number, content: () => string | Async
 async function writeNew(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
   await using file = await fs.open(path, 'wx', mode);
   await fs.writeFile(file, content());
-  // The umask may have removed bits from the mode.
+  // Sets the file's mode again, because the umask may have removed permission bits when the file was created.
   await file.chmod(mode);
   await file.sync();
 }
@@ -89,13 +90,13 @@ async function syncFolder(folder: string): Promise<void> {
 const measuring = new Map<string, Promise<Space | undefined>>();
 
 /**
- * A call to a dead file system blocks a thread of this process. So a new call shares the answer of one that is still
- * running.
+ * Returns the size and free space of the file system at `path`. statfs on a dead file system blocks a thread, so
+ * simultaneous calls for one path share a single statfs.
  */
 function space(path: string): Promise<Space | undefined> {
   const measure = async (): Promise<Space> => {
     const { bsize, blocks, bfree, bavail, files, ffree } = await fs.statfs(path);
-    // btrfs has no fixed number of inodes, and reports none.
+    // btrfs has no fixed number of inodes and reports a total of 0, which must not count as being out of inodes.
     return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
   };
   const answer = measuring.get(path) ?? unlessAbsent(measure).finally(() => measuring.delete(path));
@@ -112,14 +113,17 @@ async function unlessAbsent<Value>(operation: () => Promise<Value>): Promise<Val
   }
 }
 
-/** Opens without blocking, because a FIFO may have no writer. */
+/**
+ * Reads at most `limit` bytes of a file. It opens the file with O_NONBLOCK, because opening a FIFO without a writer
+ * would hang.
+ */
 async function readBytes(path: string, limit: number): Promise<Buffer> {
   await using file = await fs.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   const buffer = Buffer.allocUnsafe(Math.min(limit, 64 * 1024));
   const parts: Buffer[] = [];
 
   for (let size = 0; size < limit;) {
-    // The read has no position, so that it works for /proc and pipes as well.
+    // The read passes no file offset, so that it also works for pipes and for files in /proc.
     const { bytesRead } = await file.read(buffer, 0, Math.min(buffer.length, limit - size));
     if (bytesRead === 0) break;
     parts.push(Buffer.from(buffer.subarray(0, bytesRead)));

@@ -1,4 +1,6 @@
-/** Follows a path as the kernel does, for a caller that needs each step. */
+/**
+ * Resolves a path and its symbolic links as the kernel does, but lets the caller see each folder and link on the way.
+ */
 import { join, resolve } from 'node:path';
 
 const mostLinks = 40;
@@ -6,7 +8,7 @@ const mostLinks = 40;
 /** Returns the target of a link, or an empty text if the path is not a link. */
 type TargetOf = (path: string) => Promise<string>;
 
-/** Walks a path name by name, through its links. Returns where the walk has ended. */
+/** Resolves a path one component at a time, and follows its symbolic links. Returns the resolved path. */
 export async function followPath(path: string, targetOf: TargetOf): Promise<string> {
   const namesIn = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
   const names: string[] = namesIn(path);

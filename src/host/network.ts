@@ -1,4 +1,7 @@
-/** Implements the port for the network: connections, name lookups and HTTP. Each failure has its reason in words. */
+/**
+ * Implements the `Network` interface on the real network: connections, name lookups and HTTP. Each failure carries a
+ * readable reason, such as "connection refused".
+ */
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
@@ -11,7 +14,10 @@ import { messageOf } from '../lib/text.ts';
 import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
 import { codeOf } from './error-code.ts';
 
-/** A name with more addresses than this is not one host. */
+/**
+ * muster tries to connect to at most this many addresses of a host name. A name with more addresses does not stand for
+ * a single host.
+ */
 const mostAddresses = 16;
 
 export const hostNetwork: Network = {
@@ -25,7 +31,7 @@ export const hostNetwork: Network = {
       const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
       const send = () => socket.send('', error => error && finish(failureOf(error)));
       let timer: NodeJS.Timeout | undefined;
-      // The kernel reports a closed port only to a connected socket.
+      // The UDP socket is connected, because the kernel reports a closed remote port only to a connected socket.
       socket.connect(port, address);
       socket.once('connect', () => {
         send();
@@ -40,15 +46,19 @@ export const hostNetwork: Network = {
     return exchange(open, timeout, signal);
   },
   resolve: (query, timeout, signal) => limited(timeout, signal, limit => resolveName(query, limit)),
-  /** Verifies the certificate as the system's own programs do. Redirects are not followed. */
+  /**
+   * Sends one HTTP or HTTPS request, and follows no redirects. It verifies the server's certificate as the system's own
+   * programs, such as curl, do.
+   */
   async get({ url, method, headers, ca, wantsBody }, timeout, signal) {
     const target = new URL(url);
-    // These modules take 40 ms to load, so only a run that makes a request loads them.
+    // Node's http, https and tls modules take 40 ms to load, so muster imports them only when it makes a request.
     const tls = target.protocol === 'http:' ? undefined : await import('node:tls');
     const { request } = await (tls ? import('node:https') : import('node:http'));
 
     const own = { 'user-agent': 'muster', accept: '*/*' };
-    // curl also takes lines that end in LF alone. A lax parser is a risk only for those who pass answers on.
+    // Node's lenient HTTP parser accepts header lines that end in LF alone, as curl does. Lenient parsing is a risk
+    // only for programs that forward responses, which muster does not.
     const options = { agent: false, method, headers: { ...own, ...headers }, insecureHTTPParser: true };
     const begin = () =>
       request(target, {
@@ -65,7 +75,10 @@ export const hostNetwork: Network = {
   },
 };
 
-/** Node never compares an address with the common name, but curl does if the certificate has no other names. */
+/**
+ * Returns a check that a TLS certificate belongs to the host. Like curl and unlike Node, it accepts an IP address as
+ * the common name if the certificate has no subjectAltName.
+ */
 function checkAsCurl(tls: typeof Tls): typeof Tls.checkServerIdentity {
   return (host, certificate) => {
     const isNamed = certificate.subjectaltname === undefined && certificate.subject.CN === host;
@@ -74,8 +87,8 @@ function checkAsCurl(tls: typeof Tls): typeof Tls.checkServerIdentity {
 }
 
 /**
- * Calls `ask` with a signal that fires at the timeout or on abort, and `ask` must then return. Throws if the caller has
- * aborted.
+ * Runs the network operation `ask` with a time limit. `ask` gets an AbortSignal that fires at the timeout or on the
+ * caller's abort, and must then return. Throws if the caller has aborted.
  */
 async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: AbortSignal) => Promise<T>): Promise<T> {
   abort.throwIfAborted();
@@ -121,7 +134,10 @@ async function tryOne(target: NetConnectOpts, address: string, signal: AbortSign
   return answer === 'open' ? { open: true, address } : { open: false, ...answer };
 }
 
-/** TCP connects a socket to itself if nobody listens on a local port, and the kernel gives it that very port. */
+/**
+ * Detects a TCP socket that has connected to itself, which must not count as an open port. That happens if nobody
+ * listens on a local port and the kernel picks that same port as the source.
+ */
 function isOwnEcho({ localAddress, localPort, remoteAddress, remotePort }: Socket): boolean {
   return localPort !== undefined && localPort === remotePort && localAddress === remoteAddress;
 }
@@ -136,7 +152,10 @@ const serverFailures: Readonly<Record<string, NetworkFailure>> = {
   ECONNREFUSED: silentServer,
 };
 
-/** Addresses come from the system's resolver, unless a server is named. Only a name server knows other records. */
+/**
+ * Answers a DNS query. Queries for addresses go to the system's resolver (getaddrinfo), unless the query names a
+ * server. Other record types always go directly to a name server.
+ */
 async function resolveName({ name, type, server }: NameQuery, signal: AbortSignal): Promise<NameAnswer> {
   if (server === undefined && type === undefined) return lookUp(name, 0, signal);
   if (server === undefined && (type === 'A' || type === 'AAAA')) return lookUp(name, type === 'A' ? 4 : 6, signal);
@@ -160,14 +179,14 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
 
 const running = new Map<string, Promise<NameAnswer>>();
 /**
- * The answers that came late, kept for the next caller. With a dead first name server, each takes 5 s or more, and the
- * caller may have given up by then.
+ * Caches the results of slow name lookups for the next caller. If the first name server is dead, each lookup takes 5 s
+ * or more, and its own caller may have given up.
  */
 const slow = new Map<string, { readonly answer: NameAnswer; readonly at: number }>();
 const slowFrom = 2000;
 /**
- * The time for which a late answer is reused. muster asks again after half of it. A missing name gets less time,
- * because it may resolve soon.
+ * How long muster reuses the cached result of a slow name lookup. It repeats the lookup after half of that time. A name
+ * that was not found expires sooner, because it may resolve soon.
  */
 const servesFor = { found: 60_000, missing: 5000 };
 
@@ -201,7 +220,10 @@ async function askSystem(key: string, name: string, family: number): Promise<Nam
 const mostBody = 1024 * 1024;
 const longestStatusLine = 4096;
 
-/** Works like `askOnce`, but turns an error into a failure. Throws only on abort. */
+/**
+ * Opens one connection and waits for one answer. Returns a network error as a value with a reason, and throws only on
+ * abort.
+ */
 function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal): Promise<T | HttpFailure> {
   return askOnce(open, signal, timeout).catch((error: unknown) => {
     signal.throwIfAborted();
@@ -209,11 +231,15 @@ function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal):
   });
 }
 
-/** Without `wantsBody` the status is the answer, however long the body would take. */
+/**
+ * Sends an HTTP request and reads the response. Without `wantsBody` it finishes as soon as the status has arrived, so a
+ * slow body cannot delay it.
+ */
 function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnswer> {
   return finish => {
     const request = begin().on('response', response => {
-      // The lax parser lets these through, and curl does not.
+      // Rejects a response that is not HTTP/1.x or has a NUL byte in a header, as curl does. Node's lenient parser
+      // would accept it.
       const isGarbled = !response.httpVersion.startsWith('1.') || response.rawHeaders.some(text => text.includes('\0'));
       if (isGarbled) finish({ reason: 'does not speak HTTP' });
 
@@ -231,13 +257,19 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
   };
 }
 
-/** The daemon's certificate is self-signed. The question is only whether this machine's own daemon answers. */
+/**
+ * Sends an HTTPS request to a daemon on this machine without verifying its certificate, which is self-signed. muster
+ * only wants to know whether the daemon answers.
+ */
 async function overTls(host: string, port: number, path: string): Promise<Open<HttpAnswer>> {
   const { request } = await import('node:https');
   return overHttp(() => request({ host, port, path, agent: false, rejectUnauthorized: false }), false);
 }
 
-/** Every run asks pcsd's socket, and loading node:http would take longer than all else that is done for this answer. */
+/**
+ * Sends a hand-written HTTP GET over a Unix socket, and reads the status. muster checks pcsd this way at every start,
+ * and loading node:http would take longer than the whole request.
+ */
 function overSocket(socket: string, path: string): Open<HttpAnswer> {
   return finish => {
     const connection = connect({ path: socket }).setEncoding('latin1');
@@ -256,23 +288,24 @@ function overSocket(socket: string, path: string): Open<HttpAnswer> {
   };
 }
 
-/** Reading the system's authorities takes 150 ms, so muster keeps the result. */
+/** Caches the TLS context with the system's CA certificates, because reading them takes 150 ms. */
 let systemContext: Tls.SecureContext | undefined;
 
 function trusting(tls: typeof Tls, ca: string | undefined): Tls.SecureContext {
-  // As curl and openssl do: an intermediate authority in the file is trusted like a root.
+  // An intermediate CA certificate in the configured CA file is trusted like a root certificate, as in curl and
+  // openssl.
   if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
   return (systemContext ??= tls.createSecureContext({ ca: systemAuthorities(tls) }));
 }
 
-/** The files that hold all of the system's authorities on Debian and Ubuntu, on RHEL, and on SUSE. */
+/** The files that hold all of the system's CA certificates on Debian and Ubuntu, on RHEL, and on SUSE. */
 const bundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
   '/etc/ssl/ca-bundle.pem',
 ];
 
-/** Returns the authorities that the system's own programs trust, not those that Node brings along. */
+/** Returns the CA certificates that the system's own programs trust, not those that are built into Node. */
 export function systemAuthorities(tls: typeof Tls): string[] {
   // Node has `getCACertificates` from 22.15 on.
   const { getCACertificates } = tls as { getCACertificates?: (type: 'system') => string[] };
@@ -281,7 +314,7 @@ export function systemAuthorities(tls: typeof Tls): string[] {
     try {
       if (path !== undefined) return [readFileSync(path, 'utf8')];
     } catch {
-      // The path belongs to another distribution, so the loop tries the next one.
+      // This distribution keeps its CA certificates elsewhere, so the loop tries the next path.
     }
   }
   return [];
@@ -291,7 +324,10 @@ const noAnswer: NetworkFailure = { reason: 'no answer', reasonCode: 'silent' };
 const refused: NetworkFailure = { reason: 'connection refused', reasonCode: 'refused' };
 const untrusted = { reason: 'its certificate is not signed by a trusted authority', certificate: 'untrusted' } as const;
 
-/** The error codes of the system, of Node and of OpenSSL in words. */
+/**
+ * Maps the error codes of the system, of Node and of OpenSSL to the reasons that muster shows, such as "connection
+ * refused".
+ */
 const known: Readonly<Record<string, HttpFailure>> = {
   ECONNREFUSED: refused,
   ECONNRESET: { reason: 'connection reset' },

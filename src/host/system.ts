@@ -1,6 +1,6 @@
 /**
- * Connects this process to its machine. It provides the ports, the identity, the lock, signals, the console and
- * notifications to systemd.
+ * Gives muster access to the real machine: clock, files, network, programs, host name and boot id. It also provides the
+ * lock against a second muster, signal handling, /dev/console and sd_notify.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -31,7 +31,10 @@ import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
 import { hostNetwork } from './network.ts';
 
-/** Returns the real system, which run-process.ts hands to the command line. */
+/**
+ * Returns the object through which muster's commands reach the real machine. run-process.ts passes it to the code that
+ * handles the command line.
+ */
 export function createSystem(version: string) {
   const { env } = process;
   const notify = notifier(env);
@@ -55,7 +58,8 @@ export function createSystem(version: string) {
     folders: (bus: 'system' | 'user') => folders(bus, env),
     lock: acquireLock,
     tellConsole,
-    // A shell may have inherited the environment of another service, and muster must not notify systemd in its name.
+    // muster sends sd_notify messages only if systemd started it. From a shell it may have inherited the NOTIFY_SOCKET
+    // of another service, and would then speak in that service's name.
     notify: isService ? notify : undefined,
     giveSign,
     program: runningProgram,
@@ -66,7 +70,8 @@ export function createSystem(version: string) {
     stopOnSignals(stop: Stop, onHangup?: () => void) {
       process.on('SIGINT', () => stop.request('SIGINT'));
       process.on('SIGTERM', () => stop.request('SIGTERM'));
-      // SIGHUP means that the terminal is gone. The run must not die half-way between corosync and pacemaker then.
+      // SIGHUP means that the terminal is gone. muster handles it, because by default it would kill muster, perhaps
+      // after starting corosync but before starting pacemaker.
       process.on('SIGHUP', onHangup ?? (() => stop.request('SIGTERM')));
     },
   };
@@ -84,33 +89,39 @@ function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: str
  * and never throws.
  */
 async function tellConsole(line: string): Promise<void> {
-  // A serial line without a reader would block the write, and a terminal without a session would become muster's
-  // controlling terminal.
+  // O_NONBLOCK keeps a serial console without a reader from blocking the write. O_NOCTTY keeps /dev/console from
+  // becoming muster's controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
   await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(() => undefined);
 }
 
 let signs = 0;
 
-/** Writes at once, because checks of hanging mounts may have used up all threads. /run itself never hangs. */
+/**
+ * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, because
+ * checks of hanging mounts may have used up Node's threads, and /run never hangs.
+ */
 function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
   const unfinished = `${lifePath}.${process.pid}`;
   try {
     writeFileSync(unfinished, signLine(sign, ++signs, invocationId));
     renameSync(unfinished, lifePath);
   } catch {
-    // The fallback then takes muster for dead, and starts the cluster.
+    // If the heartbeat file cannot be written, muster counts as dead, and systemd starts the cluster without it.
   }
 }
 
-/** systemd answers within 10 ms; one that hangs must not hold up muster, too. */
+/**
+ * The time limit for one call of systemd-notify. systemd normally answers within 10 ms, and a hanging systemd must not
+ * hold up muster.
+ */
 const notifyLimit = 5000;
 type Notify = (assignments: readonly string[]) => Promise<void>;
 
 /**
- * Returns sd_notify(3) for the service whose main process this is, or undefined if systemd does not listen. A
- * notification resolves when systemd has taken the message or will not take it, and never rejects. NOTIFY_SOCKET is
- * removed from `environment`, so that no program that muster runs can notify in its name.
+ * Returns a function that sends sd_notify(3) messages, or undefined if NOTIFY_SOCKET is not set. That function resolves
+ * when systemd has taken the message or will not take it, and never rejects. NOTIFY_SOCKET is removed from
+ * `environment`, so that no child process can notify in muster's name.
  */
 export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-notify'): Notify | undefined {
   const { NOTIFY_SOCKET } = environment;
@@ -118,15 +129,19 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   if (NOTIFY_SOCKET === undefined || NOTIFY_SOCKET === '') return undefined;
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', NOTIFY_SOCKET };
   const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyLimit, killSignal: 'SIGKILL' } as const;
-  // Node opens no datagram socket of the unix kind, and systemd 252 has no OpenFile= to pass one. From version 246 on,
-  // this program stays until systemd has looked up whose message it is.
+  // muster runs systemd-notify, because Node cannot open a Unix datagram socket and systemd 252 has no OpenFile= to
+  // pass one. From version 246 on, systemd-notify waits until systemd has identified the sender, so the message is not
+  // lost.
   const notify = async (assignments: readonly string[]) => once(spawn(program, assignments, options), 'exit');
   return async assignments => {
     await notify(assignments).catch(() => undefined);
   };
 }
 
-/** Returns the files that this process runs from. */
+/**
+ * Returns how this muster runs (as a single executable, as a bundle under Node, or from source), with the paths of the
+ * executable or bundle.
+ */
 function runningProgram(): Program {
   const { execPath, argv } = process;
   if (isSea()) return { form: 'executable', executable: execPath };
@@ -137,18 +152,21 @@ function runningProgram(): Program {
 
 export type Lock =
   | { readonly acquired: true; readonly release: () => void }
-  /** `holder` is the text that the holder wrote about itself. It is empty if the holder has not written it yet. */
+  /**
+   * Another process has the lock. `holder` is what that process wrote about itself into the lock file, or empty if it
+   * has not written yet.
+   */
   | { readonly acquired: false; readonly holder: string };
 
 /**
- * Takes the lock that allows one run at a time. Node has no flock(2), so the program `flock` locks a descriptor that it
- * shares with this process. The lock outlasts that program, and ends with this process, however it dies. `holder` shows
- * others who has the lock and since when. Throws if locking itself fails.
+ * Takes the file lock that allows one `muster up` at a time, and writes `holder` (who, since when) into the file. Node
+ * has no flock(2), so the program `flock` locks a descriptor that it shares with muster. The lock lasts until muster
+ * releases it or dies. Throws if locking itself fails.
  */
 export async function acquireLock(path: string, holder: string): Promise<Lock> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-  // Not even the holder removes the file, because another process may then hold a lock on the older file of that name.
-  // O_NOFOLLOW keeps muster from emptying and writing a file that somebody else has linked here.
+  // muster never removes the lock file, because two processes could then lock different files of the same name.
+  // O_NOFOLLOW keeps muster from overwriting another file through a symbolic link at this path.
   const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
   const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, 0o644);
 
@@ -186,6 +204,6 @@ function note(descriptor: number, holder: string): void {
     ftruncateSync(descriptor);
     writeSync(descriptor, holder);
   } catch {
-    // Others then see the lock without its holder.
+    // A failed write to the lock file is harmless. Other processes still find it locked, but cannot see who holds it.
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Has a shell start a program, because systemd does it differently: it refuses a script without `#!`, and adds
- * variables of its own. muster does not look for the program itself, because its file system may hang.
+ * Starts programs through /bin/sh, so that they behave the same by hand and under systemd. systemd alone would refuse a
+ * script without `#!`, and add variables of its own. The shell also searches for the program, because a hanging file
+ * system must not block muster.
  */
 import type { CommandResult } from '../ports.ts';
 
@@ -17,8 +18,9 @@ function executed(argv: readonly string[]): string[] {
 }
 
 /**
- * Returns the argv that runs a program with these variables only. The first shell chooses the SELinux domain, as in
- * muster.service. The second is there because env would take a program with `=` in its path for a variable.
+ * Returns the argv for `sh`, `env -i`, `sh` and the program, which runs the program with the given variables only. The
+ * first shell chooses the SELinux domain, as the one in muster.service does. The second keeps env from taking a program
+ * path with `=` for a variable.
  */
 export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);

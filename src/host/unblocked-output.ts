@@ -4,7 +4,8 @@ import { isatty } from 'node:tty';
 import { codeOf } from './error-code.ts';
 
 /**
- * muster holds this much unread output, which is half an hour of a live view. It drops further pieces, each as a whole.
+ * The most bytes that muster buffers while a terminal or pipe does not read, enough for half an hour of its progress
+ * display. Further writes are dropped whole.
  */
 const mostHeld = 1024 * 1024;
 const retryDelay = 50;
@@ -12,14 +13,14 @@ const retryDelay = 50;
 export interface Output {
   /** Writes without waiting. Text that the reader does not take now is written later, in order. */
   readonly write: (text: string) => void;
-  /** Resolves when all is written, or nobody will ever read it. */
+  /** Resolves when all buffered text has been written, or when the reader of the terminal or pipe is gone. */
   drained(): Promise<void>;
 }
 
 /**
- * Returns an output to a terminal or pipe that does not block muster. Node writes to both synchronously. After Ctrl-S
- * or in an idle pager the whole program would stop, perhaps between corosync and pacemaker. Returns undefined for a
- * file, which never blocks, and for a socket, which cannot be opened again.
+ * Returns a writer for a terminal or pipe that never blocks. Node's own writes are synchronous, so Ctrl-S or an idle
+ * pager would freeze muster, perhaps halfway through starting the cluster. Returns undefined for a file, which never
+ * blocks, and for a socket, which cannot be reopened.
  */
 export function unblockedOutput(descriptor: number): Output | undefined {
   const opened = openAgain(descriptor);
@@ -50,8 +51,8 @@ export function unblockedOutput(descriptor: number): Output | undefined {
 }
 
 /**
- * Opens the terminal or pipe again, without blocking. The open file of the shell keeps its mode, because other programs
- * write to it too.
+ * Reopens a terminal or pipe through /proc/self/fd with O_NONBLOCK. Setting that flag on the inherited descriptor would
+ * also affect the shell and other programs that share it.
  */
 function openAgain(descriptor: number): number | undefined {
   try {
@@ -61,12 +62,16 @@ function openAgain(descriptor: number): number | undefined {
     if (isatty(opened) || fstatSync(opened).isFIFO()) return opened;
     closeSync(opened);
   } catch {
-    // After `su`, the terminal belongs to another user and cannot be opened.
+    // After `su`, the terminal belongs to another user and cannot be reopened, so muster gets no non-blocking
+    // descriptor for it.
   }
   return undefined;
 }
 
-/** If the reader is gone, everything counts as written. */
+/**
+ * Writes as much as the terminal or pipe takes now, and returns the number of bytes. If the reader is gone, all bytes
+ * count as written, so muster does not retry.
+ */
 function writeSome(descriptor: number, piece: Buffer): number {
   try {
     return writeSync(descriptor, piece);

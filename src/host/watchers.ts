@@ -1,4 +1,4 @@
-/** Reports changes of paths and mounts. */
+/** Notifies callers when a watched file or folder changes, or when a file system is mounted or unmounted. */
 import { watch as watchFolder, type FSWatcher } from 'node:fs';
 import { lstat, readlink, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
@@ -10,7 +10,10 @@ import { hostCommands } from './commands.ts';
 import { isAbsence } from './error-code.ts';
 import { followPath } from './follow-path.ts';
 
-/** Types of statfs(2) where inotify misses changes, because other machines write there, or the kernel itself. */
+/**
+ * The file system types, as statfs(2) numbers, on which inotify misses changes because other machines or the kernel
+ * write there. muster polls paths on them.
+ */
 const silentTypes: ReadonlySet<number> = new Set([
   0x6969, // nfs
   0xff534d42, // cifs
@@ -28,16 +31,22 @@ const silentTypes: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Watches a path by inotify, even if it does not exist. It watches each folder of the path, and of the targets of its
- * links, down to the first missing one. After any change there, it follows the path again. Where inotify misses
- * changes, it also does so after `pollInterval`.
+ * Returns a function that watches a path with inotify, even if the path does not exist yet. It watches every existing
+ * folder that leads to the path, also through symbolic links, and renews these watches after each change. On file
+ * systems where inotify misses changes, it polls every `pollInterval`.
  */
 export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Files['watch'] {
   return (path, changed, signal) => {
-    /** This is a function, because TypeScript would assume that the value cannot change during a wait. */
+    /**
+     * Wraps `signal.aborted` in a function, because TypeScript would otherwise assume that the value cannot change
+     * across an `await`.
+     */
     const isAborted = () => signal.aborted;
     const watchers = new Map<string, FSWatcher>();
-    /** The watches that the latest walk needs, and whether inotify may miss a change on that path. */
+    /**
+     * The keys of the inotify watches that the path needs at present, and whether muster must also poll because inotify
+     * may miss a change.
+     */
     let way = { keys: new Set<string>(), isSilent: false };
     let timer: NodeJS.Timeout | undefined;
 
@@ -49,11 +58,14 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
       closeUnused();
       if (isAborted()) return;
       if (way.isSilent) timer = setTimeout(walk, pollInterval);
-      // No event has reported the changes before the last folder was watched, so the caller must check now.
+      // The path may have changed before all inotify watches were in place, so muster tells the caller to check it now.
       changed();
     });
 
-    /** Watches a folder before it reads an entry in it, so that no change falls between the two. */
+    /**
+     * Handles one component of the watched path, and returns its target if it is a link. It watches the parent folder
+     * before it reads the entry, so that no change is missed.
+     */
     async function step(next: string): Promise<string> {
       await arm(dirname(next), basename(next)).catch(pollAfterError);
       return (await lstat(next)).isSymbolicLink() ? readlink(next) : '';
@@ -70,7 +82,8 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
       if (isSilent || isAborted() || watchers.has(key)) return;
       const watcher = watchFolder(folder, (_event, about) => {
         if (about === basename(folder)) {
-          // The watched folder itself was moved or removed, and a new folder in its place may get the same inode.
+          // The watched folder itself was moved or removed, so muster drops its inotify watch. A new folder there may
+          // get the same inode, and would otherwise look watched already.
           watcher.close();
           if (watchers.get(key) === watcher) watchers.delete(key);
         } else if (about !== null && about !== name && name !== '*') return;
@@ -105,8 +118,8 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
 }
 
 /**
- * findmnt does not say when it has begun to listen. So muster reports a possible change after these delays, to cover
- * that gap.
+ * `findmnt --poll` does not say when it is ready, so it may miss a mount just after its start. muster therefore has the
+ * watched paths checked again after these delays.
  */
 const notifyAnywayAfter = [1000, 4000];
 /**
@@ -119,8 +132,9 @@ type MountWatcher = { readonly listen: Files['watchMounts'] };
 type Needed = Pick<Ports, 'clock' | 'commands'>;
 
 /**
- * inotify says nothing when something is mounted over a watched folder. Node cannot wait for the POLLPRI that the
- * kernel raises on mountinfo, but findmnt (util-linux) can. One runs for all paths, while any is watched.
+ * Returns a watcher of mounts, because inotify does not report a mount over a watched folder. It runs `findmnt --poll`,
+ * because Node itself cannot wait for POLLPRI on /proc/self/mountinfo. One findmnt serves all listeners, and ends with
+ * the last.
  */
 export function createMountWatcher(ports: Needed = { clock: systemClock, commands: hostCommands }): MountWatcher {
   const listeners = new Set<() => void>();
@@ -146,7 +160,8 @@ export function createMountWatcher(ports: Needed = { clock: systemClock, command
 }
 
 async function followMounts({ clock, commands }: Needed, notify: () => void, signal: AbortSignal): Promise<void> {
-  // A drop-in with ReadWritePaths= gives muster its own table of mounts, which a remount outside does not change.
+  // In the sandbox of muster.service, findmnt watches the mounts of process 1. A drop-in with ReadWritePaths= gives
+  // muster its own mount namespace, which does not see a remount on the host.
   const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
   const notifyAnyway = async (until: AbortSignal) => {
     for (const delay of notifyAnywayAfter) await clock.sleep(delay, until).then(notify, ignoreAbort(until));

@@ -1,6 +1,6 @@
 /**
- * Plays many random scenarios for one file. It finds the ways in which a run can end, and the smallest scenario for
- * each.
+ * Simulates `muster up` for one muster.yaml under many random scenarios of delays and failures. It finds the ways in
+ * which the run can end, and the simplest scenario for each.
  */
 import type { Config, Service } from '../config/config.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -20,29 +20,32 @@ import {
 } from './scenario.ts';
 import { canFail, seededRandom } from './virtual-node.ts';
 
-/** The search for a smaller scenario plays at most this many runs for each way to end. */
+/** The most simulated runs that muster spends on simplifying the scenario behind one outcome. */
 const mostTries = 100;
 
 export interface Exploration {
   readonly runs: number;
-  /** Every distinct way to end, the most frequent first. */
+  /** The distinct ways in which the simulated runs ended, the most frequent first. */
   readonly endings: readonly ExploredOutcome[];
-  /** The run that took longest to end as ready or degraded. It is undefined if no run ended so. */
+  /**
+   * The slowest simulated run that still brought the node up, with the outcome `ready` or `degraded`. It is undefined
+   * if none did.
+   */
   readonly longest: { readonly scenario: Scenario; readonly durationMs: Milliseconds } | undefined;
 }
 
 export interface ExploredOutcome {
   readonly outcome: string;
   readonly exitCode: number;
-  /** The reason that the run of the smallest scenario gave. */
+  /** muster's explanation of this outcome, taken from the report of the simplest scenario that causes it. */
   readonly reason: string;
   readonly count: number;
   readonly scenario: Scenario;
 }
 
 /**
- * Plays `count` random scenarios from `seed`. Returns each distinct ending with the smallest scenario found that causes
- * it.
+ * Simulates `muster up` under `count` random scenarios, generated from `seed`. Returns each distinct outcome with the
+ * simplest scenario found that causes it.
  */
 export async function explore(
   config: Config,
@@ -76,8 +79,8 @@ export async function explore(
 }
 
 /**
- * Returns a key that is equal for runs with the same outcome and the same culprit. Several culprits count as one case,
- * because otherwise every combination would be its own ending.
+ * Returns a key that groups simulated runs by their outcome and by the prerequisite or service that failed. Runs with
+ * several failures share one key, because otherwise every combination would be listed separately.
  */
 function signatureOf({ outcome, prerequisites, services }: Report): string {
   const missing = prerequisites
@@ -91,7 +94,10 @@ function oneOrSeveral(names: readonly string[]): readonly string[] {
   return names.length > 1 ? ['several'] : names;
 }
 
-/** Simplifies a scenario for as long as it keeps its ending, or until `mostTries` runs are used up. */
+/**
+ * Removes and simplifies the failures of a scenario for as long as the simulated run still ends the same way. Gives up
+ * after `mostTries` runs.
+ */
 async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => Promise<boolean>): Promise<Scenario> {
   let smallest = scenario;
   let tries = 0;
@@ -110,12 +116,15 @@ async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => P
 type Random = () => number;
 
 /**
- * Random times stay a minute below the longest duration, because slightly later times must fit into a scenario file
- * too.
+ * The upper limit for random times in a scenario. It is a minute below the longest duration that a scenario file
+ * accepts, so that slightly later events are valid too.
  */
 const longest: Milliseconds = longestDuration - 60_000;
 
-/** Makes a random scenario for this file. Usually one or two things go wrong, and sometimes many. */
+/**
+ * Makes a random scenario of delays and failures for the prerequisites and services in `config`. Usually one or two
+ * things go wrong, and sometimes many.
+ */
 export function randomScenario(config: Config, random: Random): Scenario {
   const badness = random() ** 2;
   const chance = (probability: number) => random() < probability;
@@ -177,8 +186,8 @@ function randomGap(
 }
 
 /**
- * Yields every simpler scenario, the largest steps first. It tries no mishap, each mishap alone, one mishap fewer, and
- * then a simpler form of each mishap.
+ * Yields simpler variants of a scenario, the simplest first. It tries no fault at all, each fault alone, all faults but
+ * one, and then a simpler form of each fault.
  */
 export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
   const mishaps = mishapsOf(scenario);

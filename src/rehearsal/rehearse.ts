@@ -1,4 +1,7 @@
-/** Runs `muster up` in virtual time. The real engine runs on a virtual node, as fast as the machine allows. */
+/**
+ * Simulates `muster up`, which is called a rehearsal. muster's real start logic runs against a simulated systemd and
+ * clock, so waiting takes no real time.
+ */
 import type { Config } from '../config/config.ts';
 import type { EventSink } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
@@ -27,11 +30,17 @@ export interface RehearsalOptions {
   /** The time on the wall clock at which the rehearsed run begins. */
   readonly startedAt: Date;
   readonly sinks?: readonly EventSink[];
-  /** Creates the ports and probes of the run. By default their answers come from the scenario. */
+  /**
+   * Creates the fake files, network, commands and checks for the simulated run. By default they answer as the scenario
+   * prescribes.
+   */
   readonly cast?: (virtualNode: VirtualNode) => FakePorts;
 }
 
-/** Plays one scenario without touching anything real. The same file, scenario and options give the same result. */
+/**
+ * Simulates one `muster up` under a scenario of delays and failures, without touching the real node. The same
+ * configuration, scenario and options give the same result.
+ */
 export async function rehearse(config: Config, scenario: Scenario, options: RehearsalOptions): Promise<Rehearsal> {
   const { host, version, startedAt, sinks = [], cast = scripted } = options;
   const virtualNode = createStage(config, scenario, startedAt);

@@ -1,4 +1,6 @@
-/** Defines the fields of a scenario file. */
+/**
+ * Defines the schema of a scenario file, the YAML that says which delays and failures occur in a simulated `muster up`.
+ */
 import * as z from 'zod/mini';
 import { prerequisiteName } from '../config/fields.ts';
 import { duration, noted } from '../lib/schema.ts';

@@ -1,4 +1,7 @@
-/** Reads and writes a scenario as YAML, without any input or output of its own. */
+/**
+ * Converts between YAML text and a scenario, which lists the delays and failures of a simulated `muster up`. It
+ * accesses no files itself.
+ */
 import { isMap, isSeq } from 'yaml';
 import type { Config } from '../config/config.ts';
 import type { Diagnostic } from '../config/diagnostic.ts';
@@ -21,13 +24,16 @@ import {
   type Turn,
 } from './scenario.ts';
 
-// The result of reading a scenario file is either the scenario, or all problems with their places.
+// Parsing a scenario file gives either the scenario, or all mistakes with their positions in the file.
 
 export type ScenarioResult =
   | { readonly scenario: Scenario; readonly diagnostics?: never }
   | { readonly scenario?: never; readonly diagnostics: readonly Diagnostic[] };
 
-/** Parses a scenario. It may only name prerequisites and services of `config`, the file that is rehearsed. */
+/**
+ * Parses the YAML of a scenario. The scenario may name only prerequisites and services of `config`, the muster.yaml
+ * whose start is simulated.
+ */
 export function readScenario(text: SourceText, config: Config): ScenarioResult {
   const source = new Source(text);
   const map = readMap(source);
@@ -68,7 +74,10 @@ function reportUnknown(key: Node, what: string, allowed: readonly string[], sour
   source.report(key, 'unknown-prerequisite', message, { allowed, hint: didYouMean(nearest(textOf(key), allowed)) });
 }
 
-/** Checks that `met` and `lost` alternate and that their times rise, because anything else is a mistake. */
+/**
+ * Validates a prerequisite's timeline in a scenario file, such as `[{ met: 1s }, { lost: 5s }]`. `met` and `lost` must
+ * alternate, and the times must rise.
+ */
 function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
@@ -131,7 +140,7 @@ function timeFrom(given: Milliseconds | 'never'): Milliseconds {
 }
 
 /**
- * Returns the text of a file that parses to the same scenario. It lists only what differs from a run in which all goes
+ * Returns a scenario as YAML that `readScenario` can parse. It lists only what differs from a run in which all goes
  * well.
  */
 export function writeScenario(scenario: Scenario): string {

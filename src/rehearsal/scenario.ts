@@ -1,14 +1,14 @@
 /**
- * Describes what happens to a node in a rehearsal. Anything that a scenario omits goes well, so prerequisites are met
- * at once and starts succeed.
+ * Defines a scenario: the delays and failures that occur in a rehearsal, which is a simulated `muster up`. Anything
+ * that a scenario omits goes well, so prerequisites are met at once and starts succeed.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 
-/** All times of a scenario count from the start of the run. */
+/** The delays and failures of one simulated `muster up`. All times count from the start of that run. */
 export interface Scenario {
-  /** The course of each prerequisite, by name. */
+  /** When each prerequisite becomes met or unmet, by the prerequisite's name. */
   readonly prerequisites: ReadonlyMap<string, Course>;
-  /** The course of each service, by its unit name with the suffix. */
+  /** How each service behaves when started (delays, failures), by its full unit name such as `corosync.service`. */
   readonly services: ReadonlyMap<string, ServiceCourse>;
   readonly cluster: ClusterCourse;
   /** The time at which the system begins to shut down. */
@@ -16,11 +16,14 @@ export interface Scenario {
   /** The time at which muster gets SIGTERM, as from `systemctl stop muster`. */
   readonly interruptAt: Milliseconds | undefined;
   readonly bus: { readonly lostAt: Milliseconds; readonly backAt: Milliseconds } | undefined;
-  /** The seed for the jitter of pauses, which is the only random part of a run. */
+  /**
+   * The seed for the random variation of muster's pauses between tries, which is the only random part of a simulated
+   * run.
+   */
   readonly seed: number;
 }
 
-/** The times at which a prerequisite is met and lost, in order. It is unmet before the first turn. */
+/** The times at which a simulated prerequisite becomes met or unmet, in order. It is unmet before the first entry. */
 export type Course = readonly Turn[];
 
 export interface Turn {
@@ -81,7 +84,8 @@ export const fairWeather: Scenario = {
 };
 
 /**
- * Returns a course that changes after each `period`. The prerequisite is met three times, and stays met the third time.
+ * Returns the timeline of a prerequisite that flips between met and unmet after each `period`. It stays met the third
+ * time.
  */
 export function flapping(period: Milliseconds): Course {
   return [1, 2, 3, 4, 5].map(turn => ({ at: turn * period, met: turn % 2 === 1 }));

@@ -1,4 +1,8 @@
-/** Answers the checks of a run from a scenario. Units, bus names and combinations are checked by their real kinds. */
+/**
+ * Fakes the checks of prerequisites and services in a simulated `muster up`, so that they answer as the scenario
+ * prescribes. Checks of units and D-Bus names, and combinations such as `not:`, run their real code against the
+ * simulated systemd.
+ */
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../diagnose/missing-peers.ts';
@@ -18,8 +22,8 @@ import { playCourses, unitSwitch, whileActive, type FakePorts, type VirtualNode,
 const joins = 2000;
 
 /**
- * The object that a condition checks, such as a file or an address. Prerequisites about the same object share one
- * instance.
+ * A simulated object that a prerequisite waits for, such as a file or an address. Prerequisites about the same object
+ * share one instance.
  */
 class Thing extends EventTarget {
   isThere = false;
@@ -27,9 +31,14 @@ class Thing extends EventTarget {
 
 interface ScriptedNode extends VirtualNode {
   readonly ports: Ports;
-  /** The objects that conditions check, by kind and settings. */
+  /**
+   * The simulated files, addresses and other objects that prerequisites wait for, keyed by the prerequisite's type and
+   * settings.
+   */
   readonly things: Map<string, Thing>;
-  /** Says for each service's unit whether the service works. */
+  /**
+   * Maps each service's unit name to whether the simulated service works at present, which is more than being active.
+   */
   readonly works: Map<string, boolean>;
 }
 
@@ -41,7 +50,7 @@ export function scripted(virtualNode: VirtualNode): FakePorts {
   const findObstacles: FakePorts['examiner']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
     const answers = [...scriptedNode.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
-    // A real run waits this long for its peer to answer.
+    // If the other cluster node does not answer, the simulation waits one second for it, as a real `muster up` does.
     if (!answers) await clock.sleep(1000, signal).catch(nothing);
     return signal.aborted ? [] : withoutQuorum({ name: 'n2', answers }, scenario.cluster.waitForAll);
   };
@@ -72,8 +81,8 @@ interface Switchable {
 }
 
 /**
- * Fakes a condition that the scenario switches. It notices a change as the real kind would, at once or at the next
- * poll.
+ * Fakes the check of one prerequisite, with a setter that makes it met or unmet. The fake notices a change when the
+ * real check would, either at once or at its next poll.
  */
 function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works }: ScriptedNode): Switchable {
   const { absent, ...subject } = { absent: false, ...spec.settings };
@@ -81,7 +90,8 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
   const thing = things.get(key) ?? new Thing();
   things.set(key, thing);
 
-  // muster learns of a mount from systemd, so it learns nothing while the bus is away.
+  // A mount prerequisite is simulated through its .mount unit, because the real check asks systemd and so sees no
+  // change while D-Bus is down.
   const unit = spec.kind === 'mount' ? mountUnitName(spec.settings.mount) : undefined;
   const kind = kindOf(spec);
   const plain = [`${describeSpec(spec)}: met`, unmet(`${describeSpec(spec)}: not met in this scenario`)] as const;
@@ -98,7 +108,8 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
   };
   const announce = () => void thing.dispatchEvent(new Event('change'));
 
-  // corosync-config polls, but it also hears of the address or the file that it waits for.
+  // The fake `corosync-config` check notices changes at once. The real one polls, but is also notified when the address
+  // or file that it waits for appears.
   const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
     condition: polling =>
@@ -107,14 +118,18 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
       thing.isThere = wanted !== absent;
       if (unit) {
         systemd[wanted ? 'appear' : 'vanish'](unit);
-        // Another prerequisite may have brought the unit into this state already.
+        // The fake check is notified explicitly, because the mount unit does not change if another prerequisite has
+        // already put it into this state.
         systemd.list([unit]).then(announce, nothing);
       } else announce();
     },
   };
 }
 
-/** Fakes the probes of the cluster. This node is n1, is the only member, and runs no resources. */
+/**
+ * Fakes muster's queries to corosync, pacemaker and pcsd. The simulated node is called n1, is the only cluster member,
+ * and runs no resources.
+ */
 function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> {
   const { config, scenario, systemd, ports, works } = scriptedNode;
   const { quorate, waitForAll, ...flags } = scenario.cluster;
@@ -123,8 +138,9 @@ function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> 
 
   for (const { unit } of config.services) {
     const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
-    // The other services notify systemd when they are ready, so their time is part of `takes`. pcsd may still never
-    // answer.
+    // The scenario's `ready:` delay applies only to pacemaker and pacemaker_remote. Other services become active only
+    // once they work, so their delay belongs in `takes:`. The exception is `ready: never` for pcsd, which then never
+    // answers.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
     whileActive(unit, delay, isMet => works.set(unit, isMet), scriptedNode);
   }
@@ -168,7 +184,10 @@ export const noFiles: Files = {
   ...{ write: refuse, copy: refuse, remove: refuse, removeFolder: refuse, syncFolder: refuse },
 };
 
-/** A host without files or network, whose commands print nothing. So a diagnosis finds no logs in a rehearsal. */
+/**
+ * A fake host without files or network, whose commands print nothing. So muster finds no logs when it diagnoses a
+ * simulated failure.
+ */
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
   files: noFiles,
   commands: { run: () => Promise.resolve(noOutput), follow: refuse },

@@ -1,4 +1,7 @@
-/** Builds the virtual node of a rehearsal, with its units and the times at which things come and go. */
+/**
+ * Builds the node for a simulated `muster up`: its clock, its systemd units, and the timers that make prerequisites met
+ * or unmet.
+ */
 import type { Config, Service } from '../config/config.ts';
 import type { RunRequest } from '../engine/run.ts';
 import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
@@ -17,10 +20,16 @@ export interface VirtualNode {
   readonly random: () => number;
 }
 
-/** The fakes that stand in for the rest of the node during a run. */
+/**
+ * The configuration for a simulated `muster up`, and the fakes that replace the real machine, its checks and its
+ * diagnosis.
+ */
 export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
 
-/** Makes a condition met or unmet. With `fails`, its units fail instead of stopping. */
+/**
+ * A function that makes a simulated prerequisite met or unmet. With `fails`, the units that the prerequisite waits for
+ * fail instead of stopping.
+ */
 export type Switch = (met: boolean, fails?: boolean) => void;
 
 type UnitSettings = Extract<ConditionSpec, { kind: 'unit' }>['settings'];
@@ -33,14 +42,17 @@ export function createStage(config: Config, scenario: Scenario, startedAt: Date)
     ...config.services.flatMap(({ ready }) => (ready ? unitsOf(ready) : [])),
     ...config.services.map(service => unitOf(service, scenario)),
   ];
-  // The last unit of a name wins, so a service replaces a prerequisite's unit of the same name.
+  // If a unit is both a prerequisite and a service that muster starts, the simulation uses the service's definition,
+  // which comes later in the list.
   const systemd = createVirtualSystemd(clock, [...new Map(units.map(unit => [unit.name, unit])).values()]);
   return { config, scenario, clock, systemd, random: seededRandom(scenario.seed) };
 }
 
 export type Daemon = 'corosync' | 'pacemaker' | 'pcsd';
 
-/** The units of the daemons as Debian's packages define them, with rounded start times. */
+/**
+ * The simulated units of corosync, pacemaker and pcsd, as Debian's packages define them, with rounded start durations.
+ */
 export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
   corosync: {
     name: 'corosync.service',
@@ -60,7 +72,7 @@ export const daemons: Readonly<Record<Daemon, VirtualUnit>> = {
   pcsd: { name: 'pcsd.service', starts: [{ takes: 1700 }], after: ['network-online.target'] },
 };
 
-/** The targets that the daemons pull in or are ordered after. */
+/** The simulated systemd targets that corosync, pacemaker and pcsd pull in or are ordered after. */
 export const clusterTargets: readonly VirtualUnit[] = [
   { name: 'network-online.target', initially: 'active' },
   { name: 'resource-agents-deps.target', initially: 'active' },
@@ -83,7 +95,8 @@ function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
 }
 
 /**
- * Returns the units that a condition checks. If muster itself starts a unit, `course` says how long that start takes.
+ * Returns the simulated units that a prerequisite checks. If muster itself starts such a unit (`start: true`), the
+ * scenario's timeline `course` sets how long that start takes.
  */
 function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {
@@ -96,7 +109,10 @@ function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   });
 }
 
-/** True if the condition waits for a unit to run. */
+/**
+ * True if a prerequisite waits for a systemd unit to run. Only such a prerequisite can have a `fails:` entry in a
+ * scenario.
+ */
 export function canFail(spec: ConditionSpec): boolean {
   if (spec.kind === 'unit') return spec.settings.state !== 'inactive';
   return spec.kind !== 'not' && partsOf(spec).some(canFail);
@@ -110,7 +126,7 @@ function startOf([first]: Course): StartScript {
 export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pick<VirtualNode, 'systemd'>): Switch {
   let untouched = start === true;
   return (met, fails = false) => {
-    // muster itself must request the unit's first start.
+    // With `start: true`, the simulation leaves the unit's first start to muster, as on a real node.
     if (untouched) {
       untouched = !met && !fails;
       return;
@@ -121,13 +137,16 @@ export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pi
   };
 }
 
-/** Sets the switches of all prerequisites and of each `ready:` at the times of the scenario. */
+/**
+ * Schedules when each prerequisite, and each service's `ready:` check, becomes met or unmet, as the scenario
+ * prescribes.
+ */
 export function playCourses(node: VirtualNode, switchOf: (spec: ConditionSpec) => Switch): void {
   const { config, scenario, clock } = node;
   for (const { name, spec } of config.prerequisites) {
     const set = switchOf(spec);
     const course = scenario.prerequisites.get(name) ?? metAtOnce;
-    // A prerequisite is unmet before its first turn.
+    // A prerequisite begins as unmet, unless the scenario has an entry for it at time 0.
     if (course[0]?.at !== 0) set(false);
     for (const { at, met, fails } of course) {
       if (at === 0) set(met, fails);
@@ -139,7 +158,7 @@ export function playCourses(node: VirtualNode, switchOf: (spec: ConditionSpec) =
     if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, switchOf(ready), node);
 }
 
-/** Switches a condition to met `delay` after the unit becomes active, and back when the unit goes down. */
+/** Makes a simulated check succeed from `delay` after the unit becomes active until the unit goes down. */
 export function whileActive(unit: string, delay: Milliseconds, set: Switch, { clock, systemd }: VirtualNode): void {
   let cancel: (() => void) | undefined;
   const follow = (isActive: boolean) => {

@@ -14,8 +14,8 @@ export type BusSignal = Pick<Message, 'sender' | 'path' | 'interface' | 'member'
 type MessageBus = ReturnType<typeof sessionBus>;
 
 /**
- * The end of a call. With `lost`, the connection or systemd went away before the answer, so the call may or may not
- * have been carried out.
+ * The outcome of a D-Bus method call. `lost` means that the connection or systemd went away before the answer, so the
+ * call may or may not have been carried out.
  */
 export type CallEnd =
   | { readonly kind: 'reply'; readonly sender: string; readonly body: readonly unknown[] }
@@ -24,13 +24,15 @@ export type CallEnd =
 
 export interface SendOptions {
   /**
-   * True if the call skips the queue and the limit of calls in flight. Only calls that are not urgent are repeated when
-   * `lost`.
+   * True if the D-Bus call is sent at once, ahead of queued calls and regardless of the limit on unanswered calls. If
+   * the connection drops before the answer, muster repeats ordinary calls but not urgent ones.
    */
   readonly isUrgent?: boolean;
   /** The call is not sent once this signal has aborted. */
   readonly signal?: AbortSignal | undefined;
-  /** True if the answer takes systemd seconds on a busy machine. */
+  /**
+   * True if systemd may need seconds for this call on a busy machine. Such a call gets four times the usual timeout.
+   */
   readonly isCostly?: boolean;
 }
 
@@ -42,7 +44,10 @@ interface Pending extends SendOptions {
 }
 
 export const systemBusSocket = '/run/dbus/system_bus_socket';
-/** dbus-daemon drops a client that has 128 replies outstanding. */
+/**
+ * The most unanswered D-Bus calls at a time; further calls wait in a queue. dbus-daemon drops a client that has 128
+ * replies outstanding.
+ */
 const maxInFlight = 64;
 const reconnectDelay = { first: 10, longest: 500 };
 /** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
@@ -51,8 +56,8 @@ const absentDelay: Milliseconds = 20;
 const absence = /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
 
 /**
- * A connection to the bus that reconnects by itself. Calls made while it is down wait for it, up to their timeout. It
- * uses no introspection and no proxies, which lose signals when systemd re-executes. Replies and signals are handled in
+ * A D-Bus connection that reconnects by itself; calls wait for it up to their timeout. It avoids the introspection and
+ * proxy objects of dbus-next, because those lose signals when systemd re-executes. Replies and signals are handled in
  * the order in which they arrive.
  */
 export abstract class BusConnection {
@@ -79,7 +84,8 @@ export abstract class BusConnection {
   }
 
   /**
-   * Runs for each new connection. Its urgent calls are the first ones, and leave once the bus has authenticated muster.
+   * A hook that runs for each new D-Bus connection. The urgent calls that it makes are sent before all others, as soon
+   * as the bus has authenticated muster.
    */
   protected abstract opened(): void;
   protected abstract signalled(signal: BusSignal): void;
@@ -99,7 +105,10 @@ export abstract class BusConnection {
     this.#flush();
   }
 
-  /** Writes to the socket in this very tick if the connection is up and nothing is ahead. Calls `settle` once. */
+  /**
+   * Sends a D-Bus call, and calls `settle` once with its outcome. The call is written synchronously if the connection
+   * is up and no other call is queued before it.
+   */
   submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
     const timeout = this.#patience[this.#everAnswered ? 'later' : 'first'] * (options.isCostly ? 4 : 1);
     const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
@@ -114,7 +123,7 @@ export abstract class BusConnection {
     }
   }
 
-  /** Everything that `work` sends leaves in one write. */
+  /** Runs `work`, and combines all D-Bus messages that it sends into one write to the socket. */
   batch<T>(work: () => T): T {
     const stream = this.#stream;
     stream?.cork();
@@ -132,7 +141,10 @@ export abstract class BusConnection {
     for (const pending of this.#pending) this.#abandon(pending, 'closed');
   }
 
-  /** If the other side ends the connection, only the stream says so. dbus-next creates it a few microtasks late. */
+  /**
+   * Watches the socket inside dbus-next for `close`, because dbus-next does not report that the bus has hung up.
+   * dbus-next creates that socket a few microtasks after the connection object.
+   */
   async #watchStream(bus: MessageBus): Promise<void> {
     const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
     for (let turn = 0; turn < 10 && !holder.stream; turn++) await Promise.resolve();
@@ -157,8 +169,8 @@ export abstract class BusConnection {
 
     const serial = bus.newSerial();
     this.#sent.set(serial, pending);
-    // The promise of bus.call() would settle after the signals of the same chunk, so JobRemoved would overtake the
-    // reply.
+    // muster uses bus.send() and matches replies itself. With the promise of bus.call(), systemd's JobRemoved signal
+    // could be handled before the earlier reply that names the job.
     if (this.#stream?.writable !== false)
       bus.send(new Message({ ...pending.call, body: [...pending.call.body], serial }));
   }
@@ -175,7 +187,8 @@ export abstract class BusConnection {
     this.#sent.delete(serial);
     this.#answered = true;
     this.#everAnswered = true;
-    // If this connection is lost, try again at once: a restarted bus takes connections before it runs.
+    // The bus has answered, so after a later disconnect muster reconnects without delay. A restarting bus accepts
+    // connections even before its daemon runs.
     this.#delay = 0;
 
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
@@ -241,8 +254,8 @@ export abstract class BusConnection {
 }
 
 /**
- * Checks, as sd_booted(3) does, whether systemd is not running. It does not run in a chroot, in most containers and in
- * a rescue shell.
+ * True if this system was not booted with systemd, as in a chroot, most containers or a rescue shell. The test is that
+ * of sd_booted(3).
  */
 export function lacksSystemd(socket: string): boolean {
   return socket === systemBusSocket && !existsSync('/run/systemd/system');
@@ -255,8 +268,8 @@ export function errorWord(name: string): string {
 }
 
 /**
- * Runs `work` so that an exception cannot stop the caller's loop. The exception is a bug, so a microtask throws it
- * again. dbus-next would answer an exception in a message listener with an error message to the sender.
+ * Runs a listener so that its exception, which is a bug, is thrown later in a microtask and cannot stop the caller's
+ * loop. dbus-next would otherwise catch the exception and send it to the message's sender as an error.
  */
 export function contain(work: () => void): void {
   try {

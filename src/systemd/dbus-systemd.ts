@@ -10,14 +10,17 @@ import { NameWatch, UnitWatch } from './watch.ts';
 
 export type Bus = 'system' | 'user';
 
-/** The timeouts are those that systemctl uses. */
+/** The default timeouts of D-Bus calls to systemd, which are the same as systemctl's. */
 const usual: Patience = { first: 25_000, later: 25_000 };
-/** In a chroot nobody will ever answer. */
+/**
+ * Very short D-Bus timeouts for a system where systemd is not running, such as a chroot, because no answer will ever
+ * come.
+ */
 const hopeless: Patience = { first: 100, later: 100 };
 
 /**
- * Returns at once: calls wait for the connection, which is made again whenever it is lost, until close().
- * Throws SystemdError if the address of the bus is unknown.
+ * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
+ * the connection, until close(). Throws SystemdError if the address of the bus is unknown.
  */
 export function connectSystemd(options: { bus: Bus; address?: string; patience?: Patience }): Systemd {
   const socket = busSocket(options.bus, options.address, process.env);
@@ -31,7 +34,10 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     return (await manager.ask<{ value: Value }>(purpose, getProperty(path, of, name))).value;
   }
 
-  /** Queues a job that muster does not follow, so the unit needs no reference and no match rule. */
+  /**
+   * Asks systemd to queue a start or stop job, and does not wait for the job's end. So muster need not subscribe to the
+   * unit's signals or keep the unit loaded.
+   */
   async function queueAlone(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
     const call = toManager(method, 'ss', checked(unit), mode);
     const end = await new Promise<CallEnd>(resolve => manager.send(call, resolve));
@@ -99,7 +105,8 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     systemState: () => property('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
     version: () => property('tell its Version', managerPath, interfaces.manager, 'Version'),
     async unitFiles() {
-      // systemd reads all unit files from the disk. Version 252 takes 3 s for 200 files while both cores are busy.
+      // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
+      // 200 files on a busy two-core machine.
       const rows = await manager.ask<FileRow[]>('list its unit files', toManager('ListUnitFiles'), { isCostly: true });
       return rows.map(([path, state]) => ({ name: basename(path), path, state }));
     },
@@ -124,8 +131,8 @@ function checked(unit: string): string {
 }
 
 /**
- * Returns the socket of the bus that `address` or the environment names (as `unix:path=/…`), or else systemd's usual
- * one. Throws SystemdError if there is none, or if it is of a kind that a systemd bus never has.
+ * Returns the path of the D-Bus socket from `address` or the environment (`unix:path=/…`), or else the default path.
+ * Throws SystemdError if no path is known, or if the address is not a Unix socket path.
  */
 export function busSocket(bus: Bus, address: string | undefined, environment: NodeJS.ProcessEnv): string {
   const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
@@ -144,8 +151,8 @@ function pathOf(address: string, source: string): string {
   const escaped = /(?:^|;)unix:(?:[^;]*,)?path=([^,;]+)/.exec(address)?.[1];
   if (escaped === undefined) throw new SystemdError('bus-address', { source, address });
   const path = escaped.replace(/%([0-9a-f]{2})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
-  // dbus-next splits an address at these characters and cannot escape them. No connection is better than one to the
-  // wrong path.
+  // muster refuses a socket path with `;`, `:` or `,`. dbus-next splits an address at these characters and cannot
+  // escape them, so it would connect to the wrong path.
   if (/[;:,]/.test(path)) throw new SystemdError('bus-path', { source, path });
   return path;
 }

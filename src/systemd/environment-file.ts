@@ -20,7 +20,10 @@ export async function daemonSettings(name: string, files: Pick<Files, 'read'>): 
   return { file: places[found], values: variables(texts[found] ?? '') };
 }
 
-/** Quotes count at the beginning of a value only, and a `#` behind it belongs to it. */
+/**
+ * Matches one NAME=value assignment as systemd does. Quotes are special only at the start of the value, and a `#` after
+ * the `=` is part of the value, not a comment.
+ */
 const assignment =
   /^[ \t]*(?![#;])([^=\s]+)[ \t]*=[ \t]*((?:(?:"(?:\\[^]|[^"\\])*"|'[^']*')[ \t]*)*)((?:\\[^]|[^\r\n\\])*)/gm;
 
@@ -37,7 +40,8 @@ function valueOf(quoted: string, rest: string): string {
 }
 
 /**
- * A backslash before a line end continues the line. In double quotes it stays before all but the `special` characters.
+ * Resolves the backslash escapes of a value, and joins lines that end in a backslash. If `special` is given, as for
+ * double-quoted text, a backslash before any other character is kept.
  */
 function unescaped(text: string, special?: string): string {
   return text.replace(/\\([^])/g, (both, next: string) => {

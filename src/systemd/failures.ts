@@ -1,6 +1,6 @@
 /**
- * Explains why a unit is down, from what systemd says about it. Each explanation has a code, a fact and a remedy, and
- * only this file words them. A fact follows the name of the unit, or "it". In a remedy, `{unit}` stands for that name.
+ * Turns systemd's data about a unit that is down into a code, a fact such as "is masked", and a remedy. Messages print
+ * the fact after the unit's name. In a remedy, `{unit}` stands for that name.
  */
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
@@ -17,7 +17,10 @@ export type DownCode = keyof typeof downs;
 
 const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
 
-/** Some codes are also those of a finding (src/findings) or of a cause (src/diagnose). */
+/**
+ * The reasons why a unit can be down, by code, each with its text and remedy. The checks in src/findings and the
+ * diagnoses in src/diagnose use some of the same codes.
+ */
 export const downs = {
   'unit-masked': { fact: 'is masked', remedy: 'find out who masked it and why; to unmask it: systemctl unmask {unit}' },
   'unit-missing': {
@@ -124,7 +127,7 @@ export function whyNotLoaded(
   return ['bad-setting', 'error'].includes(loadState) ? withWords(down('unit-bad', name), loadError) : undefined;
 }
 
-/** Describes the state of a unit that was collected for a diagnosis, whether it is up or down. */
+/** Returns the words that follow a unit's name in a failure report, such as "is active (running)" or "is masked". */
 export function factOf(unit: UnitEnd & { readonly unit: string; readonly loadState: string }): string {
   if (unit.loadState === 'unknown') return 'is in an unknown state, because systemd does not answer';
   if (isUp(unit)) return `is ${stateOf(unit)}`;
@@ -135,7 +138,10 @@ export function whyServiceDown(unit: UnitDetails): WhyDown {
   return whyForGood(unit) ?? whyDown(unit.name, endOf(unit));
 }
 
-/** Extracts how a unit ended. The CLD_* code 1 means an exit, and higher codes mean a death by signal. */
+/**
+ * Extracts a unit's state, and the exit status or signal of its main process. systemd's ExecMainCode is 1 for an exit,
+ * and higher for a death by signal.
+ */
 export function endOf({ activeState, subState, service }: UnitDetails): UnitEnd {
   const { result = '', mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
   const exitStatus = mainExitCode === 1 ? mainExitStatus : null;
@@ -148,7 +154,10 @@ export function stateOf({ activeState, subState }: Pick<UnitEnd, 'activeState' |
   return isMore ? `${activeState} (${subState})` : activeState;
 }
 
-/** Pacemaker's daemons exit with CRM_EX_FATAL to stay down. Their unit files count that as a success. */
+/**
+ * Explains a pacemaker or pacemaker_remote that exited with status 100 (CRM_EX_FATAL) in order to stay down. Their unit
+ * files count that status as a success, so systemd shows no failure.
+ */
 function whyForGood({ id, name, activeState, service }: UnitDetails): WhyDown | undefined {
   if (activeState !== 'inactive' || service?.mainExitCode !== 1 || service.mainExitStatus !== 100) return undefined;
   const ended = down('ended-for-good', name);
@@ -161,14 +170,18 @@ function whyForGood({ id, name, activeState, service }: UnitDetails): WhyDown | 
 const crashes: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 11, 31]);
 
 /**
- * The meanings of the exit statuses whose number alone says too little, from "Process exit codes" in systemd.exec(5).
+ * Explanations that muster appends to the exit statuses with which systemd reports a failed process setup. They come
+ * from "Process exit codes" in systemd.exec(5).
  */
 const exitStatuses: Readonly<Record<number, string>> = {
   200: ', its working directory is missing',
   217: ', its user does not exist',
 };
 
-/** Explains how a unit ended that is not up. The order matters, because the first explanation that fits says most. */
+/**
+ * Explains why a unit is down, from the way its last process ended. It tries the most specific explanations first, and
+ * returns the first that fits.
+ */
 export function whyDown(name: string, end: UnitEnd): WhyDown {
   if (end.result === '' || end.result === 'success') return whyDownWithoutError(name, end);
   return whyUnableToRun(name, end) ?? whyCutShort(name, end) ?? whyFailed(name, end);
@@ -215,7 +228,10 @@ function whyCutShort(name: string, end: UnitEnd): WhyDown | undefined {
   return undefined;
 }
 
-/** Explains every remaining Result, which is most often the exit status of one of the unit's commands. */
+/**
+ * Explains a failed unit that no more specific explanation fits. Most often one of the unit's commands exited with an
+ * error.
+ */
 function whyFailed(name: string, { result, exitStatus, failedCommand }: UnitEnd): WhyDown {
   if (result === 'exec-condition') return down('exec-condition', name);
   if (result !== 'exit-code') return down('unit-failed', name, result);
@@ -229,7 +245,8 @@ export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
   const { name, activeState } = unit;
   if (result === 'canceled') return down('start-cancelled', name);
 
-  // Before the first start, ConditionResult and AssertResult are false as well, but mean nothing.
+  // systemd reports ConditionResult and AssertResult as false before a unit's first start too. So they count only if
+  // systemd has really evaluated the conditions.
   const tested = (result === 'done' || result === 'lost') && activeState === 'inactive' && unit.conditionAt > 0;
   if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return whySkipped(unit);
 
@@ -240,8 +257,8 @@ export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
 }
 
 /**
- * Explains why systemd refused a start. Its message names the unit that it means, which is this one or one that this
- * one requires.
+ * Explains why systemd refused to start a unit. The explanation quotes systemd's message, because the cause may be
+ * another unit that this one requires.
  */
 export function whyRefused(name: string, { error, message }: Refusal): WhyDown {
   switch (error) {
@@ -282,17 +299,24 @@ export async function unmetKernelCondition(
     type === kernelCondition && words.some(word => matches(word, parameter)) === negated;
   const plain = conditions.find(condition => !condition.triggering && fails(condition));
 
-  // One of the conditions with `|` has to be true. If another kind is among them, the result cannot be known here.
+  // systemd needs just one of a unit's triggering conditions (`Condition…=|…`) to be true. So muster reports them only
+  // if all test the kernel command line and all fail; it cannot evaluate other types.
   const triggering = conditions.filter(condition => condition.triggering);
   return plain ?? (triggering.every(fails) ? triggering[0] : undefined);
 }
 
-/** `nocluster` matches `nocluster` and `nocluster=1`. A condition with an equals sign matches only the same word. */
+/**
+ * Compares a word of the kernel command line with a ConditionKernelCommandLine= value. The value `nocluster` matches
+ * `nocluster` and `nocluster=1`, but a value with `=` must match exactly.
+ */
 function matches(word: string, parameter: string): boolean {
   return word === parameter || (!parameter.includes('=') && word.startsWith(`${parameter}=`));
 }
 
-/** In a container, systemd uses the arguments of process 1 instead (its proc_cmdline()). */
+/**
+ * Returns the words of the kernel command line. In a container it returns the arguments of process 1 instead, as
+ * systemd's proc_cmdline() does.
+ */
 async function kernelWords(files: Pick<Files, 'read' | 'type'>): Promise<string[]> {
   const inContainer = (await files.type('/run/systemd/container')) !== undefined;
   if (inContainer) return ((await files.read('/proc/1/cmdline')) ?? '').split('\0').filter(word => word !== '');
@@ -342,12 +366,15 @@ function down<Code extends DownCode>(code: Code, unit: string, detail = ''): Why
   };
 }
 
-/** Appends systemd's own words to the fact. */
+/** Appends systemd's own error message, if there is one, to muster's explanation of why a unit is down. */
 function withWords<Code>(reason: WhyDown<Code>, words: string): WhyDown<Code> {
   return words === '' ? reason : { ...reason, fact: `${reason.fact}: ${words}` };
 }
 
-/** Somebody else's job, which a request of muster would have to override. */
+/**
+ * A queued systemd job that conflicts with a start or stop that muster requests, such as an administrator's stop of the
+ * same unit.
+ */
 export interface JobInTheWay {
   readonly unit: string;
   /** The type of the job, such as `stop` or `start`. */
@@ -355,8 +382,8 @@ export interface JobInTheWay {
 }
 
 /**
- * Returns the job that a TransactionIsDestructive refusal is about. Only systemd's message names it, and versions 239
- * to 257 use the same words. Returns undefined for another refusal or another wording.
+ * Returns the queued job because of which systemd refused a request with TransactionIsDestructive. It parses the error
+ * message, whose wording is the same in systemd 239 to 257. Returns undefined for another error or another wording.
  */
 export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefined {
   if (error !== 'TransactionIsDestructive') return undefined;

@@ -4,7 +4,10 @@ import { decodeDetails, decodeJob, time, type Properties } from './properties.ts
 import { SystemdError, type Job, type JobEnd, type JobRequest } from './systemd.ts';
 import { isUnitName, unitPath } from './unit-name.ts';
 
-/** One request of muster. It is tracked from before it is sent until its job has ended and the unit has been read. */
+/**
+ * The record of one start or stop request to systemd. It exists from before the request is sent until muster has read
+ * the unit's state after the job.
+ */
 interface Tracked {
   readonly unit: string;
   readonly path: string;
@@ -12,15 +15,15 @@ interface Tracked {
   readonly requestedAt: number;
   readonly ended: PromiseWithResolvers<JobEnd>;
   /**
-   * The properties that signals have reported since the request, by interface. Nothing else remains of a unit that
-   * systemd unloads at its end.
+   * The unit's properties that D-Bus signals have reported since the request, by D-Bus interface. They are the only
+   * record of the result if systemd unloads the unit when it ends.
    */
   readonly changes: Record<string, Properties>;
   jobId?: number;
   hasEnded?: true;
 }
 
-/** The part of the manager's client that jobs need. */
+/** The methods of the D-Bus client for systemd (`ManagerClient`) that the class `Jobs` uses. */
 export type JobManager = Pick<
   ManagerClient,
   'events' | 'isConnected' | 'batch' | 'send' | 'ask' | 'readUnit' | 'addMatch' | 'removeMatch'
@@ -29,17 +32,25 @@ export type JobManager = Pick<
 const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', 'StateChangeTimestampMonotonic'];
 
 /**
- * Requests and follows start and stop jobs. A job ends with its JobRemoved signal, or as `lost` if the bus was away at
- * that moment.
+ * Asks systemd to start or stop units, and waits for these jobs to end. systemd's JobRemoved signal gives the result,
+ * which is `lost` if D-Bus was disconnected at that moment.
  */
 export class Jobs {
   readonly #manager: JobManager;
   readonly #tracked = new Set<Tracked>();
-  /** The units that muster listens to and holds until `close`, so that a request for one is a single message. */
+  /**
+   * The units that muster expects to start. They stay subscribed and loaded in systemd until `close`, so that starting
+   * one takes a single D-Bus message.
+   */
   readonly #expected = new Set<string>();
-  /** Units that systemd keeps loaded for muster. A second reference makes systemd before 251 loop endlessly. */
+  /**
+   * The units that muster has asked systemd to keep loaded (RefUnit). muster must not ask twice, because that makes
+   * systemd before 251 loop endlessly.
+   */
   readonly #held = new Set<string>();
-  /** The results of jobs that ended while a request still had no answer, by job id. */
+  /**
+   * The results of ended jobs, by job id, kept while muster still waits for systemd to say which job id a request got.
+   */
   readonly #removed = new Map<number, string>();
 
   constructor(manager: JobManager) {
@@ -57,22 +68,26 @@ export class Jobs {
     });
   }
 
-  /** Sends the match rules and references of these units now, so that a later request need not send them. */
+  /**
+   * Subscribes to the D-Bus signals of these units and has systemd keep them loaded, so that a later start request need
+   * not do so.
+   */
   expect(units: readonly string[]): void {
     for (const unit of units) this.#expected.add(unit);
     this.#manager.batch(() => units.filter(isUnitName).forEach(unit => this.#hold(unit)));
   }
 
   /**
-   * Requests a job, and writes to the socket in this very tick if connected. The job mode `fail` never replaces
-   * somebody else's job.
+   * Asks systemd to start or stop a unit, and sends the request synchronously if D-Bus is connected. It uses
+   * `--job-mode=fail`, so it never replaces somebody else's conflicting job.
    */
   async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequest> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
     return this.#track(unit, tracked => {
       if (!this.#held.has(unit)) this.#manager.addMatch(ruleFor(unit));
       const answer = this.#send(tracked, method, signal);
-      // The reference goes out after the request, so that the start does not wait for it.
+      // RefUnit, which keeps the unit loaded in systemd, is sent after the start or stop request, so that it does not
+      // delay that request.
       this.#hold(unit, { isListening: true });
       return answer;
     });
@@ -92,11 +107,14 @@ export class Jobs {
     this.#tracked.clear();
   }
 
-  /** Collects the signals of the unit from before `ask` sends anything. Stops again if no job comes of it. */
+  /**
+   * Begins to record the unit's D-Bus signals, and then calls `ask` to request or look up a job. Stops recording if
+   * `ask` yields no job.
+   */
   async #track<Answer>(unit: string, ask: (tracked: Tracked) => Promise<Answer>): Promise<Answer> {
     const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
     const tracked: Tracked = { unit, path: unitPath(unit), requestedAt, ended: Promise.withResolvers(), changes: {} };
-    // `close` rejects this promise, and there may be nobody who awaits it.
+    // Prevents an unhandled rejection, because `close` rejects the promise for the job's end even if nobody awaits it.
     tracked.ended.promise.catch(() => undefined);
     this.#tracked.add(tracked);
 
@@ -109,7 +127,8 @@ export class Jobs {
 
   async #send(tracked: Tracked, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
     const { promise, resolve, reject } = Promise.withResolvers<JobRequest | 'lost'>();
-    // This callback accepts the job, because after the await its JobRemoved might already have been handled.
+    // The job's id is recorded synchronously in this reply callback. After an `await`, muster might already have
+    // handled systemd's JobRemoved signal for that job.
     const settle = (end: CallEnd) => {
       if (end.kind === 'reply') resolve({ job: this.#accept(tracked, idOf(end.body[0])) });
       else if (end.kind === 'error') resolve({ refused: end.refused });
@@ -121,16 +140,19 @@ export class Jobs {
     const answer = await promise;
     if (answer !== 'lost') return answer;
 
-    // The request may have been carried out, and a second start is not always harmless. A queued job counts as
-    // muster's, since systemd would merge the two. muster repeats the request only if nothing has happened to the unit.
-    // A oneshot that ran and was forgotten within that moment looks the same, and may run twice.
+    // systemd's reply was lost, and a second start can do harm, so muster repeats the request only if the unit is
+    // unchanged. A queued job counts as muster's own, because systemd would merge the two. A oneshot service that ran
+    // and was unloaded meanwhile looks unchanged, and may run twice.
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
     const hasChanged = timestamps.some(key => time(key)(unit) >= tracked.requestedAt);
     return job || hasChanged ? { job: this.#accept(tracked, job?.id) } : this.#send(tracked, method, signal);
   }
 
-  /** Records the id of the job, so that a later JobRemoved finds it. Without an id, the job has ended unseen. */
+  /**
+   * Records the job id that systemd gave a request, so that muster recognises the job's JobRemoved signal. Without an
+   * id the job is already over, and its result is `lost`.
+   */
   #accept(tracked: Tracked, id = 0): Job {
     tracked.jobId = id;
     const result = id === 0 ? 'lost' : this.#removed.get(id);
@@ -140,8 +162,8 @@ export class Jobs {
   }
 
   /**
-   * Checks which jobs still exist after a time without signals. It first renews the rules and references if they were
-   * lost.
+   * Checks which jobs still exist after a D-Bus reconnect or a re-exec of systemd, when signals may have been missed.
+   * After a reconnect it first subscribes to the units again, and has systemd keep them loaded.
    */
   #renew(rulesLost: boolean): void {
     for (const unit of rulesLost ? [...this.#held] : []) {
@@ -151,7 +173,8 @@ export class Jobs {
     for (const tracked of this.#tracked) {
       if (tracked.hasEnded || tracked.jobId === undefined) continue;
       this.#manager.send(getProperty(tracked.path, interfaces.unit, 'Job'), end => {
-        // If the job had ended after the match rule was made, JobRemoved would have come before this answer.
+        // If the unit no longer has this job, the job ended while muster received no signals, so its result is `lost`.
+        // Otherwise its JobRemoved signal would have arrived before this reply.
         if (end.kind === 'reply' && jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
       });
     }
@@ -167,7 +190,8 @@ export class Jobs {
 
   async #readAfterJob({ unit: name, changes, jobId }: Tracked): Promise<JobEnd['unit']> {
     let [unit, service] = await this.#manager.readUnit(name);
-    // If systemd has unloaded the unit after it ended, reading has loaded it again, but without its history.
+    // systemd may have unloaded the unit after the job, and then reports it without its last result. muster fills in
+    // the values that earlier signals reported.
     if (timestamps.some(key => time(key)(unit) < time(key)(changes[interfaces.unit] ?? {}))) {
       unit = { ...unit, ...changes[interfaces.unit] };
       service &&= { ...service, ...changes[interfaces.service] };
@@ -177,15 +201,16 @@ export class Jobs {
   }
 
   /**
-   * Listens to the unit, and has systemd keep it in memory until muster has read it. No signal says which condition was
-   * not met. muster holds only the units that it starts. Each reference costs systemd a rule on the bus, and the bus
-   * drops a client with too many.
+   * Subscribes to a unit's signals and has systemd keep it loaded (RefUnit), because only a loaded unit shows which
+   * Condition…= was unmet. muster does so only for units that it starts. Each RefUnit costs systemd a D-Bus match rule,
+   * and the bus drops a client with too many.
    */
   #hold(unit: string, { isListening = false } = {}): void {
     if (this.#held.has(unit)) return;
     this.#held.add(unit);
     if (!isListening) this.#manager.addMatch(ruleFor(unit));
-    // Without a connection nothing is requested: the next one requests all references again.
+    // If D-Bus is disconnected, muster skips RefUnit, because it repeats that call for all these units when it
+    // reconnects.
     if (this.#manager.isConnected) this.#manager.send(toManager('RefUnit', 's', unit));
   }
 
@@ -202,8 +227,8 @@ export class Jobs {
 }
 
 /**
- * Returns the match rule for a unit's changes. It has no arg0, because the interface of the unit's type reports the
- * Result. That signal comes right before the Unit interface reports the state.
+ * Returns the D-Bus match rule that subscribes to a unit's PropertiesChanged signals. It does not filter by interface
+ * (arg0), because the Result comes on an interface such as Service, just before the state comes on Unit.
  */
 function ruleFor(unit: string): string {
   return `${signalsOf.properties},path='${unitPath(unit)}'`;

@@ -1,4 +1,4 @@
-/** Sends calls to systemd's manager, and turns its signals into events. */
+/** Sends D-Bus calls to systemd's Manager object, and turns systemd's D-Bus signals into Node events. */
 import { EventEmitter } from 'node:events';
 import { BusConnection, type BusCall, type BusSignal, type CallEnd, type SendOptions } from './dbus-connection.ts';
 import { unwrap, type Properties } from './properties.ts';
@@ -17,7 +17,7 @@ export const interfaces = {
   properties: `${busName}.Properties`,
 };
 
-/** The beginnings of match rules. */
+/** The common prefixes of the D-Bus match rules with which muster subscribes to signals of systemd and of the bus. */
 export const signalsOf = {
   manager: `sender='${systemdName}',path='${managerPath}',interface='${interfaces.manager}'`,
   properties: `sender='${systemdName}',interface='${interfaces.properties}',member='PropertiesChanged'`,
@@ -39,7 +39,10 @@ export function getProperty(path: string, of: string, name?: string): BusCall {
 }
 
 export interface ManagerEvents {
-  /** Signals may have been missed: systemd has re-executed itself, or the connection is new and has no match rules. */
+  /**
+   * Fires when muster may have missed D-Bus signals, because systemd has re-executed itself or the connection is new. A
+   * new connection has also lost its subscriptions (`rulesLost`).
+   */
   renewed: [rulesLost: boolean];
   reloaded: [];
   unitLoaded: [path: string];
@@ -47,7 +50,7 @@ export interface ManagerEvents {
   jobNew: [id: number, unit: string];
   jobRemoved: [id: number, result: string];
   unitChanged: [path: string, interfaceName: string, changed: Properties];
-  /** A name on the bus has gained or lost its owner. Only names with a match rule are reported. */
+  /** A program has taken or released a D-Bus name. The event fires only for names that muster has subscribed to. */
   ownerChanged: [name: string, owned: boolean];
 }
 
@@ -63,13 +66,17 @@ export class ManagerClient extends BusConnection {
     });
   }
 
-  /** Sends an urgent call. `settle` gets the answer before any later signal is handled. */
+  /**
+   * Sends a D-Bus call at once, ahead of queued calls. The callback `settle` gets the answer before muster handles any
+   * signal that arrived after it.
+   */
   send(call: BusCall, settle: (end: CallEnd) => void = () => undefined, signal?: AbortSignal): void {
     this.submit(call, { isUrgent: true, signal }, settle);
   }
 
   /**
-   * Sends a call that is safe to carry out twice. Returns the first value of the reply, or null for the `usual` error.
+   * Sends a D-Bus call that may be repeated after a lost connection, so it must be idempotent. Returns the first value
+   * of the reply, or null if systemd answers with the expected error named in `usual`.
    */
   async ask<Value = void>(purpose: string, call: BusCall, { usual = '', isCostly = false } = {}): Promise<Value> {
     const end = await new Promise<CallEnd>(resolve => this.submit(call, { isCostly }, resolve));
@@ -85,15 +92,17 @@ export class ManagerClient extends BusConnection {
     return unwrap(await this.ask<unknown>(`tell about ${unit}`, getProperty(unitPath(unit), of)));
   }
 
-  /** Reads the Unit and Service interfaces of a unit. Both calls leave in one write. */
+  /**
+   * Reads a unit's properties on the D-Bus interfaces Unit and Service. Both calls go out in one write to the socket.
+   */
   readUnit(unit: string): Promise<[unit: Properties, service: Properties | undefined]> {
     const readService = () => (unitType(unit) === 'service' ? this.readAll(unit, interfaces.service) : undefined);
     return this.batch(() => Promise.all([this.readAll(unit, interfaces.unit), readService()]));
   }
 
   /**
-   * The rule is in force for all that is sent afterwards. The bus keeps it, not systemd. Each connection makes its
-   * rules again, so a lost answer does not matter.
+   * Subscribes to the D-Bus signals that match `rule`; the bus daemon applies the rule before any later call. muster
+   * ignores the reply, because it subscribes again on every new connection.
    */
   addMatch(rule: string): void {
     this.send(toBus('AddMatch', 's', `type='signal',${rule}`));
@@ -104,8 +113,8 @@ export class ManagerClient extends BusConnection {
   }
 
   /**
-   * Sends the match rules and the subscription before the first answer of the bus, and before any other call gets to
-   * systemd.
+   * Subscribes to systemd's signals on each new D-Bus connection. It does not wait for the bus to answer, so the
+   * subscription reaches systemd before any other call.
    */
   protected opened(): void {
     this.#owner = undefined;

@@ -17,7 +17,7 @@ export interface QueuedJob {
  * at once.
  */
 export interface UnitState {
-  /** The name that was asked for; `id` is the real one (they differ for an alias). */
+  /** The unit name that muster asked for. If that is an alias, the field `id` has the unit's real name. */
   readonly name: string;
   readonly id: string;
   readonly loadState: LoadState;
@@ -52,7 +52,10 @@ const flag = (key: string) => (from: Properties) => from[key] === true;
 const count = (key: string) => (from: Properties) => Number(from[key] ?? 0);
 const list = (key: string) => (from: Properties) => (from[key] ?? []) as readonly string[];
 
-/** Times are milliseconds on the monotonic clock since boot, 0 for never. */
+/**
+ * The readers for the D-Bus properties that units of every type have. Times are milliseconds on the monotonic clock
+ * since boot, and 0 means never.
+ */
 const unitFields = {
   description: text('Description'),
   unitFileState: text('UnitFileState'),
@@ -84,13 +87,16 @@ const unitFields = {
   activeExitAt: time('ActiveExitTimestampMonotonic'),
   inactiveEnterAt: time('InactiveEnterTimestampMonotonic'),
   /**
-   * The time of the last change of state. It is later than the four above after a reset of a failure, which makes the
-   * unit inactive and its Result a success.
+   * The time of the unit's last change of state. After `systemctl reset-failed` it is later than the unit's other
+   * timestamps, and the unit is inactive with Result=success.
    */
   stateChangeAt: time('StateChangeTimestampMonotonic'),
 };
 
-/** The names of the properties that `settingFields` reads. */
+/**
+ * The D-Bus properties that muster requests from systemd to learn a service's settings. The list must match what
+ * `settingFields` decodes.
+ */
 export const settingNames = ['Type', 'TimeoutStartUSec', 'TimeoutStopUSec', 'NotifyAccess', 'ExecStartPre', 'Restart'];
 
 const settingFields = {
@@ -125,11 +131,14 @@ const serviceFields = {
 
 /** The properties that units of every type have. */
 export type UnitFacts = UnitState & Read<typeof unitFields>;
-/** `service` is undefined for units of other types. */
+/** All properties of a unit that muster reads. The field `service` is undefined unless the unit is a .service. */
 export type UnitDetails = UnitFacts & { readonly service: ServiceDetails | undefined };
 /** The settings of a service, from its unit file or systemd's defaults. Running the service does not change them. */
 export type ServiceSettings = Read<typeof settingFields>;
-/** `failedCommand` is the ExecStartPre= or ExecStartPost= line that exited with an error in the last start. */
+/**
+ * The settings of a service and the result of its last run. `failedCommand` is the ExecStartPre= or ExecStartPost= line
+ * that exited with an error in the last start.
+ */
 export type ServiceDetails = Read<typeof serviceFields> & { readonly failedCommand?: FailedCommand | undefined };
 
 function read<Fields extends Record<string, Reader<unknown>>>(fields: Fields, from: Properties): Read<Fields> {
@@ -151,7 +160,7 @@ export function decodeDetails(name: string, unit: Properties, service: Propertie
   return { ...decodeUnit(name, unit), service: service && { ...read(serviceFields, service), failedCommand } };
 }
 
-/** Decodes the property Job, whose D-Bus type is `(uo)`. */
+/** Decodes a unit's D-Bus property Job, a pair of job id and object path. Returns undefined if the unit has no job. */
 export function decodeJob(value: unknown): QueuedJob | undefined {
   const [id] = (value ?? [0]) as [number];
   return id === 0 ? undefined : { id, type: undefined };
@@ -160,8 +169,8 @@ export function decodeJob(value: unknown): QueuedJob | undefined {
 type UnitRow = [string, string, LoadState, ActiveState, string, string, string, number, string];
 
 /**
- * Decodes one row of ListUnitsByNames (`ssssssouso`). Signals come from `path`, which for an alias is the path of the
- * real unit.
+ * Decodes one row of systemd's ListUnitsByNames reply into a unit's state and the D-Bus path that its signals come
+ * from. For an alias, that is the path of the real unit.
  */
 export function decodeRow(name: string, row: unknown): { readonly state: UnitState; readonly path: string } {
   const [id, , loadState, activeState, subState, , path, jobId, type] = row as UnitRow;
@@ -170,8 +179,8 @@ export function decodeRow(name: string, row: unknown): { readonly state: UnitSta
 }
 
 /**
- * Returns the state for a name that no unit can have. muster never asks systemd, which would skip the name or refuse
- * the whole list.
+ * Returns the state `not-found` for an invalid unit name. muster never sends such a name in ListUnitsByNames, because
+ * systemd would skip it or refuse the whole list.
  */
 export function impossibleUnit(name: string): UnitState {
   return { name, id: name, loadState: 'not-found', activeState: 'inactive', subState: 'dead', job: undefined };
@@ -182,21 +191,25 @@ export function applyChange(state: UnitState, changed: Properties): UnitState {
   const activeState = (changed['ActiveState'] ?? state.activeState) as ActiveState;
   const subState = (changed['SubState'] ?? state.subState) as string;
   const starts = state.activeState === 'inactive' && (activeState === 'active' || activeState === 'activating');
-  // A unit that was not there and starts has appeared without a daemon-reload (mounts and devices do).
+  // A `not-found` unit that starts counts as loaded, because mount and device units appear without a daemon-reload.
   const loadState = state.loadState === 'not-found' && starts ? 'loaded' : state.loadState;
   const after = { ...state, loadState, activeState, subState };
   return 'Job' in changed ? withJob(after, decodeJob(changed['Job'])?.id) : after;
 }
 
 /**
- * Returns the state with this job. Signals report only the id of a job, so a job that is already known keeps its type.
+ * Returns a copy of a unit's state with job `id` as its queued job. D-Bus signals give a job's id but not its type
+ * (start or stop), so a known job keeps its type.
  */
 export function withJob(state: UnitState, id: number | undefined): UnitState {
   if (id === state.job?.id) return state;
   return { ...state, job: id === undefined ? undefined : { id, type: undefined } };
 }
 
-/** Compares two states. It ignores the type of the job, because a list reports that type and a signal does not. */
+/**
+ * Compares two states of a unit. It ignores the type of the queued job (start or stop), because ListUnitsByNames
+ * reports that type and D-Bus signals do not.
+ */
 export function isSameState(a: UnitState, b: UnitState): boolean {
   const keys = ['id', 'loadState', 'activeState', 'subState'] as const;
   return keys.every(key => a[key] === b[key]) && a.job?.id === b.job?.id;
@@ -229,8 +242,8 @@ function conditionResultOf(state: number): UnitCondition['result'] {
 }
 
 /**
- * One command of a service (`(sasbttttuii)`). `rest` has four times, the process id, its CLD_* code (1 is an exit) and
- * its status.
+ * One Exec…= command of a service, as systemd reports it on D-Bus. `rest` has four timestamps, the process id, how the
+ * process ended (1 is an exit) and its exit status.
  */
 type CommandRow = [path: string, argv: readonly string[], mayFail: boolean, ...rest: unknown[]];
 

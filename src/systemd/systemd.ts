@@ -1,13 +1,19 @@
-/** The one interface to systemd. test/systemd/contract.ts keeps the real one and the virtual one in step. */
+/**
+ * The interface through which all of muster talks to systemd. test/systemd/contract.ts checks that the D-Bus client and
+ * the simulated systemd behave alike.
+ */
 import type { Milliseconds } from '../lib/duration.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { ServiceSettings, UnitDetails, UnitFacts, UnitState } from './properties.ts';
 
 export type * from './properties.ts';
 
-/** The time limits of a call, including a reconnect. */
+/** The timeouts of a D-Bus call to systemd. They include any time spent reconnecting. */
 export interface Patience {
-  /** The limit until the first answer ever arrives, while it is unknown whether systemd is there at all. */
+  /**
+   * The timeout of calls until the very first answer arrives, while muster does not know whether systemd is there at
+   * all.
+   */
   readonly first: Milliseconds;
   readonly later: Milliseconds;
 }
@@ -19,11 +25,17 @@ export interface JobEnd {
    * `collected`. It is `lost` if the bus was away at that moment, and then only `unit` shows what happened.
    */
   readonly result: string;
-  /** The unit right after the job. `done` does not mean active: a failed Condition gives `done` too. */
+  /**
+   * The unit's properties right after the job. Callers must check them, because systemd also reports a job as `done` if
+   * an unmet Condition…= skipped the start.
+   */
   readonly unit: UnitDetails;
 }
 
-/** A job that muster follows. `ended` always resolves, unless muster closes the connection first, which rejects it. */
+/**
+ * A systemd job whose end muster waits for. `ended` resolves whatever the job's result, and rejects if muster closes
+ * the D-Bus connection first.
+ */
 export interface Job {
   readonly id: number;
   readonly ended: Promise<JobEnd>;
@@ -37,7 +49,7 @@ export interface Refusal {
 
 export type JobRequest = { readonly job: Job } | { readonly refused: Refusal };
 
-/** A job of the queue, whoever has requested it. */
+/** A job in systemd's queue, as `systemctl list-jobs` shows it, no matter who requested it. */
 export interface ListedJob {
   readonly id: number;
   readonly unit: string;
@@ -52,7 +64,7 @@ export interface UnitFile {
   readonly state: string;
 }
 
-/** A name on the bus that systemd is on. */
+/** Says whether a program owns a D-Bus name, and whether the bus can start such a program on demand. */
 export interface NameState {
   readonly owned: boolean;
   /** True if the bus starts the owner of this name at the first call. */
@@ -76,8 +88,8 @@ export interface Systemd {
    */
   watch(unit: string, listener: (state: UnitState) => void, signal: AbortSignal): void;
   /**
-   * Reports whether a well-known name on the bus has an owner, now and after each change, until `signal` aborts. After
-   * a loss of the bus, muster asks again. Like `name`, it activates nothing.
+   * Reports whether a program owns a D-Bus name, now and after each change, until `signal` aborts. After a reconnect
+   * muster asks again. Asking never makes the bus start that program.
    */
   watchName(name: string, listener: (owned: boolean) => void, signal: AbortSignal): void;
   name(name: string): Promise<NameState>;
@@ -85,7 +97,7 @@ export interface Systemd {
   list(units: readonly string[]): Promise<UnitState[]>;
   /**
    * Returns all properties of one unit. It never fails for a valid name, and `loadState` shows whether the unit exists.
-   * A service has 300 properties, which take 10 to 20 ms to decode, so prefer one of the next three methods.
+   * A service's 300 properties take 10 to 20 ms to decode, so prefer `unit`, `settings` or `order`.
    */
   details(unit: string): Promise<UnitDetails>;
   unit(unit: string): Promise<UnitFacts>;
@@ -94,29 +106,33 @@ export interface Systemd {
   /** Returns the units that this unit is ordered after, or before. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /**
-   * Prepares quick starts of a few units, not of hundreds. It does not change what a start or a stop does. systemd
-   * keeps the units in memory until close(). Otherwise it loads and drops a unit that is down at each question (10 ms).
-   * It would also forget how a pacemaker ended whose exit status 100 is a success.
+   * Has systemd keep a few units (not hundreds) loaded until close(), which makes their starts quicker but otherwise
+   * the same. systemd would otherwise load an inactive unit again for each query, which takes 10 ms. It would also
+   * forget that pacemaker exited with status 100, which its unit counts as a success.
    */
   expectStarts(units: readonly string[]): void;
   /**
-   * Requests a start in job mode `fail`; resolves as soon as systemd has queued the job. While the bus is away the
-   * request waits: it is not sent once `signal` has fired, and rejects with its reason.
+   * Requests a start with `--job-mode=fail`, and resolves as soon as systemd has queued the job. While D-Bus is
+   * disconnected the request waits. If `signal` aborts meanwhile, the request is not sent and the promise rejects.
    */
   start(unit: string, signal?: AbortSignal): Promise<JobRequest>;
   /**
-   * Follows the current job of a unit, which another start may have made. A job that has already ended counts as
-   * `lost`.
+   * Lets the caller await the unit's current job, even if somebody else requested it. If the job has already ended, its
+   * result is `lost`, which means unknown.
    */
   follow(unit: string): Promise<Job>;
-  /** Requests a stop in job mode `fail`. */
+  /** Asks systemd to stop a unit with `--job-mode=fail`, so systemd refuses if a conflicting job is queued. */
   stop(unit: string): Promise<JobRequest>;
   /**
-   * Stops this unit alone, in place of its job. Unlike a cancelled job, that fails no job which requires the unit and
-   * runs no OnFailure=. Resolves with the refusal, if there is one.
+   * Stops a unit with `--job-mode=ignore-dependencies`, which replaces its queued job. Unlike cancelling that job, this
+   * neither fails the jobs of units that require it nor triggers OnFailure=. Resolves with systemd's refusal, if there
+   * is one.
    */
   stopAlone(unit: string): Promise<Refusal | undefined>;
-  /** Queues a start of this unit in its order, but of none that it pulls in. */
+  /**
+   * Queues a start with `--job-mode=ignore-requirements`. systemd respects After= and Before=, but does not start the
+   * units that this one wants or requires.
+   */
   startAlone(unit: string): Promise<Refusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
@@ -157,7 +173,10 @@ export function restartIsDue({ subState }: Pick<UnitState, 'subState'>): boolean
   return subState.startsWith('auto-restart') || subState.endsWith('-before-auto-restart');
 }
 
-/** A signal names a job without its type. A unit that is down has nothing to stop, so such a job is a start. */
+/**
+ * Checks whether a start job is queued for a unit that is down. D-Bus signals omit a job's type, so a job of unknown
+ * type counts as a start, because there is nothing to stop.
+ */
 export function startIsQueued({ job }: UnitState): boolean {
   return job !== undefined && job.type !== 'stop' && job.type !== 'nop';
 }

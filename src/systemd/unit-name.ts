@@ -28,7 +28,10 @@ export function completeUnitName(name: string): string {
   return unitType(name) ? name : `${name}.service`;
 }
 
-/** Checks whether a complete name is valid for a unit. One bad name makes ListUnitsByNames fail for all. */
+/**
+ * Checks whether a name, including its suffix such as `.service`, is a valid unit name. One invalid name makes
+ * systemd's ListUnitsByNames call fail for the whole list.
+ */
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
@@ -87,7 +90,7 @@ export function unitPath(name: string): string {
   return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => inHex(character, '_'))}`;
 }
 
-/** Each byte becomes `prefix` and two hex digits. */
+/** Escapes a character by writing each of its UTF-8 bytes as `prefix` and two hex digits, as in `\x2d`. */
 function inHex(character: string, prefix: string): string {
   return Buffer.from(character).toString('hex').replace(/../g, `${prefix}$&`);
 }

@@ -1,6 +1,6 @@
 /**
- * Follows units and names on the bus by their signals. muster sends each match rule before it reads the state, so it
- * misses no change.
+ * Tracks the states of systemd units and the owners of D-Bus names through D-Bus signals. muster subscribes before it
+ * reads the initial state, so it misses no change.
  */
 import { contain, type CallEnd } from './dbus-connection.ts';
 import { interfaces, managerPath, signalsOf, toBus, toManager, type ManagerClient } from './manager.ts';
@@ -14,14 +14,17 @@ interface Watched<State> {
 }
 
 /**
- * Up to this many units (with two rules each) and names get match rules of their own. More share one rule, because
- * dbus-daemon allows 512 for a connection. With the shared rule from the start, a booting node would send muster the
- * signals of the whole boot.
+ * Up to this many watched units or D-Bus names get signal subscriptions (match rules) of their own, two per unit.
+ * Beyond that one catch-all subscription serves them, because dbus-daemon allows 512 rules per connection. A catch-all
+ * from the start would send muster the signals of every unit during boot.
  */
 const maxRules = 50;
 const retryDelay = 1000;
 
-/** Keeps the listeners of each watched name. Each listener hears of a state once. */
+/**
+ * The base class that keeps the listeners of each watched unit or D-Bus name. It calls a listener with the first state,
+ * and then only when the state changes.
+ */
 abstract class Watch<State> {
   protected readonly manager: ManagerClient;
   protected readonly all = new Map<string, Watched<State>>();
@@ -38,10 +41,10 @@ abstract class Watch<State> {
     });
   }
 
-  /** `begin` runs when a name gets its first listener, and `end` when the last one leaves. */
+  /** `begin` runs when a unit or D-Bus name gets its first listener, and `end` when its last listener is removed. */
   protected abstract begin(watched: Watched<State>): void;
   protected abstract end(watched: Watched<State>): void;
-  /** Reads the current state of the given names, or of all watched names. */
+  /** Queries the current state of the given units or D-Bus names, by default of all that are watched. */
   protected abstract read(some?: Watched<State>[]): void;
   protected abstract isSame: (a: State, b: State) => boolean;
 
@@ -59,7 +62,8 @@ abstract class Watch<State> {
     listeners.set(key, listener);
     signal.addEventListener('abort', leave, { once: true });
     if (listeners.size === 1) this.begin(watched);
-    // The listener is never called from within add() itself, because the caller may not be ready for it.
+    // A new listener gets the known state in a microtask, never during add() itself, because the caller may not be
+    // ready for it yet.
     if (state !== undefined) queueMicrotask(() => listeners.get(key)?.(state));
   }
 
@@ -76,7 +80,8 @@ abstract class Watch<State> {
   }
 
   protected retry({ kind }: CallEnd): void {
-    // A lost call needs no retry, because muster reads everything again when systemd or the bus returns.
+    // A query that failed because the connection was lost needs no retry. muster reads all watched states again when
+    // systemd or D-Bus returns.
     if (kind === 'lost' || kind === 'closed') return;
     this.#retryTimer ??= setTimeout(() => {
       this.#retryTimer = undefined;
@@ -87,20 +92,32 @@ abstract class Watch<State> {
 
 type WatchedUnit = Watched<UnitState> & { path?: string; readAt?: number };
 
-/** systemd compares each pattern with each unit. Beyond this number of patterns, a list of all units is cheaper. */
+/**
+ * The most unit names that muster passes to ListUnitsByPatterns. systemd compares each pattern with each unit, so
+ * beyond this number a list of all units is cheaper.
+ */
 const maxPatterns = 10;
-/** If systemd reports a unit as new within this time after muster read it, that reading has loaded it. */
+/**
+ * Querying a unit makes systemd load it and send UnitNew. muster takes a UnitNew signal within this many milliseconds
+ * of its own query for a side effect of that query.
+ */
 const ownLoads = 500;
 const ownLoadsDelay = 50;
 const changedRule = `${signalsOf.properties},arg0='${interfaces.unit}'`;
 const loadedRule = `${signalsOf.manager},member='UnitNew'`;
 
-/** Watches units. It reads any number of them in one call, so the cost in round trips is constant. */
+/**
+ * Watches the states of systemd units. It reads any number of units in one D-Bus call, so more units cost no more round
+ * trips.
+ */
 export class UnitWatch extends Watch<UnitState> {
   protected isSame = isSameState;
   readonly #byPath = new Map<string, Set<WatchedUnit>>();
   readonly #fresh: WatchedUnit[] = [];
-  /** The ids of units that systemd has loaded since they were read. */
+  /**
+   * The names of watched units that systemd has loaded (UnitNew) since muster last read them, and that muster must
+   * therefore read again.
+   */
   #loaded = new Set<string>();
   #loadedTimer: NodeJS.Timeout | undefined;
 
@@ -119,8 +136,8 @@ export class UnitWatch extends Watch<UnitState> {
         if (wasAbsent && watched.state?.activeState !== 'inactive') this.read([watched]);
       }
     });
-    // systemd reports no changes of a unit before it has loaded it, so a mount or a target may be active already.
-    // Read the unit again, but later if muster's own reading has loaded it.
+    // A unit that systemd has just loaded, such as a mount, may be active without any signal saying so, so muster reads
+    // it again. If muster's own query caused the loading, it waits briefly first.
     manager.events.on('unitLoaded', path => {
       for (const [{ readAt = 0 }, { id }] of this.#knownAt(path)) {
         this.#loaded.add(id);
@@ -143,8 +160,8 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   /**
-   * The unit's match rules stay, and their signals are dropped. Most units are watched until the connection ends
-   * anyway.
+   * Stops watching a unit. Its D-Bus subscriptions stay and muster ignores their signals, because most units are
+   * watched until the connection ends anyway.
    */
   protected end(watched: WatchedUnit): void {
     const { path = '' } = watched;
@@ -188,13 +205,14 @@ export class UnitWatch extends Watch<UnitState> {
       else aliases.push(watched);
       if (path !== watched.path) this.#place(watched, path);
     }
-    // muster reads the aliases again, because no rule covered their real units yet.
+    // A watched name that turned out to be an alias is read again, because muster had not yet subscribed to the real
+    // unit's signals.
     this.read(aliases);
   }
 
   /**
-   * Reads the newly loaded units by patterns, which loads nothing. By name, a unit that does not exist would be new
-   * again with each reading.
+   * Reads the states of newly loaded units with ListUnitsByPatterns, which loads no unit. ListUnitsByNames would load a
+   * missing unit each time, and its UnitNew signal would trigger yet another read.
    */
   #readLoaded(): void {
     clearTimeout(this.#loadedTimer);
@@ -203,7 +221,8 @@ export class UnitWatch extends Watch<UnitState> {
     if (loaded.size === 0) return;
     this.#loaded = new Set();
 
-    // A name is its own pattern, because systemd takes a backslash literally (FNM_NOESCAPE).
+    // Unit names serve as glob patterns without escaping, because systemd takes a backslash in a pattern literally
+    // (FNM_NOESCAPE).
     const patterns = loaded.size > maxPatterns ? [] : [...loaded];
     this.manager.send(toManager('ListUnitsByPatterns', 'asas', [], patterns), end => {
       for (const { state, path } of rowsOf(end).map(row => decodeRow('', row))) {
@@ -220,8 +239,8 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   /**
-   * Yields the units at `path` that have been read. Earlier signals do not matter, because the first reading includes
-   * their changes.
+   * Yields the watched units at a D-Bus object path whose state muster has already read. Signals for the others can be
+   * ignored, because their first read will include the change.
    */
   *#knownAt(path: string): Generator<[WatchedUnit, UnitState]> {
     for (const watched of this.#byPath.get(path) ?? []) if (watched.state) yield [watched, watched.state];
@@ -232,7 +251,10 @@ function rowsOf(end: CallEnd): readonly unknown[] {
   return end.kind === 'reply' ? (end.body[0] as readonly unknown[]) : [];
 }
 
-/** Asks NameHasOwner, which activates nothing. The refusal of GetNameOwner would look like an absent systemd. */
+/**
+ * Watches whether D-Bus names have an owner, by asking NameHasOwner, which starts no service. GetNameOwner would answer
+ * an unowned name with the error that muster takes for "systemd is not on the bus".
+ */
 export class NameWatch extends Watch<boolean> {
   protected isSame = Object.is;
 

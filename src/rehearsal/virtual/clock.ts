@@ -10,7 +10,10 @@ export interface VirtualClock extends Clock {
   readonly timers: readonly Timer[];
   /** Runs `action` after `delay`. Returns a function that cancels it. */
   schedule(delay: Milliseconds, action: () => void): () => void;
-  /** Advances the clock until `isOver` returns true. Resolves with false if no more timers are due within `atMost`. */
+  /**
+   * Advances the simulated time from timer to timer until `isOver` returns true. Resolves with false if the timers run
+   * out first, or if that would take longer than `atMost`.
+   */
   goOn(isOver: () => boolean, atMost?: Milliseconds): Promise<boolean>;
   /**
    * Advances the clock until `promise` settles, and settles the same way. Throws if no timer is left that could settle
@@ -21,12 +24,18 @@ export interface VirtualClock extends Clock {
 
 type Timer = { readonly due: Milliseconds; readonly fire: () => void };
 
-/** This limit exceeds the longest deadline, which is a week, plus all that a run does after it. */
+/**
+ * The most simulated time that may pass before the clock gives up. It exceeds the longest `deadline:` that muster.yaml
+ * allows (a week), plus all that muster does afterwards.
+ */
 const longestRun = 15 * 24 * 3_600_000;
-/** After this many rounds of immediates at one instant, the code is spinning and not waiting. */
+/**
+ * The most rounds of setImmediate callbacks without simulated time passing. Beyond that, the clock assumes an endless
+ * loop and throws.
+ */
 const roundsOfAnInstant = 10_000;
 
-/** `startedAt` is the wall clock at virtual time 0. */
+/** Creates a simulated clock. `startedAt` is the date and time that it shows at the beginning. */
 export function createVirtualClock(startedAt: Date): VirtualClock {
   const timers: Timer[] = [];
   let now: Milliseconds = 0;

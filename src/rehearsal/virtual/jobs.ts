@@ -1,6 +1,5 @@
 /**
- * Manages the units and jobs of the virtual systemd: transactions, their order, and the effect of a failed job on
- * others.
+ * Simulates systemd's job queue: which jobs a start or stop pulls in, their order, and how a failed job fails others.
  */
 import { EventEmitter } from 'node:events';
 import type { Refusal } from '../../systemd/systemd.ts';
@@ -16,7 +15,7 @@ export interface VirtualJob {
   isRunning?: true;
 }
 
-/** A request together with all the jobs that it needs. */
+/** A start or stop request for one unit, together with the jobs that it causes for other units through dependencies. */
 export interface Transaction {
   readonly type: JobType;
   readonly anchor: LiveUnit;
@@ -68,7 +67,10 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return this.all.some(({ activeState }) => activeState === 'failed') ? 'degraded' : 'running';
   }
 
-  /** Queues all jobs of the request, or refuses it as a whole, in systemd's words. */
+  /**
+   * Queues the start or stop of a unit with all jobs that its dependencies cause. If any is impossible, it queues none
+   * and returns the error that real systemd would give.
+   */
   request(type: JobType, anchor: LiveUnit, mode: Transaction['mode'] = 'replace'): Refusal | undefined {
     const transaction: Transaction = { type, anchor, mode, jobs: new Map() };
     const refused = this.plan(transaction) ?? this.#destructive(transaction);
@@ -84,7 +86,10 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
-  /** Replaces the job of one unit, and leaves the jobs of all others as they are. Such a stop waits for nothing. */
+  /**
+   * Queues a start or stop for one unit in place of its current job, without touching other units. A stop queued this
+   * way ignores After= and Before=.
+   */
   requestAlone(type: JobType, unit: LiveUnit): Refusal | undefined {
     const queued = this.queue.get(unit);
     if (queued?.type === type) return undefined;
@@ -161,7 +166,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
 
     for (const name of unit.script.wants ?? []) {
       const trial = { ...transaction, jobs: new Map(transaction.jobs) };
-      // A unit that is only wanted never makes a transaction fail.
+      // As in systemd, a Wants= dependency that cannot be started is left out, and the start request still succeeds.
       if (!this.#pullIn(name, trial) && !this.#destructive(trial)) transaction.jobs = trial.jobs;
     }
     return undefined;
@@ -182,7 +187,8 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
   #pullIn(name: string, transaction: Transaction): Refusal | undefined {
     const unit = this.find(name);
     if (!unit) return noSuchUnit(name);
-    // An active dependency would get a job that ends at once, so it is left out unless it has another one.
+    // A dependency that is already active gets no start job, because that job would end at once. The exception is a
+    // dependency that already has a queued job, such as a stop.
     const isLeftOut = unit.activeState === 'active' && unit.job === undefined;
     return isLeftOut || transaction.jobs.has(unit) ? undefined : this.addStart(unit, transaction);
   }

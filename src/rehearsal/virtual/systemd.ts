@@ -1,4 +1,7 @@
-/** Simulates as much of systemd as a rehearsal needs. test/harnesses/simulation adds what only tests need. */
+/**
+ * Simulates as much of systemd as a simulated `muster up` needs. test/harnesses/simulation adds the features that only
+ * tests need.
+ */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
 import {
@@ -22,21 +25,26 @@ export interface VirtualRequest {
   readonly subject: string;
 }
 
-/** systemd on the virtual clock, with methods that cause events from outside. */
+/**
+ * A simulated systemd on a simulated clock. Its extra methods cause outside events, such as a unit failing, a D-Bus
+ * outage or a shutdown.
+ */
 export interface VirtualSystemd extends Systemd {
-  /** All requests that change something, in order. */
+  /** The log of muster's requests that change something, such as start, stop and cancel, in order. */
   readonly requests: VirtualRequest[];
   /** Returns those of `units` that are active, whether the bus works or not. */
   activeUnits(units: readonly string[]): readonly string[];
   /** Starts or stops a unit as an administrator does with systemctl, which replaces conflicting jobs. */
   readonly administrator: { start(unit: string): void; stop(unit: string): void };
-  /** These make a unit active or inactive without a job, as happens to mounts and devices. */
+  /**
+   * `appear` makes a unit active and `vanish` makes it inactive, both without a job, as happens to mounts and devices.
+   */
   appear(unit: string): void;
   vanish(unit: string): void;
   fail(unit: string): void;
   /** Lets another program take or release a name on the bus. */
   readonly names: { set(name: string, owned: boolean): void };
-  /** Takes the bus away, so that signals are lost and calls wait. */
+  /** Simulates a D-Bus outage, during which systemd's signals are lost and muster's calls wait. */
   loseBus(): void;
   restoreBus(): void;
   shutDown(): void;
@@ -48,7 +56,10 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
   return serve(manager, new VirtualBus(clock));
 }
 
-/** Returns the manager as a caller sees it through the bus. */
+/**
+ * Wraps the simulated units and job queue in muster's `Systemd` interface. Calls and signals pass through the simulated
+ * D-Bus, so an outage affects them.
+ */
 export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd & { readUnitsAgain(): void } {
   const requests: VirtualRequest[] = [];
   const owned = new Set<string>();
@@ -66,8 +77,8 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   manager.on('changed', unit => unitWatches.changed(name => manager.find(name) === unit, asSignalled));
   manager.on('removed', (id, result) => {
     for (const wait of [...awaited].filter(wait => wait.id === id)) {
-      // If systemd forgets the unit right after the job, the result has the unit's state from the last signals.
-      // Otherwise it has the state at the time of reading.
+      // A job's result includes the unit's state, read just after the job. If systemd has unloaded the unit in between,
+      // the state from the job's end is used, as in the real D-Bus client.
       const last = details(wait.name);
       bus.deliver(() => {
         awaited.delete(wait);
@@ -122,7 +133,8 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     unit: name => bus.ready('unit').then(() => details(name)),
     settings: name => bus.ready('settings').then(() => details(name).service),
     order: (name, direction) => bus.ready('order').then(() => details(name)[direction]),
-    // Only the client of the real systemd has anything to prepare before a start.
+    // `expectStarts` does nothing in the simulation, because only the real D-Bus client has subscriptions to set up
+    // before a start.
     expectStarts: () => undefined,
     start: (name, signal) => request('start', name, signal),
     follow: name => bus.ready('follow').then(() => follow(name)),
@@ -177,14 +189,15 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     },
     loseBus() {
       bus.isUp = false;
-      // The connections of all owners die with the bus.
+      // A D-Bus outage disconnects every program, so all D-Bus names lose their owners.
       owned.clear();
     },
     restoreBus() {
       bus.isUp = true;
       unitWatches.readAll();
       nameWatches.readAll();
-      // If a job ended while the bus was away, only its unit's state shows the result.
+      // A job that ended during the D-Bus outage gets the result `lost`, so muster must tell from the unit's state what
+      // happened.
       for (const wait of [...awaited].filter(({ id }) => !manager.job(id))) {
         awaited.delete(wait);
         wait.ended.resolve({ result: 'lost', unit: details(wait.name) });
@@ -206,7 +219,10 @@ export class VirtualBus {
     this.clock = clock;
   }
 
-  /** Resolves when a call gets through. Rejects when the bus stays away for 25 s, as the real one does. */
+  /**
+   * Resolves as soon as the simulated D-Bus is up. Rejects if it stays down for 25 s, which is the timeout of a real
+   * call.
+   */
   ready(call: string): Promise<void> {
     if (this.isUp) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -222,7 +238,7 @@ export class VirtualBus {
     });
   }
 
-  /** Lets the waiting calls continue, or rejects them with `error`. */
+  /** Lets the calls that waited during a D-Bus outage continue, or rejects them with `error`. */
   release(error?: SystemdError): void {
     for (const settle of this.#waiting) settle(error);
   }

@@ -7,14 +7,16 @@ import type { VirtualClock } from './clock.ts';
 
 /** The exit status or signal with which a process ended. */
 export type Death = { readonly exitStatus?: number; readonly signal?: number };
-/** Ends the job that asked for a start or a stop. */
+/** A callback that ends a unit's start or stop job with a systemd result, such as `done` or `failed`. */
 export type Settle = (result: string) => void;
 
-/** The script that one start of a unit follows. */
+/**
+ * Describes how one simulated start of a unit goes: how long it takes, how it ends, and whether the process dies later.
+ */
 export interface StartScript {
   /**
-   * The time in `activating`, 0 by default. Type=simple spends no time there, so for it this is the time of an
-   * ExecStartPre=.
+   * How long the unit stays `activating`, 0 by default. A Type=simple service becomes active at once, so for it this
+   * simulates a slow ExecStartPre=.
    */
   readonly takes?: Milliseconds;
   /**
@@ -26,14 +28,14 @@ export interface StartScript {
   readonly dies?: Death & { readonly after: Milliseconds };
 }
 
-/** The settings of a unit file, and the scripts for the unit's starts. */
+/** The definition of a simulated unit: the settings of its unit file, and how each of its starts goes. */
 export interface VirtualUnit {
   readonly name: string;
   readonly loadState?: LoadState;
   readonly initially?: 'active';
   /** The Type= of a service. The default is `notify`. */
   readonly type?: 'simple' | 'exec' | 'forking' | 'notify' | 'oneshot';
-  /** The scripts for the first start, the second and so on. The last script also serves all further starts. */
+  /** How the unit's first start goes, then its second, and so on. The last entry also applies to all further starts. */
   readonly starts?: readonly StartScript[];
   readonly after?: readonly string[];
   readonly requires?: readonly string[];
@@ -68,10 +70,15 @@ export class LiveUnit {
   subState = 'dead';
   job: QueuedJob | undefined;
   protected readonly world: World;
-  /** systemd forgets these two when it collects the unit. */
+  /**
+   * `past` holds the unit's timestamps and condition results, and `process` the result of its main process. Both are
+   * reset when the simulated systemd unloads the unit.
+   */
   protected past = { ...blank };
   protected process = { ...neverRan };
-  /** The number of starts so far, which chooses the script of the next start. */
+  /**
+   * How often the unit has been started. The count selects the entry of `script.starts` that describes the next start.
+   */
   protected starts = 0;
   protected invocations = 0;
   /** The callbacks that wait for the start in progress. */
@@ -140,11 +147,15 @@ export class LiveUnit {
   resetFailed(): void {
     if (this.activeState !== 'failed') return;
     this.process.result = 'success';
-    // The reset never gets the same microsecond as the failure.
+    // The timestamp of reset-failed is moved a microsecond forward, so that it is later than the failure even if no
+    // simulated time has passed.
     this.enter('inactive', 'dead', this.stamp() + 0.001);
   }
 
-  /** systemd forgets the past of a unit that is inactive and that nobody refers to. Returns true if that happened. */
+  /**
+   * Simulates systemd's garbage collection, which erases the timestamps and last result of an inactive unit that no
+   * other unit refers to. Returns true if it did so.
+   */
   collect(all: readonly LiveUnit[]): boolean {
     const isIdle = this.activeState === 'inactive' && !this.job && this.#plans.size === 0;
     if (!isIdle || all.some(other => other.refersTo(this))) return false;
@@ -159,8 +170,8 @@ export class LiveUnit {
   }
 
   /**
-   * Returns the unit's properties. `all` must hold every unit, because systemd reports a dependency at both of its
-   * ends.
+   * Returns the unit's properties. `all` must hold every simulated unit, because reverse dependencies such as
+   * RequiredBy= and WantedBy= are computed from the others.
    */
   details(name: string, all: readonly LiveUnit[]): UnitDetails {
     const { name: id, loadState = 'loaded', after = [], requires = [], wants = [], conditions = [] } = this.script;
@@ -184,7 +195,7 @@ export class LiveUnit {
     };
   }
 
-  /** Puts the unit into a state that it reached before the clock began. */
+  /** Sets the state that the unit already has when the simulation begins, such as `active`. */
   protected beginAs(activeState: ActiveState): void {
     this.activeState = activeState;
     this.subState = this.#subStateOf(activeState);
