@@ -1,4 +1,7 @@
-/** Finds the jobs that wait behind the gate, and what their units have to do with the cluster. */
+/**
+ * Finds the systemd jobs that wait for muster-gate.service ("the gate"), which holds the cluster back at boot. It also
+ * works out how each unit depends on the cluster.
+ */
 import { behindTheCluster, clusterDaemons, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { walk } from '../lib/graph.ts';
@@ -13,22 +16,34 @@ export type JobGraph = ReadonlyMap<string, readonly ListedJob[]>;
 
 export interface QueuedUnit extends ParkedUnit {
   readonly jobId: number;
-  /** True if a daemon pulls the unit in, as corosync does with sbd, so nobody has to request it again. */
+  /**
+   * True if a cluster daemon pulls the unit in, as corosync does with sbd. If muster cancels the unit's job, starting
+   * the daemon brings it back.
+   */
   readonly comesWithDaemon: boolean;
-  /** True if the gate itself holds the unit back, and not only another job behind the gate. */
+  /** True if the unit's job waits directly for muster-gate.service, and not only through another waiting job. */
   readonly isAtGate: boolean;
   /** The running units that systemd stops when this one loses its job (BindsTo= without After=). */
   readonly boundBy: readonly string[];
 }
 
-/** The boot goes on through these targets of systemd (systemd.special(7)), so muster parks nothing beyond them. */
+/**
+ * systemd's standard boot targets (systemd.special(7)). muster never cancels their jobs or follows the ordering past
+ * them, because the boot must continue through them.
+ */
 const ofTheBoot =
   /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind|machines|boot-complete|cloud-(init|config)|resource-agents-deps)\.target$/;
-/** One line of fstab can order these units after the cluster. An administrator must be able to log in all the same. */
+/**
+ * The units needed for a login, whose jobs muster never cancels. One line of fstab can order them after the cluster,
+ * but an administrator must still get in.
+ */
 const ofTheLogin =
   /^(systemd-(user-sessions|logind)|sshd?|dropbear|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)$/;
 
-/** Returns all jobs that wait for the gate, directly or through others. The graph is empty if the gate is open. */
+/**
+ * Returns all systemd jobs that wait for muster-gate.service, directly or through other jobs. The graph is empty if
+ * that unit has no start job.
+ */
 export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
   const graph = new Map<string, readonly ListedJob[]>();
   const [gate] = await systemd.list([gateUnit]);
@@ -46,7 +61,7 @@ export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
   return graph;
 }
 
-/** Returns the inactive units with a start job behind the gate, each after all that it waits for. */
+/** Returns the inactive units whose start jobs wait for muster-gate.service, in start order. */
 export async function unitsBehindTheGate(graph: JobGraph, services: Services, systemd: Systemd): Promise<QueuedUnit[]> {
   const jobs = inStartOrder(graph, [gateUnit]).filter(({ type }) => type === 'start');
   const factsOf = askOnce(systemd);
@@ -66,7 +81,8 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
   const ownDaemons = clusterDaemons.filter(unit => own.has(unit));
   const withDaemons = await reach(ownDaemons, factsOf, pulledIn);
 
-  // A unit is late if it pulls in a service that starts after pacemaker, or waits for a unit that does.
+  // Some services of muster.yaml start only after pacemaker. Mark a unit as late if it pulls in such a service, or
+  // waits for a unit that does.
   const withLater = [...pullingLater].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
   const late = new Set([...withLater, ...inStartOrder(graph, withLater).map(({ unit }) => unit)]);
 
@@ -76,7 +92,8 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
     return wanting.has(name) || pullingLater.has(name) ? 'wants' : 'follows';
   };
 
-  // Nothing could bring back a unit that refuses a manual start and that no other parked unit pulls in.
+  // Leave the job of a unit with RefuseManualStart= alone unless another queued unit pulls it in. muster could not
+  // request a cancelled job again.
   const canReturn = (facts: UnitFacts) =>
     !facts.refuseManualStart || startersOf(facts).some(starter => inQueue.has(starter));
 
@@ -94,16 +111,16 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
 }
 
 /**
- * True if muster starts this service in its turn. pcsd starts by itself, and the quorum device comes with corosync,
- * however the cluster is started.
+ * True if muster itself requests the start of this service. pcsd starts by itself, and corosync always pulls in
+ * corosync-qdevice.
  */
 function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
   return !evenIfHeld && unit !== qdevice;
 }
 
 /**
- * Returns the jobs that wait for those of `firsts`, in their start order. systemd allows no cycle among jobs, so there
- * is such an order.
+ * Returns the systemd jobs that wait, directly or not, for the units in `firsts`, sorted in start order. systemd allows
+ * no cycle among jobs, so that order exists.
  */
 function inStartOrder(graph: JobGraph, firsts: readonly string[]): ListedJob[] {
   const seen = new Set<string>();
@@ -133,7 +150,10 @@ function askOnce(systemd: Systemd): FactsOf {
   };
 }
 
-/** Returns the units that `next` leads to from `starts`, and those themselves. */
+/**
+ * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
+ * including `starts`.
+ */
 async function reach(
   starts: readonly string[],
   factsOf: FactsOf,

@@ -6,15 +6,18 @@ import { bootUnit } from './units.ts';
 const unitFolder = '/etc/systemd/system';
 
 /**
- * `muster install` writes this file once it has enabled the daemons. Until then they may be disabled only because
- * muster 0.1.0 has disabled them, so muster starts them.
+ * `muster install` writes this file once it has enabled corosync and pacemaker. Without it, muster starts them even if
+ * they are disabled, because muster 0.1.0 itself disabled them.
  */
 export const enabledMark = `${unitFolder}/${bootUnit}.d/50-enabled.conf`;
 
-/** muster 0.2.0 made `systemctl enable` link the daemons into this target, which no boot reaches. */
+/**
+ * Installations of muster 0.2.0 have the cluster daemons enabled in this target, which no boot reaches, instead of
+ * multi-user.target.
+ */
 export const earlierStartsTarget = 'muster-starts.target';
 
-/** Returns the link that `systemctl enable` makes for a unit of the boot. */
+/** Returns the path of the symlink that `systemctl enable` creates for a unit with WantedBy=multi-user.target. */
 export const bootLink = (unit: string): string => `${unitFolder}/multi-user.target.wants/${unit}`;
 
 interface EnabledPorts {
@@ -23,7 +26,8 @@ interface EnabledPorts {
 }
 
 /**
- * True after `pcs cluster disable` or `crm cluster disable`. A disk that cannot be read does not keep the node down.
+ * True after `pcs cluster disable` or `crm cluster disable`. If /etc/systemd/system cannot be read, it returns false,
+ * so that the cluster still starts.
  */
 export async function isClusterDisabled(
   { services }: { readonly services: Services },
@@ -31,7 +35,8 @@ export async function isClusterDisabled(
 ): Promise<boolean> {
   const last = lastOfTheCluster(services.map(({ unit }) => unit));
   if (last === undefined) return false;
-  // systemd goes by the name of a link, so one that points at nothing counts too.
+  // Do not follow the symlink in multi-user.target.wants, because systemd counts even a dangling one as enabling the
+  // unit.
   const entries = await Promise.all([files.entry(enabledMark), files.entry(bootLink(last))]).catch(() => []);
   const [mark, link] = entries;
   if (mark === undefined || link !== undefined) return false;

@@ -1,6 +1,7 @@
 /**
- * Reads and writes the list of the units whose start jobs muster has taken off the queue, in their start order.
- * units/muster-fallback reads the same file. A line is `UNIT ROLE` or `UNIT ROLE late`.
+ * Reads and writes the list of parked units: those whose start jobs muster has removed from systemd's queue, to request
+ * them later. The script units/muster-fallback reads it too. Each line is `UNIT ROLE` or `UNIT ROLE late`, in start
+ * order.
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
@@ -9,9 +10,9 @@ import { runFolder } from './units.ts';
 const roles = ['own', 'needs', 'wants', 'follows'] as const;
 
 /**
- * An `own` unit is a service of the file, which muster starts in its turn. A unit that `needs` a daemon cannot run
- * without it. One that `wants` would pull in a daemon or a later service. One that `follows` is only ordered after
- * them.
+ * How a unit whose start muster has postponed relates to the cluster. `own` is a service that muster itself starts, and
+ * `needs` cannot run without a cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only
+ * ordered after them.
  */
 export type Role = (typeof roles)[number];
 
@@ -19,19 +20,23 @@ export interface ParkedUnit {
   readonly unit: string;
   readonly role: Role;
   /**
-   * True if the unit comes after a service that muster starts after pacemaker, so it has to wait for that start too.
+   * True if the unit must wait not only for pacemaker, but also for a service of muster.yaml that starts after
+   * pacemaker.
    */
   readonly isLate: boolean;
 }
 
 type ListPorts = Pick<Ports, 'files' | 'systemd'>;
 
-/** muster-unpark.service runs only while this file exists, so it delays no start that has nothing to bring back. */
+/**
+ * This file exists while postponed units wait to be requested again. muster-unpark.service has it as a condition, so it
+ * otherwise adds no delay to a cluster start.
+ */
 const unparkMark = `${runFolder}/unpark`;
 
 /**
- * Names the list after the invocation of sysinit.target. /run and the boot id outlive a soft-reboot, but sysinit.target
- * starts again.
+ * Returns the path of the list of postponed units. It contains the invocation id of sysinit.target, so that a
+ * soft-reboot, which keeps /run and the boot id, gets a new list.
  */
 async function listPath({ systemd }: ListPorts): Promise<string> {
   return `${runFolder}/parked.${(await systemd.unit('sysinit.target')).invocationId}`;
@@ -46,7 +51,10 @@ export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
   });
 }
 
-/** Writes the list. A full /run does not fail the run, which also remembers what it has parked. */
+/**
+ * Saves the list of postponed units under /run. It ignores write errors such as a full /run, because the run also has
+ * the list in memory.
+ */
 export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const { files } = ports;
   const path = await listPath(ports);

@@ -1,6 +1,7 @@
 /**
- * Takes the jobs behind the gate off systemd's queue, and brings them back. Jobs that stayed there for a whole wait
- * would block the end of the boot, `pcs cluster start` and the scripts of packages.
+ * Parks units: removes their start jobs, which wait for muster-gate.service, from systemd's queue, and requests them
+ * again later. Jobs left queued during a long wait would block the end of the boot, `pcs cluster start` and package
+ * scripts.
  */
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
@@ -11,8 +12,8 @@ import { bootUnit, gateUnit } from './units.ts';
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 
 /**
- * Parks these units, which are in their start order, and leaves the gate shut. Returns the units that it has put on the
- * list.
+ * Removes the start jobs of these units, given in start order, from systemd's queue. muster-gate.service keeps blocking
+ * the cluster. Returns the units that it has recorded to be requested later.
  */
 export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
@@ -23,16 +24,18 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
     ...bound.filter(isUp).map(({ name }): ParkedUnit => ({ unit: name, role: 'needs', isLate: false })),
   ];
 
-  // The list comes first, so that a muster that is killed in between loses no unit.
+  // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
+  // between.
   const earlier = (await readParked(ports)).filter(old => !listed.some(({ unit }) => unit === old.unit));
   await writeParked([...listed, ...earlier], ports);
 
-  // A job runs as soon as the one before it is gone, so the last one goes first.
+  // Remove the jobs in reverse start order, because systemd runs a job as soon as the job that it waits for is gone.
   const cancelLast: number[] = [];
 
   for (const { unit, jobId, isAtGate } of units.toReversed()) {
     if ((await systemd.stopAlone(unit)) === undefined) continue;
-    // sbd refuses a stop. A cancelled job fails those of the units that require it, so these have to be gone first.
+    // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
+    // it, so those have to be removed first.
     if (isAtGate) cancelLast.push(jobId);
     else await systemd.cancel(jobId);
   }
@@ -43,27 +46,31 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
 }
 
 /**
- * Waits for the stop jobs of these units. Even the stop of an inactive unit is a job. Until a busy systemd has run it,
- * it refuses a start of that unit.
+ * Waits until systemd has run the stop jobs of these units, because it may refuse to start a unit whose stop is still
+ * queued. Even stopping an inactive unit queues a job.
  */
 async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
   const states = await systemd.list(units.map(({ unit }) => unit));
   const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
   for (const { name } of stopping) {
     const job = await systemd.follow(name);
-    // Somebody may have requested a start meanwhile, which waits for the gate.
+    // Wait only if the job is still the stop job. A start job that somebody has requested meanwhile would block on
+    // muster-gate.service.
     if (stopping.some(state => state.job?.id === job.id)) await job.ended;
   }
 }
 
-/** Opens the gate by stopping its unit. The request is on its way to systemd when this function returns its promise. */
+/**
+ * Stops muster-gate.service, so that the jobs waiting for it can run. The request to systemd is sent before this
+ * function returns its promise.
+ */
 export async function openGate({ systemd }: ParkingPorts): Promise<void> {
   await systemd.stopAlone(gateUnit);
 }
 
 /**
- * Parks a cluster that must not start in this boot, and opens the gate. Units that can do without the cluster start, as
- * they do without muster.
+ * Removes the start jobs of the cluster and of units that need it, and then stops muster-gate.service. Other waiting
+ * units then start, as they would without muster.
  */
 export async function keepClusterDown(services: Services, ports: ParkingPorts): Promise<void> {
   const graph = await jobsBehindTheGate(ports.systemd);
@@ -74,7 +81,9 @@ export async function keepClusterDown(services: Services, ports: ParkingPorts): 
   await openGate(ports);
 }
 
-/** Requests the parked units that `isDue` picks, and takes them off the list. */
+/**
+ * Asks systemd to start those postponed ("parked") units that `isDue` selects, and removes them from the saved list.
+ */
 export async function unpark(isDue: (parked: ParkedUnit) => boolean, ports: ParkingPorts): Promise<void> {
   const { systemd } = ports;
   const parked = await readParked(ports);
@@ -82,7 +91,8 @@ export async function unpark(isDue: (parked: ParkedUnit) => boolean, ports: Park
   if (due.length === 0) return;
 
   for (const { unit, role } of due) {
-    // A unit that only wants a daemon must not bring up a cluster that still waits.
+    // Start a unit with Wants= on a cluster daemon without its dependencies. Otherwise it would start the cluster
+    // before the prerequisites are met.
     if (role === 'wants') await systemd.startAlone(unit);
     else if (role !== 'own') await systemd.start(unit);
   }

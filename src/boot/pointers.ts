@@ -1,10 +1,16 @@
-/** Leads somebody who has never heard of muster to `muster status`, while this node is not in its cluster. */
+/**
+ * While this node is not in its cluster, puts a hint to run `muster status` into the login message and the daemons'
+ * journal.
+ */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
 
-/** pam_motd shows the files of this folder at each login. muster-stop-order.service removes this one, too. */
+/**
+ * The file with muster's login message, which pam_motd shows at each login. muster-stop-order.service removes it once
+ * pacemaker runs.
+ */
 export const loginMessagePath = '/run/motd.d/muster';
 const entryPath = `${runFolder}/journal-entry`;
 const timeout: Milliseconds = 3000;
@@ -12,8 +18,8 @@ const timeout: Milliseconds = 3000;
 export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
 
 /**
- * Writes the one line `fact` to the login message and to the journal of the daemons. Never rejects, because the start
- * must not depend on a pointer.
+ * Writes the sentence `fact` and a hint to run `muster status` to the login message and the daemons' journal. Never
+ * rejects, because a failed hint must not stop the cluster's start.
  */
 export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
   await ports.files.write(loginMessagePath, `${fact}.\nTo see why: muster status\n`, 0o644).catch(() => undefined);

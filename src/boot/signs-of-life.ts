@@ -1,6 +1,6 @@
 /**
- * Reports to units/muster-fallback that muster works. The file has one line: a word, a number that grows, and the id
- * that systemd has given this start of muster.service.
+ * Writes the heartbeat file for the script units/muster-fallback, which starts the cluster if muster cannot. The file
+ * has one line: a status word, a counter and the systemd invocation id of muster.service.
  */
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -16,18 +16,24 @@ export const lifePath = `${runFolder}/life`;
  */
 export type Sign = 'alive' | 'unable' | 'again' | 'ended';
 
-/** Writes a sign. It never waits and never throws. */
+/** Writes a status word to the heartbeat file that muster-fallback.service watches. It never waits and never throws. */
 export type GiveSign = (sign: Sign) => void;
 
 export function signLine(sign: Sign, number: number, invocationId: string): string {
   return `${sign} ${number} ${invocationId || 'none'}\n`;
 }
 
-/** A muster that crashes soon after each start must give no sign, so the first one comes late. */
+/**
+ * The delay before the first heartbeat. Without it, a muster that crashes soon after each start would look alive to
+ * muster-fallback.service.
+ */
 const firstAfter: Milliseconds = 3000;
 const every: Milliseconds = 5000;
 
-/** Gives signs until `signal` aborts, and then resolves. */
+/**
+ * Writes a heartbeat for muster-fallback.service every 5 seconds, which says whether systemd answers. Resolves when
+ * `signal` aborts.
+ */
 export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports, signal: AbortSignal): Promise<void> {
   const ask = (): Promise<Sign> =>
     systemd.systemState().then(
@@ -43,7 +49,8 @@ export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports,
   try {
     const first = ask();
     await clock.sleep(firstAfter, signal);
-    // Only the first answer has so little time. A bus that has answered once gets its usual time to come back.
+    // Report `unable` at once if systemd has not answered the first query yet. Later queries wait the usual time, so
+    // that D-Bus can restart.
     const answer = await within(first, 1, clock, signal);
     giveUnlessOver(answer === timedOut ? 'unable' : answer);
 

@@ -1,13 +1,19 @@
 /** Names muster's own units. Each file in units/ explains its lines. */
 
 export const bootUnit = 'muster.service';
-/** The jobs of the daemons wait behind this unit. */
+/** At boot, the start jobs of the cluster daemons wait for this unit until muster stops it. */
 export const gateUnit = 'muster-gate.service';
-/** This unit starts the enabled cluster if muster cannot, and then fails. */
+/** If muster cannot run, this unit starts the cluster (unless that is disabled), and then ends as failed. */
 export const fallbackUnit = 'muster-fallback.service';
-/** This unit requests the parked units when somebody starts the cluster. */
+/**
+ * Whenever the cluster starts, this unit requests the units whose start jobs muster removed from systemd's queue during
+ * its wait.
+ */
 export const unparkUnit = 'muster-unpark.service';
-/** This target stays active until somebody stops corosync, even a corosync that is down. */
+/**
+ * Lets muster notice `systemctl stop corosync` during its wait. That command stops this target even if corosync is not
+ * running.
+ */
 export const waitingTarget = 'muster-waiting.target';
 /** This unit starts muster-stop-order.target when pacemaker is up. */
 export const stopOrderUnit = 'muster-stop-order.service';
@@ -16,11 +22,11 @@ export const stopOrderTarget = 'muster-stop-order.target';
 
 /** muster and units/muster-fallback exchange their files here. */
 export const runFolder = '/run/muster';
-/** The fallback writes here why it has stepped in. */
+/** muster-fallback.service writes into this file why it had to start the cluster in place of muster. */
 export const fallbackNote = `${runFolder}/fallback`;
 /**
- * This file shows units/muster-guard that this stop of corosync is muster's own, and no orderly end of a working
- * cluster.
+ * muster writes this file when it stops corosync to undo its own start. The script units/muster-guard, which detects
+ * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopNote = `${runFolder}/own-stop`;
 

@@ -8,9 +8,12 @@ export function inPastTense(print: (line: string) => void): InstallContext['say'
   return (line, change) => print(change ? asDone(change) : line);
 }
 
-/** Collects the steps of a change. A dry run and `--verbose` print each at once. Otherwise a summary follows. */
+/**
+ * Collects the steps of `muster install` or `muster uninstall`. With `--dry-run` or `--verbose` it prints each step at
+ * once, and otherwise a summary at the end.
+ */
 export class ChangeLog {
-  /** Every step and note, for JSON. */
+  /** Every step and note so far, for the output of `--format json`. */
   readonly lines: string[] = [];
   readonly #call: Call;
   readonly #isDryRun: boolean;

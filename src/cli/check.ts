@@ -32,8 +32,8 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
 }
 
 /**
- * True if only the person who typed the command sees the output. A pipe or a file may lead to a log or to monitoring,
- * and the terminal of a unit is the console.
+ * True if the output goes only to the terminal of a person, so error messages may quote a confidential file. A pipe, a
+ * file or the console at boot may have other readers.
  */
 function isOnTerminal({ console, atBoot }: Call): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;

@@ -1,7 +1,10 @@
 /** The completion scripts of bash, zsh and fish, made from the definitions of the verbs. */
 import { verbs, visibleOptions, type ValueDefinition, type VerbDefinition, type VisibleOption } from './verbs.ts';
 
-/** Maps the first word of a placeholder to the kind of names that `muster completion --names` prints for it. */
+/**
+ * Says which names the shell offers for a placeholder of the help: for `<unit>`, it offers the output of `muster
+ * completion --names services`.
+ */
 const namesFor: Readonly<Record<string, string>> = {
   name: 'prerequisites',
   unit: 'services',
@@ -10,7 +13,10 @@ const namesFor: Readonly<Record<string, string>> = {
   with: 'comparisons',
 };
 
-/** Says how to complete a value. `then` follows the value in the same word, like the `=` in `name=30s`. */
+/**
+ * Returns what the shell offers for an option's value or an argument: fixed choices, names or files. `then` is a suffix
+ * to append, like the `=` in `name=30s`.
+ */
 function valueOf({ choices, form, placeholder }: Value) {
   const [, word = '', then = ''] = /(\w+)(=?)/.exec(form ?? placeholder ?? '') ?? [];
   return { choices: choices?.join(' '), names: namesFor[word], isFile: word === 'file', then };
@@ -173,7 +179,10 @@ function zshOption(option: VisibleOption): string[] {
   return several ? [...specs, `*: : _muster_goes_on ${long} ${valueOf(option).names}`] : specs;
 }
 
-/** Returns `*` for an option that may be repeated. Otherwise its short and its long form exclude each other. */
+/**
+ * Returns the prefix of an option in zsh's `_arguments`: `*` if it may be repeated. Otherwise a prefix like `(-c
+ * --config)` makes zsh offer it only once.
+ */
 function zshRepetition({ short, long, each, several }: VisibleOption): string {
   if (each || several) return '*';
   return short ? `(${short} ${long})` : '';
@@ -254,7 +263,7 @@ function fishValue(value: Value): string {
   return words ? ` -a ${quotedForFish(words)}` : '';
 }
 
-/** In single quotes fish knows \\\\ and \\' only. */
+/** Quotes a text for fish. Inside single quotes, fish needs only backslashes and single quotes escaped. */
 function quotedForFish(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
 }

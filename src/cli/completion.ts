@@ -1,4 +1,7 @@
-/** `muster completion`: prints the script of a shell, or the names that such a script asks for. */
+/**
+ * `muster completion`: prints the completion script for a shell, or the names (of prerequisites, for example) that the
+ * script offers on Tab.
+ */
 import { timedOut } from '../lib/async.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
@@ -20,10 +23,13 @@ export async function completion(call: Call<{ names?: string }>, [shell = '']: r
   return exitStatus.success;
 }
 
-/** A file that is missing, invalid or does not answer gives no names, because completion cannot report errors. */
+/**
+ * Returns the names to offer on Tab, such as those of the prerequisites. If muster.yaml is missing, invalid or too
+ * slow, there are none, because completion cannot report errors.
+ */
 async function namesOf(kind: string, call: Call): Promise<readonly string[]> {
   if (kind === 'codes') {
-    // The catalogues are loaded only here, because completion must be quick.
+    // Import the large lists of message codes only when codes are completed, because completion must be quick.
     const { codeGroups } = await import('./explain.ts');
     return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
   }

@@ -1,4 +1,4 @@
-/** The things that the verbs work with: the console, the machine, and one call of a verb on them. */
+/** Gives each verb (subcommand) its options and its access to the console and the machine. */
 import type { Operator, OperatorConsole, SystemControl } from '../control/operator.ts';
 import { Stop, Stopped } from '../engine/context.ts';
 import { exitCodeOf } from '../engine/ending.ts';
@@ -20,13 +20,16 @@ export interface CliContext {
 }
 
 export interface Console extends OperatorConsole {
-  /** Writes to stdout, which takes results and nothing else. */
+  /** Writes to stdout, which is only for the result of a command. Progress and errors go to stderr. */
   readonly out: (text: string) => void;
   /** Returns false after the reader of stdout has gone. */
   readonly outIsOpen: () => boolean;
   readonly outIsTerminal: boolean;
   readonly errIsTerminal: boolean;
-  /** True if stderr is the journal. Lines then carry priorities, and no report is printed. */
+  /**
+   * True if stderr goes to the journal. muster then prefixes lines with a syslog priority, and omits the text report
+   * after a run.
+   */
   readonly errIsJournal: boolean;
   columns(): number;
   rows(): number;
@@ -34,13 +37,19 @@ export interface Console extends OperatorConsole {
 
 export interface System extends SystemControl {
   readonly host: Omit<Ports, 'systemd'>;
-  /** Returns at once, and each question waits for the connection. Rejects with SystemdError if the bus is unknown. */
+  /**
+   * Connects to systemd over D-Bus in the background; each request then waits for the connection. Rejects with
+   * SystemdError if muster cannot find out the address of the bus.
+   */
   connect(bus: 'system' | 'user', patience: Patience): Promise<Systemd>;
   identity(): Identity;
   readonly userId: number;
   /** Makes a path of the command line absolute. */
   absolute(path: string): string;
-  /** The live run and the lock are in `runtime` (/run/muster), the history is in `boots` (/var/lib/muster/boots). */
+  /**
+   * Returns muster's folders. `runtime` (/run/muster) holds the lock and the state of the current run, and `boots`
+   * (/var/lib/muster/boots) holds the saved reports.
+   */
   folders(bus: 'system' | 'user'): { readonly runtime: string; readonly boots: string };
   program(): Program;
 }
@@ -57,7 +66,10 @@ export interface CommonOptions {
   readonly color?: 'auto' | 'always' | 'never';
 }
 
-/** Returns the context with a changed console. It reads `system` only when somebody uses that. */
+/**
+ * Returns a copy of the context with some members of `console` replaced. `system` stays a getter, so the copy does not
+ * evaluate it early.
+ */
 export function withConsole(context: CliContext, changes: Partial<Console>): CliContext {
   return {
     console: { ...context.console, ...changes },
@@ -67,7 +79,10 @@ export function withConsole(context: CliContext, changes: Partial<Console>): Cli
   };
 }
 
-/** Folds long lines for a terminal, which would break them inside a word. Elsewhere they stay whole, for grep. */
+/**
+ * Wraps long lines if stderr is a terminal, which would break them inside a word. In a pipe or file they stay whole,
+ * for grep.
+ */
 export function fitted(text: string, console: Console): string[] {
   const lines = printableLines(text).split('\n');
   if (!console.errIsTerminal) return lines;
@@ -75,7 +90,7 @@ export function fitted(text: string, console: Console): string[] {
   return lines.flatMap(line => (isQuotedSource(line) ? line : foldLine(line, console.columns())));
 }
 
-/** Prints what went wrong, to the journal as errors. */
+/** Prints an error text on stderr. If stderr goes to the journal, each line gets the priority `err`. */
 export function complain({ console }: CliContext, text: string): void {
   const lines = fitted(text, console);
   const shown = console.errIsJournal ? lines.filter(line => line !== '').map(line => `<3>${line}`) : lines;
@@ -92,15 +107,21 @@ export function wrongValue(option: string, what: string, given: string): UserErr
   return new UserError('option-value', { option, what, given });
 }
 
-/** How long to wait for the bus. A run survives a restart of the bus, but a command by hand should fail soon. */
+/**
+ * How long `muster up` waits for D-Bus, so that it survives a restart of the bus. The shorter limit below lets a typed
+ * command fail soon.
+ */
 const patienceOfRuns: Milliseconds = 25_000;
 const patienceByHand: Milliseconds = 5_000;
 
 export type CallStyle = Call['style'];
-/** Returns a text, or a document to print as JSON. */
+/** Formats the result of a command for one `--format`. It returns a text, or an object to print as JSON. */
 type Renderer<Result> = (result: Result, style: CallStyle) => string | object;
 
-/** One call of a verb: its options, and what they mean for its output and for its access to the machine. */
+/**
+ * One invocation of a subcommand, such as `muster status`. It holds the parsed options, prints output as they request,
+ * and connects to systemd.
+ */
 export class Call<Options = object> implements CliContext, Operator {
   readonly console: Console;
   readonly system: System;
@@ -136,7 +157,7 @@ export class Call<Options = object> implements CliContext, Operator {
     return this.options.config === undefined ? undefined : this.system.absolute(this.options.config);
   }
 
-  /** The style of text on stdout. */
+  /** The width, colour and character set for text on stdout. */
   get style() {
     return this.styleOn(this.console.outIsTerminal);
   }
@@ -163,7 +184,10 @@ export class Call<Options = object> implements CliContext, Operator {
     return isTerminal && !this.options.plain && (this.console.environment['TERM'] || 'dumb') !== 'dumb';
   }
 
-  /** Prints the result in the chosen format. Without a renderer, JSON is the result itself and text is left out. */
+  /**
+   * Prints a command's result with the renderer for the chosen `--format`. If there is none, `json` prints the result
+   * object itself and `text` prints nothing.
+   */
   print<Result extends object>(result: Result, renderers: Readonly<Record<string, Renderer<Result>>> = {}): void {
     const { format, quiet } = this.options;
     if (format === 'text' && (quiet || !renderers[format])) return;
@@ -191,21 +215,23 @@ export class Call<Options = object> implements CliContext, Operator {
   }
 
   /**
-   * Runs `work` with all ports, and then closes the connection to systemd. It connects while `read`, the reading of the
-   * file, is pending. If the reading fails, only that error is thrown.
+   * Runs `work` with access to the machine (files, clock, systemd and so on), and then disconnects from systemd. `read`
+   * is the pending read of muster.yaml. If it fails, its error wins over a connection error.
    */
   withPorts<T>(work: (ports: Ports) => Promise<T>, read?: Promise<unknown>): Promise<T> {
     return this.connected({ first: this.atBoot ? patienceOfRuns : patienceByHand, later: patienceOfRuns }, work, read);
   }
 
-  /** Works like `withPorts`, but gives up on systemd soon. This suits verbs that change nothing. */
+  /**
+   * Works like `withPorts`, but waits only 5 seconds for systemd to answer. This suits commands that change nothing.
+   */
   withPortsToLook<T>(work: (ports: Ports) => Promise<T>, read?: Promise<unknown>): Promise<T> {
     return this.connected({ first: patienceByHand, later: patienceByHand }, work, read);
   }
 
   private async connected<T>(patience: Patience, work: (ports: Ports) => Promise<T>, read?: Promise<unknown>) {
     const connecting = this.system.connect(this.bus, patience);
-    // An error of the connection is thrown below, and only if nothing is wrong with the file.
+    // Ignore a connection error here. The `await` below throws it, but only after muster.yaml has proved valid.
     const toClose = connecting.catch(() => undefined);
 
     try {
@@ -216,7 +242,10 @@ export class Call<Options = object> implements CliContext, Operator {
     }
   }
 
-  /** Throws SystemdError soon if systemd does not answer. A boot is more patient, by the run's own time limit. */
+  /**
+   * Makes a typed command fail early with SystemdError if systemd does not answer. At boot it does nothing, because the
+   * run waits longer for systemd.
+   */
   async expectSystemd({ systemd }: Ports): Promise<void> {
     if (!this.atBoot) await systemd.version();
   }

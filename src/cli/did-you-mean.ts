@@ -1,4 +1,7 @@
-/** Turns commander's errors into muster's messages, and suggests what the user may have meant. */
+/**
+ * Turns the errors of commander, the command-line parser, into muster's messages, and suggests what the user may have
+ * meant.
+ */
 import { nearest } from '../lib/nearest.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { count } from '../lib/text.ts';
@@ -51,13 +54,16 @@ function withGuess(word: string, guess: string | undefined, otherwise = 'see: mu
   return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
 }
 
-/** Makes one error for all these names. Each gets a suggestion, or `otherwise` if no known name is like it. */
+/**
+ * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `otherwise` if
+ * none is close.
+ */
 export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
   const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
   return new UserError('unknown-name', { what, names: described.join(', ') });
 }
 
-/** Throws if a name belongs to none of these prerequisites. */
+/** Throws if the user has typed a name that is not one of the prerequisites in `among`. */
 export function expectNames(names: readonly string[], among: readonly { name: string }[], whose = 'the file'): void {
   const known = among.map(({ name }) => name);
   const unknown = names.filter(name => !known.includes(name));
@@ -106,7 +112,10 @@ function parseError(message: string): { problem: string | undefined; word: strin
   return { problem, word, guess };
 }
 
-/** Finds `-wach`. commander would read it as `-w -ach`, and report `-ach`. */
+/**
+ * Suggests a long option for a misspelt one with a single dash, such as `--watch` for `-wach`. commander would read `-w
+ * -ach`, and report `-ach`.
+ */
 function dashMissing(word: string, verb: VerbDefinition | undefined, argv: readonly string[]): string | undefined {
   const written = argv.find(one => /^-[^-]/.test(one) && one.endsWith(word.slice(1)));
   if (word.startsWith('--') || written === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** `muster explain`, and the entries of all codes that it and docs/messages.md show. */
+/** Implements `muster explain`, and collects the explanations of all codes, which docs/messages.md shows too. */
 import { inBothTools } from '../cluster/remedies.ts';
 import { catalogue } from '../diagnose/diagnosis.ts';
 import type { Outcome } from '../engine/event.ts';
@@ -22,7 +22,7 @@ export function explain(call: Call, asked: readonly string[]): number {
   const groups = codeGroups();
   const all = groups.flatMap(group => group.entries);
 
-  // Reports print outcomes in capitals.
+  // Accept codes in any case, because users copy outcomes such as READY from reports.
   const codes = asked.map(code => code.toLowerCase()).map(code => codesOfSystemdResults.get(code) ?? code);
   const known = all.map(({ code }) => code);
   const unknown = codes.filter(code => !known.includes(code));
@@ -63,9 +63,12 @@ export interface CodeEntry extends Explanation {
   readonly code: string;
   /** The kind of the code, with its exit status or severity: `message, exit status 2`. */
   readonly kind: string;
-  /** The short text that is printed with the code, if it has one. Text in backticks is code. */
+  /** The message that muster prints with the code, if there is one. Backticks mark commands and other literal text. */
   readonly words?: string;
-  /** The label of `cause`. The entry for a cause of a failure describes its effect in that field. */
+  /**
+   * The heading printed before the `cause` field. It is `Effect` for codes that are themselves the cause of a failure,
+   * because the field then describes the consequence.
+   */
   readonly says: 'Cause' | 'Effect';
 }
 
@@ -127,7 +130,8 @@ function entriesOf<Value extends Explanation & { readonly words?: string }>(
 ): CodeEntry[] {
   const entries = Object.entries(all).map(([code, value]): CodeEntry => {
     const { words = wordsByCode[code] ?? '', cause, remedy } = value;
-    // A text that consists only of placeholders says nothing here, so it is left out.
+    // Omit a message text that consists only of placeholders such as `{reason}`, because it says nothing without their
+    // values.
     const shown = words.replaceAll(/\{\w+\}/g, '') === '' ? {} : { words: inCapitals(words) };
     return { code, kind: kindOf(value), says: 'Cause', cause, remedy: inBothTools(remedy), ...shown };
   });

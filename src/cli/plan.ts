@@ -13,9 +13,9 @@ import type { Call } from './context.ts';
 import { expectRoot, installContext, throwInWords } from './setup.ts';
 
 /**
- * Shows whether the node would start after a reboot, the start order, the longest wait and the findings. The exit
- * status is 1 for an error, and with `strict` for a warning too. Only `fix` changes anything: the drop-ins that follow
- * from the file, such as the stop order.
+ * Shows whether the node would start after a reboot, the start order, the longest wait and any problems. Exits with 1
+ * for an error, and with `--strict` for a warning too. Only `--fix` changes anything: it rewrites the systemd drop-ins
+ * that muster generates from muster.yaml.
  */
 export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Promise<number> {
   const { fix, strict } = call.options;

@@ -13,7 +13,10 @@ import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 /** The function of a verb, which returns the exit status. */
 type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
 
-/** Each module exports a function with the name of the verb. They load on use, so that `--help` is quick. */
+/**
+ * Maps each verb to the module that exports a function of that name. Modules load on first use, so that `--help` is
+ * quick.
+ */
 const modules: { readonly [Name in VerbName]: () => Promise<Record<Name, Verb>> } = {
   up: () => import('./up.ts'),
   check: () => import('./check.ts'),
@@ -36,7 +39,7 @@ async function loadVerb<Name extends VerbName>(name: Name): Promise<Record<Name,
   return (await modules[name]())[name];
 }
 
-/** Loads all verbs, so that the snapshot of the executable contains them. */
+/** Imports the modules of all verbs, so that the V8 startup snapshot in the built executable contains them. */
 export async function loadVerbs(): Promise<void> {
   await Promise.all(verbs.map(({ name }) => loadVerb(name)));
 }
@@ -45,7 +48,8 @@ export async function loadVerbs(): Promise<void> {
 export async function runCli(argv: readonly string[], given: CliContext, version: string): Promise<number> {
   if (argv[0] !== 'status' || !argv.includes('--check')) return runVerb(argv, given, version);
 
-  // Monitoring reads only stdout, and would take the exit status of wrong usage for a critical node.
+  // `status --check` is a Nagios plugin, so report any error on stdout as UNKNOWN. Monitoring ignores stderr, and would
+  // read the usage status 2 as CRITICAL.
   let problem = '';
   const context = withConsole(given, { errIsJournal: false, errIsTerminal: false, err: text => (problem += text) });
   const exitCode = await runVerb(argv, context, version, Infinity).catch((error: unknown) => {
@@ -59,10 +63,14 @@ export async function runCli(argv: readonly string[], given: CliContext, version
   return checkStatus.UNKNOWN;
 }
 
-/** Runs one verb. If muster refuses the command, `refused` replaces the exit status of the message. */
+/**
+ * Parses the command line and runs its verb. If given, `refused` replaces the exit status of usage errors and other
+ * UserErrors.
+ */
 async function runVerb(argv: readonly string[], given: CliContext, version: string, refused?: number): Promise<number> {
   const { console } = given;
-  // The output on a terminal ends with the command that explains the messages in it.
+  // Collect the codes of all printed messages, so that the output on a terminal can end with `more: muster explain
+  // CODE`.
   const codes = new Set<string>();
   const err = (text: string) => {
     for (const [, code = ''] of text.matchAll(/^(?:muster|.+:\d+:\d+): ([a-z-]+): /gm))
@@ -95,8 +103,8 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
 }
 
 /**
- * Builds the command line. Only verbs in `argv` get their options, because building all of them takes longer than
- * reading the prerequisites file. Without `argv`, all verbs get them.
+ * Builds the commander parser. For speed, it defines options only for the verbs that appear in `argv`, or for all verbs
+ * if `argv` is missing.
  */
 export function createProgram(
   context: CliContext,

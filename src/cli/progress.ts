@@ -6,17 +6,20 @@ import { fitted, type Call } from './context.ts';
 
 export interface ProgressOutput {
   readonly sink: EventSink;
-  /** Prints other text on stderr without damaging the live view. */
+  /** Prints other text on stderr without garbling the progress display, which muster redraws in place on a terminal. */
   readonly err: (text: string) => void;
   close(): Promise<void>;
 }
 
-/** Shows the progress on stderr: lines in the journal, a live view on a terminal, plain lines elsewhere. */
+/**
+ * Shows the progress of a run on stderr. A terminal gets a display that is redrawn in place; the journal, a pipe or a
+ * file gets lines.
+ */
 export function startProgress(call: Call): ProgressOutput {
   const { console, options } = call;
   const { err, errIsJournal, errIsTerminal } = console;
 
-  // Events as JSON would damage the live view.
+  // Do not redraw in place with `--verbose`, because its JSON lines would garble the display.
   if (!options.verbose && !options.quiet && !errIsJournal && call.canRedraw(errIsTerminal)) {
     const style = () => ({ ...call.styleOn(true), rows: console.rows() });
     return startLive({ screen: openScreen(err), write: err, style, clock: call.host.clock });

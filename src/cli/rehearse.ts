@@ -40,7 +40,7 @@ const flapPeriod = '2s';
 /** Runs `up` on a simulated node in virtual time, with the same report and exit status. Needs no root or systemd. */
 export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
   const { options } = call;
-  // It does not matter who can write the file, because nothing in it is run.
+  // Accept a muster.yaml that other users can write, because a simulation runs none of its commands.
   const config = await loadOrExplain(call, { trusting: true });
   if (options.explore !== undefined) refuseBesideExplore(call);
 
@@ -55,7 +55,7 @@ export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
     return exitStatus.success;
   }
 
-  // Print plain lines, because the run takes no time.
+  // Print progress as plain lines without redrawing, because a simulated run ends at once.
   const quiet = options.quiet === true || options.format !== 'text';
   const progress = startProgress(new Call(call, { ...options, plain: true, quiet }));
   const { report, exitCode } = await play(config, scenario, { ...settings, sinks: [progress.sink] });
@@ -84,11 +84,14 @@ async function loadScenario(call: Call, path: string, config: Config): Promise<S
   throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
-/** Adds the options to a scenario. They override what the scenario file says. */
+/**
+ * Merges `--delay`, `--fail` and similar options into the scenario to simulate. They override what the `--scenario`
+ * file says.
+ */
 function withFlags(base: Scenario, config: Config, options: RehearseOptions): Scenario {
   const scenario = { ...base, prerequisites: new Map(base.prerequisites), services: new Map(base.services) };
   const optionByName = new Map<string, string>();
-  // Refuse two options for the same thing, because one of them would have no effect.
+  // Refuse two options for the same prerequisite or service, because one of them would have no effect.
   const expectOnce = (option: string, name: string) => {
     const before = optionByName.get(name);
     if (before) throw misplaced(option, `${before} says already what becomes of ${name}`);
@@ -114,7 +117,10 @@ function withFlags(base: Scenario, config: Config, options: RehearseOptions): Sc
   return scenario;
 }
 
-/** Yields the course of each prerequisite that an option names. It is lazy, so the first mistake is reported first. */
+/**
+ * Yields when each prerequisite named by `--delay`, `--never` or `--flap` is met in the simulation. It parses lazily,
+ * so the first mistake is reported first.
+ */
 function* coursesIn(options: RehearseOptions): Generator<{ option: string; name: string; course: Course }> {
   for (const given of options.delay ?? []) {
     const [name, text = ''] = splitAt(given, given.indexOf('='));
@@ -136,7 +142,7 @@ function splitAt(text: string, at: number): [string, string?] {
 
 function splitUnit(text: string, { services }: Config): [unit: string, times: string | undefined] {
   const isKnown = (name: string) => services.some(({ unit }) => unit === completeUnitName(name));
-  // A unit may have a colon in its name.
+  // Try the whole text as a unit name before splitting it as `UNIT:TIMES`, because a unit name may contain a colon.
   const [name, times] = isKnown(text) ? [text] : splitAt(text, text.lastIndexOf(':'));
   if (name === '') refuse('--fail', 'the name of a service', name);
   if (isKnown(name)) return [completeUnitName(name), times];
@@ -169,7 +175,10 @@ function endingsAsDocument({ runs, endings, longest }: Exploration): object {
   };
 }
 
-/** Prints each scenario as the text of a file, so that it can be copied and rehearsed. */
+/**
+ * Renders the outcomes that `muster rehearse --explore` has found. Each comes with a scenario that the user can copy
+ * into a file for `--scenario`.
+ */
 function endingsAsText({ runs, endings, longest }: Exploration, { columns }: CallStyle): string {
   const indent = (scenario: Scenario) => writeScenario(scenario).replaceAll(/^(?=.)/gm, '    ');
   const blocks = endings.map(

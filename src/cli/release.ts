@@ -3,7 +3,7 @@ import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import { misplaced, type Call } from './context.ts';
 
-/** Releases a node that the rejoin guard holds, and starts the boot unit without waiting for it. */
+/** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
 export async function release(call: Call<{ once?: boolean }>): Promise<number> {
   const { user, once = false } = call.options;
   if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');

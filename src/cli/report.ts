@@ -1,4 +1,4 @@
-/** `muster report`: one kept run, the list of all, or a comparison. */
+/** `muster report`: shows the report of one run, lists all saved runs, or compares runs. */
 import { formatMoment } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
@@ -85,7 +85,7 @@ function isForPeople({ options }: Call): boolean {
   return ['text', 'html', 'svg'].includes(options.format);
 }
 
-/** Prints a note above the report, because readers expect the last run of the current boot. */
+/** Prints a note that the report below is not of the last run of the current boot, which readers would expect. */
 function sayAbove(call: Call, ...message: Message): void {
   const { format, quiet } = call.options;
   if (format !== 'text') call.notice(...message);
@@ -93,13 +93,17 @@ function sayAbove(call: Call, ...message: Message): void {
 }
 
 function showReport(call: Call, report: Report, isOfThisBoot = true): void {
-  // The alert of docs/report.md compares the start with the kernel's boot time, which follows the current clock.
+  // Convert the run's start time to the current clock, which may have been corrected since. The Prometheus alert in
+  // docs/report.md compares it with the kernel's boot time, which follows such corrections.
   const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call.host.clock) : report);
   const pictures = { svg: renderSvg, html: renderHtml };
   call.print(report, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
 }
 
-/** Returns all finished runs, including one that could not be saved. Mentions an unfinished run. */
+/**
+ * Returns the reports of all finished runs, including the latest even if saving it failed. Prints a notice if a newer
+ * run has not finished.
+ */
 async function readKept(call: Call, live: LiveRun | undefined): Promise<Boots> {
   const { history, system } = call;
   const isFile = (await call.host.files.type(history.folder).catch(() => undefined)) === 'file';

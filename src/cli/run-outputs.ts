@@ -11,11 +11,17 @@ import { createStateFile } from '../report/state-file.ts';
 import type { Call } from './context.ts';
 import type { ProgressOutput } from './progress.ts';
 
-/** Everything that listens to the events of a run: its state, its progress, systemd and the state file. */
+/**
+ * Passes the events of a run to the progress display, the status line in `systemctl status`, and the state file that
+ * `muster status` reads.
+ */
 export class RunOutputs {
-  /** The state of the run, folded from its events so far. */
+  /** The current state of the run, computed from its events so far. */
   state: RunState = initialState;
-  /** The time limits of the units, which the status line needs. They are set when the findings are known. */
+  /**
+   * systemd's timeouts of the units, from which `systemctl status` gets the longest possible wait. `muster up` sets
+   * them once it has examined the node.
+   */
   limits = noneKnown;
   readonly hasStatusLine: boolean;
   readonly sinks: readonly EventSink[];
@@ -23,13 +29,15 @@ export class RunOutputs {
 
   constructor(call: Call<{ dryRun?: boolean }>, config: Config, ports: Ports, progress: ProgressOutput) {
     const { system, options, notice } = call;
-    // Only the prerequisites and the deadline change when the file is read again.
+    // Computes the longest possible wait. It takes the deadline as a parameter, because a reload of muster.yaml can
+    // change the deadline but not the services.
     const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.limits).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
     const notifier = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });
 
     const { pid } = system.identity();
-    // A failure of the state file or the history does not fail the run.
+    // The state file shows this run to `muster status`. A failure to write it, or the saved report, does not fail the
+    // run.
     const stateFile = options.dryRun ? undefined : createStateFile({ ...ports, folder: call.runtime, pid, notice });
     const absence = call.atBoot && !options.dryRun ? followAbsence(unitsOf(config), ports) : undefined;
 

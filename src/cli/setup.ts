@@ -28,7 +28,10 @@ import { load } from '../status/node-files.ts';
 import { ChangeLog, inPastTense } from './change-log.ts';
 import { misplaced, type Call } from './context.ts';
 
-/** Writes a prerequisites file from what this node shows. Starts nothing and replaces nothing, unless forced to. */
+/**
+ * Writes a first muster.yaml from this node's configuration. It starts nothing, and replaces an edited file only with
+ * `--force`.
+ */
 export async function init(
   call: Call<{ force?: boolean; stdout?: boolean; requireStorage?: boolean }>,
 ): Promise<number> {
@@ -58,13 +61,16 @@ export async function init(
   );
 }
 
-/** True if the file exists and is not the untouched starter file of a package or of `muster install`. */
+/** True if muster.yaml exists and differs from the default file that the package or `muster install` puts there. */
 async function isEdited({ host: { files } }: Call, file: string): Promise<boolean> {
   if ((await files.entry(file)) === undefined) return false;
   return file !== configPath || !isStarterFile((await files.read(file)) ?? '', example);
 }
 
-/** `migrate` is set when the package is upgraded, and `refresh` also when pacemaker stops. */
+/**
+ * A package upgrade passes `--migrate`. `--refresh` only rewrites muster's generated drop-ins, and also runs when
+ * pacemaker stops.
+ */
 type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean; refresh?: boolean }>;
 
 /** Makes muster start the cluster at boot. Starts and stops nothing. */
@@ -80,7 +86,7 @@ export function install(call: InstallCall): Promise<number> {
 
     await keepFile(call);
     const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
-    // An image is built without its storage, so the answer does not change the exit status.
+    // Succeed even if the node would not start after a reboot, because a system image is built without its storage.
     return { exitCode: exitStatus.success, nextBoot };
   });
 }
@@ -92,21 +98,27 @@ function printNextBoot(call: Call, nextBoot: NextBoot): void {
   call.console.err(renderNextBoot(nextBoot, call.errStyle));
 }
 
-/** Restores the autostart from before muster. Starts and stops nothing. */
+/** Makes the cluster start at boot as it did before `muster install`. Starts and stops nothing. */
 export function uninstall(call: InstallCall): Promise<number> {
   return changeInstallation(call, 'uninstall', async installing => ({
     exitCode: (await putBack(installing)) ? exitStatus.success : exitStatus.failure,
   }));
 }
 
-/** Writes the drop-ins that follow from the file which the next boot would use. Throws InstallError. */
+/**
+ * Regenerates muster's systemd drop-ins from muster.yaml, or from its last valid copy if it is invalid. Throws
+ * InstallError.
+ */
 async function refresh(call: Call, ports: Ports): Promise<void> {
   if (!call.usesBootFile || !(await hasDropIns(ports.files))) return;
   const config = (await load(call)).config ?? (await readLastValid(ports.files));
   if (config) await refreshDropIns(config, installContext(call, ports, inPastTense(call.say)));
 }
 
-/** Updates the drop-ins from the file, which may have changed during a long wait. A failure only gives a notice. */
+/**
+ * Regenerates muster's systemd drop-ins, because muster.yaml may have changed while the run waited. A failure only
+ * prints a notice.
+ */
 export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
   const refreshing = refresh(call, ports).then(() => undefined, messageOf);
   const failure = await call.within(diskLimit, refreshing);
@@ -115,7 +127,10 @@ export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
   call.notice('drop-ins-unwritten', { reason });
 }
 
-/** Migrates the installation without systemd and /proc, because a package may be upgraded in a chroot. */
+/**
+ * Adapts an existing installation to this version of muster. It uses neither systemd nor /proc, because a package may
+ * be upgraded in a chroot.
+ */
 async function migrateOffline(call: Call): Promise<number> {
   const lock = await takeInstallLock(call);
 
@@ -133,7 +148,9 @@ async function migrateOffline(call: Call): Promise<number> {
   }
 }
 
-/** Reads the file, or the starter file if there is none. Refuses an invalid file, because no boot could use it. */
+/**
+ * Reads muster.yaml, or the built-in default if there is none. Refuses an invalid file, because no boot could use it.
+ */
 async function configToInstall(call: Call): Promise<Config> {
   if ((await call.host.files.type(configPath)) !== undefined) return loadOrExplain(call);
   const { config } = readConfig([{ file: configPath, text: example }], undefined, await surroundings(call.host.files));
@@ -141,7 +158,7 @@ async function configToInstall(call: Call): Promise<Config> {
   return config;
 }
 
-/** Keeps the file for a later boot that finds a mistake in the current one. */
+/** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
 async function keepFile(call: Call): Promise<void> {
   const { config, sources } = await load(call);
   if (config) await keepValid(sources, call.host.files).catch(() => undefined);
@@ -173,7 +190,7 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
     return changed.exitCode;
   } finally {
     lock?.release();
-    // Print this even after a failure, because the listed steps have been done.
+    // Print the summary of changes even after a failure, because the listed steps have been done.
     log.end();
     if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
     if (changed?.nextBoot) printNextBoot(call, changed.nextBoot);
@@ -185,7 +202,10 @@ export function expectRoot({ system }: Call, what: string, look: string): void {
   if (system.userId !== 0) throw new UserError('needs-root', { what, look });
 }
 
-/** Throws an error of the system as a message. A bug in muster keeps its stack trace. */
+/**
+ * Rethrows a system error, such as a failed write, as the message `install-failed`. A bug in muster keeps its stack
+ * trace.
+ */
 export function throwInWords(error: unknown): never {
   const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
   if (!(error instanceof Error) || error instanceof UserError || isBug) throw error;
@@ -203,14 +223,20 @@ export function installContext(
   return { ...ports, program: system.program(), manPages: pages, dryRun, say };
 }
 
-/** Takes a lock, because each of two installations at the same time could lose what the other one recorded. */
+/**
+ * Takes a lock, because two simultaneous runs of `muster install` or `uninstall` could overwrite each other's record of
+ * changes.
+ */
 async function takeInstallLock(call: Call): Promise<{ release(): void }> {
   const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
   if (!lock.acquired) throw new UserError('install-in-progress');
   return lock;
 }
 
-/** Prints the JSON Schema of the prerequisites file, or of a scenario, for editors. */
+/**
+ * Prints the JSON Schema of muster.yaml, or of a scenario file for `muster rehearse`, so that editors can validate
+ * them.
+ */
 export function schema({ console }: Call, [of = 'file']: readonly string[]): number {
   console.out(of === 'file' ? schemas.file : schemas.scenario);
   return exitStatus.success;

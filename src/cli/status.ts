@@ -22,7 +22,7 @@ export async function status(call: StatusCall): Promise<number> {
     return watch ? watchStatus(call, signal) : showNode(call, signal);
   });
 
-  // Ctrl-C is the normal way to stop watching.
+  // `--watch` exits with 0 after Ctrl-C, because that is the normal way to stop watching.
   return watch && exitCode === exitStatus.sigint ? exitStatus.success : exitCode;
 }
 
@@ -48,7 +48,8 @@ async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> 
   call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
 
   if (check) return checkStatus[healthOf(view).level];
-  // Without systemd the metrics still count as a success. They say that the state is unknown, and replace the old ones.
+  // `--format prometheus` exits with 0 even if systemd does not answer, so that metrics with the state "unknown"
+  // replace the outdated ones.
   return view.sawSystemd || format === 'prometheus' ? exitStatus.success : exitStatus.failure;
 }
 

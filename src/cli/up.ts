@@ -1,4 +1,7 @@
-/** `muster up`: gives a run its lock, its file, its orders and its outputs. */
+/**
+ * `muster up`: takes the lock, reads muster.yaml, and runs the start of the node. It connects signals, skip requests
+ * and outputs to that run.
+ */
 import { removeLoginMessage } from '../boot/pointers.ts';
 import type { Config } from '../config/config.ts';
 import { noneKnown } from '../config/plan.ts';
@@ -65,11 +68,13 @@ function lockAndRun(call: UpCall): Promise<number> {
     await refuseWithAbandonedLockspace(call);
     const lock = options.dryRun ? undefined : await takeLockToStart(call, ports);
     try {
-      // Remove requests for earlier runs. A failure does no harm, because each request names its run.
+      // Remove the `muster skip` requests left from earlier runs. A failure does no harm, because a run ignores
+      // requests for another run.
       if (lock) await ports.files.remove(skipPath(call)).catch(() => undefined);
       await call.expectSystemd(ports);
 
-      // The file may have been corrected while this run waited for the other one.
+      // Read muster.yaml again if another run held the lock first, because somebody may have corrected the file
+      // meanwhile.
       const file = await (lock?.waited ? read() : reading);
       const { exitCode, finding } = options.recover ? await recoverFirst(call, file.config) : {};
       return exitCode ?? (await runAndReport(call, file, ports, finding));
@@ -122,7 +127,8 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       followSkips(call, orders, { pid: identity.pid, startedAt: outputs.state.run?.startedAt ?? '' }, over.signal);
     },
     findings: async known => {
-      // The node is examined only now, so that this does not delay the start.
+      // Look for problems of the node's setup only when the run asks for them, so that the search does not delay the
+      // cluster's start.
       const node = look(config, ports, { known });
       if (outputs.hasStatusLine) outputs.limits = await unitTimeouts(node).catch(() => noneKnown);
       return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
@@ -158,16 +164,17 @@ async function concludeRun(call: UpCall, ports: Ports, { result, outputs, file, 
     await leaveToAdministrator(call, result.outcome, report, ports);
   }
 
-  // The journal already has the text, in single lines.
+  // Omit the text report if stderr goes to the journal, because the run has already logged the same facts line by line.
   call.print(report, call.console.errIsJournal ? { json: renderJson } : { json: renderJson, text: renderText });
 }
 
 /**
- * Returns the handler for SIGHUP. A unit has no terminal to lose, so at boot SIGHUP reads the file again. The trigger
- * decides and not the terminal, so a command means the same under `nohup`.
+ * Returns the handler for SIGHUP. In muster.service, which has no terminal to lose, SIGHUP reloads muster.yaml. A typed
+ * command never reloads, so it behaves the same under `nohup`.
  */
 function onHangup(call: UpCall, orders: Orders, follower: FileFollower): (() => void) | undefined {
   if (call.atBoot) return follower.rereader(orders);
-  // By hand, SIGHUP means that the terminal was closed. Services stopped by --recover still have to start again.
+  // For a typed command, SIGHUP means that the terminal was closed. `--recover` ignores it, because the services that
+  // it has stopped must start again.
   return call.options.recover ? () => undefined : undefined;
 }

@@ -20,7 +20,7 @@ export interface OptionDefinition extends ValueDefinition {
 
 export interface VerbDefinition {
   readonly name: string;
-  /** The heading in `--help`. */
+  /** The heading under which `muster --help` lists the verb. */
   readonly group: string;
   readonly description: string;
   /** The argument of the verb. Its `form` is like `<name...>` or `[of]`. */
@@ -34,7 +34,7 @@ export interface VerbDefinition {
   readonly examples: Readonly<Record<string, string>>;
 }
 
-/** Defines an option. Its description has at most twelve words. */
+/** Defines a command-line option. Keep its description to twelve words, as docs/wording.md requires. */
 function option(flags: string, description: string, more?: Partial<OptionDefinition>): OptionDefinition {
   return { flags, description, ...more };
 }
@@ -49,7 +49,7 @@ export const forTools = 'Help, editors and shells:';
 export const helpOption = option('-h, --help', 'show this help');
 const dryRun = option('--dry-run', 'show what would be done and change nothing; needs no root');
 
-/** `--help` shows the verbs in this order within their group. */
+/** All subcommands of muster. Within each heading, `muster --help` lists them in this order. */
 export const verbs = [
   {
     name: 'up',

@@ -11,17 +11,25 @@ import { renderStatus } from '../status/text.ts';
 import type { StatusView } from '../status/view.ts';
 import { Call, withConsole } from './context.ts';
 
-/** The usual time between two inspections. A terminal shows the elapsed time, and services do not report changes. */
+/**
+ * The usual time between two refreshes. muster must poll, because the elapsed time on screen advances and the services
+ * do not report changes.
+ */
 const usualInterval: Milliseconds = 2000;
-/** The shortest time between two inspections, because each one also asks the services. */
+/**
+ * The shortest time between two refreshes of the status. It limits the load, because each refresh queries the cluster
+ * daemons.
+ */
 const shortestInterval: Milliseconds = 500;
-/** How long a forecast of the next boot is reused, because it checks every required prerequisite. */
+/**
+ * How long muster reuses its answer to "would this node start after a reboot?". The answer is expensive, because it
+ * checks every required prerequisite.
+ */
 const forecastLasts: Milliseconds = 60_000;
 
 /**
- * Shows the status whenever a run has written its state, and every two seconds. A terminal is redrawn in place.
- * Otherwise it prints a new text or JSON line if anything but the time has changed. It continues with the next run,
- * until `signal` aborts or nobody reads.
+ * Refreshes the status every two seconds and whenever a run writes its state file, until `signal` aborts or stdout
+ * closes. A terminal is redrawn in place. Elsewhere it prints again only if more than the elapsed time has changed.
  */
 export async function watchStatus(call: Call, signal: AbortSignal): Promise<number> {
   const { clock, files } = call.host;
@@ -51,7 +59,10 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
   return exitStatus.success;
 }
 
-/** Returns the function that shows each new view, together with the notices of its inspection. */
+/**
+ * Returns the function that prints each refreshed status, together with any warnings that came up while muster gathered
+ * it.
+ */
 async function createShow(call: Call): Promise<(view: StatusView, notices: string) => void> {
   const { console, options, style } = call;
   if (options.format === 'text' && call.canRedraw(console.outIsTerminal)) {

@@ -3,8 +3,8 @@ import { UserError } from '../messages/catalogue.ts';
 import type { Operator } from './operator.ts';
 
 /**
- * Refuses a start by hand if dlm has left a lockspace in the kernel, because the start would reset the node. A boot
- * continues, as it does without muster. Its reset brings the node back, and a refusal would not.
+ * Refuses a typed start command if dlm has left a lockspace in the kernel, because starting the cluster would reset the
+ * node. At boot muster starts anyway, because the reset brings the node back, whereas a refusal would leave it down.
  */
 export async function refuseWithAbandonedLockspace(caller: Operator): Promise<void> {
   const found = caller.atBoot || caller.bus === 'user' ? undefined : await abandonedLockspace(caller.host.files);

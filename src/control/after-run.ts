@@ -25,7 +25,10 @@ export async function alertConsole(
   for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
 }
 
-/** Keeps the report, and the file for a boot that finds a mistake in the current one. A full disk is reported once. */
+/**
+ * Saves the run's report, and a copy of the valid muster.yaml for later boots that find it broken. Only a failure to
+ * save the report is printed, so a full disk gives one message.
+ */
 export async function keepRecords(caller: Operator, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = caller.within(diskLimit, addRun(caller.history, report));
   const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(() => undefined);
@@ -34,7 +37,10 @@ export async function keepRecords(caller: Operator, report: Report, toKeep: File
     caller.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
 }
 
-/** Keeps muster.service from trying again after a run by hand has started the cluster and failed. */
+/**
+ * Stops the retries of muster.service if a typed `muster up` has tried to start the cluster and failed. An
+ * administrator is then at work.
+ */
 export async function leaveToAdministrator(
   caller: Operator,
   outcome: Outcome,

@@ -1,4 +1,7 @@
-/** Derives what a run of muster.service must know from the state file of the run before it. */
+/**
+ * When systemd restarts muster.service, reads from the previous run's state file how many attempts there were and when
+ * corosync last stopped.
+ */
 import { clusterDaemons } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
 import type { Attempt } from '../engine/event.ts';
@@ -8,13 +11,14 @@ import type { StateDocument } from '../report/state-file.ts';
 import type { Operator } from './operator.ts';
 
 /**
- * Describes this attempt of muster.service, or returns undefined for the first one. Each attempt passes count and
- * time on in the state file. That is in /run, so a hanging disk cannot delay the start.
+ * Returns the number of this attempt of muster.service and the time spent so far, or undefined for the first attempt.
+ * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
 export function attemptAfter(state: StateDocument | undefined, caller: Operator): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== caller.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
-  // systemd starts muster again only after this exit status or a crash.
+  // The previous run counts as an attempt only if it crashed or exited with `restartStatus`, because systemd restarts
+  // muster.service only then.
   if (exitCode !== restartStatus && outcome !== null) return undefined;
 
   const sinceItBegan = caller.host.clock.now() - (state.writtenAtMs - durationMs);
@@ -23,7 +27,10 @@ export function attemptAfter(state: StateDocument | undefined, caller: Operator)
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
 }
 
-/** Returns the latest time at which the earlier run may have stopped corosync. A boot stops only what it requested. */
+/**
+ * Returns the latest time at which the previous run of muster may have stopped corosync. A run at boot that never
+ * requested corosync or pacemaker has not stopped them either.
+ */
 export function lastStopBy(state: StateDocument | undefined, { host }: Operator): Milliseconds {
   if (state === undefined) return 0;
 
@@ -31,6 +38,7 @@ export function lastStopBy(state: StateDocument | undefined, { host }: Operator)
   const hasOnlyWaited = report.services.every(one => !clusterDaemons.includes(one.unit) || one.attempts.length === 0);
   if (report.trigger === 'boot' && hasOnlyWaited) return writtenAtMs - report.durationMs;
 
-  // A run that was killed may have stopped corosync after its last entry.
+  // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
+  // the current time.
   return report.outcome === null ? host.clock.now() : writtenAtMs;
 }

@@ -1,4 +1,7 @@
-/** The duties of muster.service: it gives signs of life, leaves a disabled cluster down and says why it cannot run. */
+/**
+ * What `muster up` does only as muster.service: it sends heartbeats to muster-fallback.service, leaves a disabled
+ * cluster down, and reports why it cannot run.
+ */
 import { isClusterDisabled } from '../boot/enabled.ts';
 import { keepClusterDown } from '../boot/parking.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
@@ -14,21 +17,27 @@ import type { Ports } from '../ports.ts';
 import { load } from '../status/node-files.ts';
 import type { Operator } from './operator.ts';
 
-/** Gives the fallback signs of life until the result is disposed of. */
+/**
+ * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
+ * the cluster itself.
+ */
 export function signsOfLife(caller: Operator, ports: Ports): Disposable {
   const living = scope();
   if (caller.atBoot) void giveSignsOfLife(caller.system.giveSign, ports, living.signal);
   return living;
 }
 
-/** Reports the end of a run to the fallback. A run that could not reach systemd leaves the cluster to the fallback. */
+/**
+ * Informs muster-fallback.service that the run has ended or will be retried. A run that could not reach systemd sends
+ * nothing, so that the fallback starts the cluster.
+ */
 export function giveLastSign({ atBoot, system }: Operator, { exitCode, lostSystemd }: RunResult): void {
   if (atBoot && !lostSystemd) system.giveSign(exitCode === restartStatus ? 'again' : 'ended');
 }
 
 /**
- * Returns true if the cluster is disabled, and muster.service is about to stop. A stop is neither a failure nor a
- * success, so systemd runs none of the hooks that report a start.
+ * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stopped
+ * unit counts as neither failed nor started, so no hook reports a cluster start.
  */
 export async function endIfDisabled(caller: Operator, config: Config, ports: Ports): Promise<boolean> {
   if (!caller.atBoot || !(await isClusterDisabled(config, ports))) return false;
@@ -44,8 +53,8 @@ export async function endIfDisabled(caller: Operator, config: Config, ports: Por
 }
 
 /**
- * Shows why no run took place in `systemctl status` and on the console, because there is no report. Returns the exit
- * status if systemd is to start muster again. Otherwise it throws the error again.
+ * Shows in `systemctl status` and on the console why `muster up` could not begin, because no report exists then.
+ * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
 export async function announceRefusal(caller: Operator, error: UserError): Promise<number> {
   const { system, atBoot } = caller;
@@ -60,11 +69,12 @@ export async function announceRefusal(caller: Operator, error: UserError): Promi
   if (!atBoot) throw error;
 
   if (isFile) await system.tellConsole(`muster: ${error.code}: ${reason}`);
-  // A boot gives way only to `muster down`, and then the fallback must not start the cluster either.
+  // At boot this error means that `muster down` holds the lock. Report `ended`, so that muster-fallback.service does
+  // not start the cluster either.
   if (error.code === 'run-in-progress') system.giveSign('ended');
   if (error.code !== 'lock-untried') throw error;
 
-  // The cause may be temporary, such as a lack of memory, so let systemd start muster again.
+  // Locking failed, perhaps for a temporary cause such as a lack of memory, so let systemd start muster again.
   caller.complain(`muster: ${error.code}: ${reason}`);
   return restartStatus;
 }

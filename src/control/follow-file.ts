@@ -1,4 +1,4 @@
-/** Lets a waiting boot use its file again after a change. */
+/** Reloads muster.yaml when it changes while muster.service still waits for prerequisites. */
 import { oneLine } from '../config/diagnostic.ts';
 import { defaultFile, dropInFolder, type LoadResult } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
@@ -10,17 +10,24 @@ import { count } from '../lib/text.ts';
 import { load } from '../status/node-files.ts';
 import type { Operator } from './operator.ts';
 
-/** How long a file must stay unchanged. An editor or a copy may write it in steps, and half of it may be valid too. */
+/**
+ * How long muster.yaml must stay unchanged before muster reloads it. An editor or `cp` may write it in steps, and half
+ * a file may look valid.
+ */
 const settleTime: Milliseconds = 5000;
 const pollInterval: Milliseconds = 1000;
 
 export class FileFollower {
-  /** The valid file that the run was given last. It is undefined until the file has changed. */
+  /**
+   * The texts of muster.yaml and its drop-ins at the last successful reload. It is undefined before the first reload.
+   */
   taken: readonly SourceText[] | undefined;
   readonly #caller: Operator;
   #seen: string;
 
-  /** `read` holds the texts that the run has begun with. */
+  /**
+   * `read` holds the texts of muster.yaml and its drop-ins at the start of the run, against which changes are detected.
+   */
   constructor(caller: Operator, read: readonly SourceText[]) {
     this.#caller = caller;
     this.#seen = contentOf(read);
@@ -43,8 +50,8 @@ export class FileFollower {
   }
 
   /**
-   * Waits until the file has stopped changing, and returns undefined if it is as it was. The content decides, because
-   * a watch may report changes that are none.
+   * Waits until muster.yaml has stopped changing, and returns it, or undefined if its content is the same as before.
+   * File watchers also fire when nothing has changed.
    */
   async #whenSettled(over: AbortSignal): Promise<LoadResult | undefined> {
     const { clock } = this.#caller.host;
@@ -60,7 +67,10 @@ export class FileFollower {
     }
   }
 
-  /** Hands the file to the run. If it is invalid, muster shows all problems and keeps the current settings. */
+  /**
+   * Passes the reloaded muster.yaml to the current run. If it is invalid, muster shows all problems and keeps the
+   * current settings.
+   */
   #give({ config, diagnostics, sources }: LoadResult, orders: Orders, mayRestart: boolean): void {
     this.#seen = contentOf(sources);
     if (config) {

@@ -13,7 +13,10 @@ import { UserError } from '../messages/catalogue.ts';
 import { load, type LoadOptions } from '../status/node-files.ts';
 import type { Operator } from './operator.ts';
 
-/** How long to wait for a disk, because one that hangs must delay neither the boot nor the next run. */
+/**
+ * The time limit for reading or saving muster's own records. A hanging disk must delay neither the boot nor the next
+ * run.
+ */
 export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
@@ -32,12 +35,18 @@ export interface FileToRun {
   readonly config: Config;
   /** The files as they were read, even if they are invalid. */
   readonly sources: readonly SourceText[];
-  /** The texts to keep as the last valid file. There are none if the file is invalid, or if the boot reads another. */
+  /**
+   * The texts to save as the last valid muster.yaml, which a boot falls back on. It is missing if the file is invalid,
+   * or with `--config` or `--user`.
+   */
   readonly toKeep?: readonly SourceText[] | undefined;
   readonly finding?: Finding;
 }
 
-/** Reads the file for a run. If it is invalid, a boot uses the last valid one and says so on console and journal. */
+/**
+ * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
+ * console and in the journal.
+ */
 export async function loadToRun(caller: Operator): Promise<FileToRun> {
   const { system, usesBootFile } = caller;
   const loaded = await load(caller);

@@ -1,4 +1,4 @@
-/** The interfaces through which a command changes this node. */
+/** The interfaces that commands such as `muster up` and `muster down` use to print, lock and handle signals. */
 import type { Sign } from '../boot/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
 import type { timedOut } from '../lib/async.ts';
@@ -8,21 +8,27 @@ import type { Ports } from '../ports.ts';
 import type { Style } from '../report/text/layout.ts';
 import type { Observer } from '../status/observer.ts';
 
-/** The process that changes this node, with the means to report what it does. `Call` in src/cli is one. */
+/**
+ * What a command that changes this node needs from its process: output, locks, signals and systemd. The class `Call` in
+ * src/cli implements it.
+ */
 export interface Operator extends Observer {
   readonly system: Observer['system'] & SystemControl;
   readonly console: OperatorConsole;
   /** True if this process is a run of muster.service. */
   readonly atBoot: boolean;
-  /** The style of text on stderr. */
+  /** The width, colour and character set for text on stderr. */
   readonly errStyle: Style;
   /** Prints a line of progress. */
   readonly say: (line: string) => void;
-  /** Prints a message under its code, to the journal as an error. */
+  /** Prints a message with its code on stderr. In the journal it gets the priority `err`. */
   error(...message: Message): void;
-  /** Prints a text without a code, to the journal as an error. */
+  /** Prints an error text that has no message code on stderr. In the journal it gets the priority `err`. */
   complain(text: string): void;
-  /** Runs `work` with all ports, and then closes the connection to systemd. */
+  /**
+   * Runs `work` with access to the machine (files, clock, systemd and so on), and then closes the connection to
+   * systemd.
+   */
   withPorts<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
   /** Waits for `work` under a time limit that no signal cuts short. */
   within<T>(limit: Milliseconds, work: Promise<T>): Promise<T | typeof timedOut>;
@@ -42,9 +48,15 @@ export interface SystemControl {
   tellConsole(line: string): Promise<void>;
   /** Calls sd_notify(3), and never rejects. It exists only in a service that systemd listens to. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
-  /** Informs the fallback about a start of muster.service, by default that of this process. Never waits or throws. */
+  /**
+   * Writes a status word for muster-fallback.service, which starts the cluster if muster cannot. `invocationId` names
+   * the start of muster.service that is meant, by default this process. Never waits or throws.
+   */
   readonly giveSign: (sign: Sign, invocationId?: string) => void;
-  /** From now on SIGINT and SIGTERM go to `stop`. So does SIGHUP, a lost terminal, unless there is an `onHangup`. */
+  /**
+   * From now on, SIGINT and SIGTERM abort the command through `stop`. So does SIGHUP, unless `onHangup` is given to
+   * handle it.
+   */
   stopOnSignals(stop: Stop, onHangup?: () => void): void;
   /** Makes SIGTSTP (Ctrl-Z) do nothing but call `refused`. Returns the function that ends this. */
   refuseSuspend(refused: () => void): () => void;

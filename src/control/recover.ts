@@ -1,4 +1,4 @@
-/** The repair that `muster up --recover` makes before its run. */
+/** The first step of `muster up --recover`: resumes or stops hanging services, so that the normal start can follow. */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { Finding } from '../engine/event.ts';
@@ -21,13 +21,13 @@ export interface RecoverRequest {
 }
 
 export interface Recovered {
-  /** The exit status of the command, if no run may follow. */
+  /** The exit status, if the command must end here and not go on to start the node. */
   readonly exitCode?: number;
-  /** The account of the repair, for the report of the run. */
+  /** A note on which services were resumed or stopped, for the report of the run that follows. */
   readonly finding?: Finding | undefined;
 }
 
-/** Everything that the steps of one repair share. */
+/** The options, machine access and abort signal that all steps of `muster up --recover` share. */
 interface Repair extends RecoverRequest {
   readonly caller: Operator;
   readonly ports: Ports;
@@ -35,8 +35,8 @@ interface Repair extends RecoverRequest {
 }
 
 /**
- * Resumes or stops active services that do not work, after it has asked. The run that follows starts them again.
- * Throws UserError if the repair is not safe or fails.
+ * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
+ * them again. Throws UserError if that would be unsafe or fails.
  */
 export function recover(caller: Operator, request: RecoverRequest): Promise<Recovered> {
   const signal = stopSignal(caller);
@@ -56,7 +56,8 @@ async function proposeAndRepair(repair: Repair): Promise<Recovered> {
     return {};
   }
 
-  // Resuming a service cannot harm the cluster.
+  // Skip the check for harm to the cluster if a service is suspended. muster first only sends it SIGCONT, which is
+  // harmless.
   if (stalled.length === 0 && (await wouldHarm(repair, seen))) return { exitCode: exitStatus.failure };
 
   caller.complain(proposal.join('\n'));
@@ -90,8 +91,8 @@ async function resumeAndStop(repair: Repair, seen: recovery.Diagnosed, stalled: 
 }
 
 /**
- * Prints the objections to a restart, and returns true if there are any. Throws if a stopped cluster would have to
- * wait before it could start again.
+ * Prints how restarting the broken services would harm the cluster, and returns true if it would. Throws if corosync,
+ * once stopped, would have to wait for unmet prerequisites.
  */
 async function wouldHarm(repair: Repair, { troubles }: recovery.Diagnosed): Promise<boolean> {
   const { caller, config, without, ports, signal } = repair;
@@ -124,8 +125,8 @@ async function resume(
   }
 
   const left = await recovery.findTroubles(config, ports, signal);
-  // pacemaker stays down after its node was fenced, and an administrator has to find out why. systemd may have lost
-  // the exit status 100.
+  // Give up if pacemaker has exited meanwhile. It does so (status 100) when its node was fenced, which an administrator
+  // must investigate. muster does not test for that status, because systemd may have lost it.
   if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new UserError('fell-meanwhile');
   return left;
 }

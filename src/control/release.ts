@@ -20,11 +20,15 @@ const logLimit: Milliseconds = 5_000;
 
 export type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
 
-/** Lifts the hold of the rejoin guard, unless the node is not held or its cluster is running. */
+/**
+ * Lets a node rejoin that muster holds back after a crash. Does nothing if the node is not held or its cluster is
+ * running.
+ */
 export async function releaseGuard(caller: Operator, once: boolean): Promise<ReleaseResult> {
   await refuseWithAbandonedLockspace(caller);
   const guard = guardOf(caller, await loadOrExplain(caller));
-  // Take the lock, so that a run that is deciding right now does not miss the release.
+  // Take the lock of `muster up`, so that a run that is just deciding whether to hold the node does not miss the
+  // release.
   const lock = await takeLock(caller, 'release');
 
   const releasing = caller.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
@@ -43,7 +47,7 @@ export async function releaseGuard(caller: Operator, once: boolean): Promise<Rel
   return releasing.finally(() => lock.release());
 }
 
-/** Logs the release and starts the boot unit without waiting for it. Returns the sentence for the user. */
+/** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
 export async function startReleased(
   caller: Operator,
   once: boolean,
@@ -67,12 +71,13 @@ async function audit({ console, system, host, notice }: Operator, command: strin
   if (exitCode !== 0) notice('release-untold');
 }
 
-/** Starts the boot unit. Returns the reason if it does not start. */
+/** Starts muster.service. Returns the reason if it does not start. */
 async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promise<string | undefined> {
   const unit = await systemd.unit(bootUnit);
   if (unit.loadState !== 'loaded') return `it is ${unit.loadState} (to install it: muster install)`;
 
-  // The unit stays active after a run, so a start would do nothing. Stopping it does not stop the cluster.
+  // muster.service stays active after a run, so stop it first, or the start would do nothing. Stopping it does not stop
+  // the cluster.
   if (isUp(unit)) {
     const stop = await systemd.stop(bootUnit);
     if ('refused' in stop) return stop.refused.message;

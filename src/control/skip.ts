@@ -10,14 +10,23 @@ import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/ski
 import { readLiveRun } from '../status/live-run.ts';
 import type { Operator } from './operator.ts';
 
-/** Requests go into a file that names its run. So muster serves no socket, and only the owner of the folder can ask. */
+/**
+ * The file through which `muster skip` sends requests to the running `muster up`. So muster needs no socket, and only
+ * the folder's owner can send a request.
+ */
 export const skipPath = ({ runtime }: Operator): string => `${runtime}/${skipFileName}`;
 
-/** How long to wait for the run, which writes its state at most four times a second. */
+/**
+ * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
+ * second.
+ */
 const patience: Milliseconds = 5000;
 const pause: Milliseconds = 250;
 
-/** Returns the run in progress, with the key by which a request names it. Throws if there is none. */
+/**
+ * Returns the report of the run in progress, and its pid and start time, by which a skip request addresses it. Throws
+ * if no run is in progress.
+ */
 export async function findCurrentRun(caller: Operator): Promise<{ report: Report; key: RunKey }> {
   const live = await readLiveRun(caller);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
@@ -26,7 +35,10 @@ export async function findCurrentRun(caller: Operator): Promise<{ report: Report
   throw new UserError('no-run', { last, name: 'NAME' });
 }
 
-/** Returns those of the names that are worth a request, and prints a notice for each of the others. */
+/**
+ * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
+ * is already met.
+ */
 export function chooseSkips(caller: Operator, report: Report, names: readonly string[]): string[] {
   const settled = report.prerequisites.filter(one => names.includes(one.name) && !isOpen(one));
   for (const one of settled) caller.notice('nothing-to-skip', { why: settledText(one) });
@@ -39,8 +51,8 @@ function isOpen({ state, required }: ReportedPrerequisite): boolean {
 }
 
 /**
- * Returns those of the named prerequisites that are still open. Throws if it is too late for one, because corosync was
- * started and no later service waits for it.
+ * Returns those named prerequisites that still block the run. Throws if a skip comes too late, because corosync was
+ * started and no later service waits for that prerequisite.
  */
 function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
   const open = prerequisites.filter(one => names.includes(one.name) && isOpen(one));
@@ -63,7 +75,8 @@ export async function requestSkips(
   const until = clock.now() + patience;
 
   for (;;) {
-    // Repeat the request, because another one may have replaced it before the run has read it.
+    // Write the request on every pass, because another `muster skip` may have overwritten the request file before the
+    // run has read it.
     await writeRequest(caller, asked, key);
     await clock.sleep(pause, signal);
 
@@ -90,7 +103,10 @@ async function writeRequest(caller: Operator, asked: readonly string[], key: Run
   }
 }
 
-/** Passes the requests on to their run until `over` aborts. An unreadable file counts as no request. */
+/**
+ * Watches the request file of `muster skip`, and passes its requests to the current run until `over` aborts. An
+ * unreadable file counts as no request.
+ */
 export function followSkips(caller: Operator, orders: Orders, key: RunKey, over: AbortSignal): void {
   const passOn = oneAtATime(async () => {
     const text = await caller.host.files.read(skipPath(caller)).catch(() => undefined);

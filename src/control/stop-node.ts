@@ -21,7 +21,10 @@ import type { Operator } from './operator.ts';
 import { printObjections, stopServices } from './stop-services.ts';
 import { endBootRun } from './take-lock.ts';
 
-/** The services of a usual cluster node. Services that do not exist count as down. */
+/**
+ * The services that `muster down` stops if muster.yaml is invalid. Those that are not installed count as already
+ * stopped.
+ */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
 
 export interface StopRequest {
@@ -49,7 +52,10 @@ interface Survey {
   readonly isAllDown: boolean;
 }
 
-/** Returns the file's services. An invalid file must not prevent a stop, so the usual services are returned then. */
+/**
+ * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
+ * because a mistake must not prevent a stop.
+ */
 export async function servicesToStop(caller: Operator): Promise<Services> {
   const { config, diagnostics, sources } = await load(caller);
   if (config) return config.services;
@@ -67,18 +73,21 @@ export async function stopNode(
 ): Promise<StopResult> {
   const { dryRun, force } = request;
   const isSystem = caller.bus === 'system';
-  // The jobs of the boot may still wait behind the gate.
+  // Remove any start jobs of the cluster that still wait for muster-gate.service, so that they cannot run after this
+  // stop.
   if (!dryRun && isSystem) await keepClusterDown(request.services, ports);
 
   const survey = await surveyServices(request.services, ports);
-  // The forecast may take seconds, so it comes before the objections, which must be fresh.
+  // Predicting the next boot may take seconds, so do it first. The check whether a stop harms the cluster must come
+  // right before the stop.
   const nextBoot = survey.isAllDown ? undefined : await forecastBeforeStop(caller, ports, signal);
   const objections = survey.isAllDown || !isSystem ? [] : await objectionsToStop(ports, signal);
 
-  // --force overrides all objections. A list of dangers to accept one by one would be copied from the last time.
+  // `--force` overrides every reason not to stop. There is no option for each reason, because users would just copy
+  // those from their last command.
   if (objections.length > 0 && !force) {
     printRefusal(caller, objections);
-    // A refusal is not wrong usage, because the command line was right.
+    // Exit with the status for a failure and not for wrong usage, because the command line was right.
     return { exitCode: exitStatus.failure, objections, nextBoot };
   }
   if (objections.length > 0) printObjections(caller, labelled('harm-overridden'), objections);
@@ -100,22 +109,27 @@ async function surveyServices(services: Services, ports: Ports): Promise<Survey>
 }
 
 function printRefusal(caller: Operator, objections: readonly Objection[]): void {
-  // With locks in use, a forced stop ends in fencing for certain.
+  // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
   printObjections(caller, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
 }
 
-/** Makes sure that neither muster.service nor its fallback starts the cluster, or still claims that it runs. */
+/**
+ * Makes sure that neither muster.service nor muster-fallback.service starts the cluster again, and that muster.service
+ * does not stay active.
+ */
 async function withdrawBootUnit(caller: Operator, ports: Ports): Promise<void> {
-  // This also ends a run that systemd is about to start again, because it would start what is stopped here.
+  // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
   if (await endBootRun(ports)) caller.notice('boot-run-ended');
   if (caller.bus === 'user') return;
 
-  // The fallback must not start the cluster either, if muster.service could not run.
+  // Report `ended` on behalf of muster.service, so that muster-fallback.service does not start the cluster if
+  // muster.service could not run.
   caller.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
   await removeLoginMessage(ports);
 
-  // While muster.service is active, `systemctl start muster` would do nothing. Units that require it are left alone.
+  // Stop muster.service, because `systemctl start muster` does nothing while it is active. Units that require it keep
+  // running.
   const [own] = await ports.systemd.list([bootUnit]);
   if (own?.activeState === 'active') await ports.systemd.stopAlone(bootUnit);
 }
@@ -154,7 +168,10 @@ async function forecastBeforeStop(caller: Operator, ports: Ports, signal: AbortS
   return config && askNextBoot(caller, config, { ports, signal, isThorough: false });
 }
 
-/** Warns, because a stop is often the first step of a reboot. The stop continues, because it may be urgent. */
+/**
+ * Warns if the node would not start after a reboot, because a reboot often follows `muster down`. The stop continues,
+ * because it may be urgent.
+ */
 function warnOfNextBoot(caller: Operator, nextBoot: NextBoot): void {
   if (nextBoot.outcome === 'disabled') caller.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;
@@ -162,7 +179,10 @@ function warnOfNextBoot(caller: Operator, nextBoot: NextBoot): void {
   caller.console.err(renderNextBoot(nextBoot, caller.errStyle));
 }
 
-/** Returns a failed stop if the unit is down but may still have processes. Nothing under it may be stopped then. */
+/**
+ * Returns a failed stop if systemd shows the unit as down but its processes may remain. muster must not stop the
+ * services that it depends on then.
+ */
 async function asStuck(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
   const detail = isDown(state) ? await leftOf(state, ports) : undefined;
   return detail === undefined ? undefined : { unit: state.name, result: 'failed', tookMs: null, detail };

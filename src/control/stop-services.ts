@@ -1,4 +1,7 @@
-/** The steps of a stop that `muster down` and `muster up --recover` share. None leaves corosync without pacemaker. */
+/**
+ * The code for stopping services that `muster down` and `muster up --recover` share. It guards against interruptions
+ * that would leave corosync running without pacemaker.
+ */
 import { Stop, Stopped } from '../engine/context.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
@@ -9,7 +12,10 @@ import type { Objection } from '../services/stop-objections.ts';
 import type { Operator } from './operator.ts';
 import { holdSuspend } from './suspend.ts';
 
-/** Returns a signal that SIGINT and SIGTERM abort. SIGHUP is ignored, or corosync could stay without pacemaker. */
+/**
+ * Returns an AbortSignal for SIGINT and SIGTERM. SIGHUP is ignored, so that a lost terminal cannot end the stop between
+ * pacemaker and corosync.
+ */
 export function stopSignal({ system }: Operator): AbortSignal {
   const stop = new Stop();
   system.stopOnSignals(stop, () => undefined);
@@ -23,7 +29,10 @@ export function endInterrupted(caller: Operator, error: unknown, command: string
   return exitCodeOf('interrupted', error.cause);
 }
 
-/** Prints each objection with its remedy, between the line `first` and the lines `last`. */
+/**
+ * Prints each reason why a stop would harm the cluster, with its remedy. `first` is the heading, and `last` are closing
+ * lines.
+ */
 export function printObjections(
   caller: Operator,
   first: string,

@@ -6,8 +6,8 @@ import { labelled } from '../messages/catalogue.ts';
 import type { Operator } from './operator.ts';
 
 /**
- * Ignores Ctrl-Z until the returned function is called, and says why once: "until `end`". A suspended muster could
- * leave corosync without pacemaker, and the peers might fence the node.
+ * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `end` says how long
+ * this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
 export function holdSuspend({ system, console }: Operator, end: string): () => void {
   let hasExplained = false;
@@ -18,9 +18,8 @@ export function holdSuspend({ system, console }: Operator, end: string): () => v
 }
 
 /**
- * Ignores Ctrl-Z while corosync runs without pacemaker: after a failure of pacemaker or a stop of the cluster, until
- * pacemaker starts again, everything has stopped or the run ends. The first start needs no such protection, because
- * systemd starts both in one transaction.
+ * Returns a listener for run events that disables Ctrl-Z while corosync may run without pacemaker, as after pacemaker
+ * has failed. The first start needs no such protection, because systemd starts both in one transaction.
  */
 export function holdHalfWay(caller: Operator, { services }: Config): EventSink | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;

@@ -1,4 +1,7 @@
-/** Lets one verb at a time change the node, also beside a run of the boot unit. */
+/**
+ * The lock that lets only one of `muster up`, `muster down`, `muster release` and muster.service change the node at a
+ * time.
+ */
 import * as z from 'zod/mini';
 import { leaveQueue } from '../boot/parking.ts';
 import { giveSignsOfLife } from '../boot/signs-of-life.ts';
@@ -28,8 +31,8 @@ type Held = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
- * Allows only one run at a time. The lock disappears with its process. A waiting run of the boot unit gives way to a
- * command by hand. It continues afterwards, unless that command is `muster down`.
+ * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
+ * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`.
  */
 export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
   const lock = await tryRunLock(caller, verb);
@@ -45,29 +48,34 @@ export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
   return own;
 }
 
-/** Stops the boot unit and starts it again, because a stop calls none of the hooks that report trouble. */
+/**
+ * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
+ * Unlike a failure, a stop triggers no alert hooks.
+ */
 async function takeOver(caller: Operator, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
-  // Behind a shut gate, the jobs of the daemons are those of the boot.
+  // While muster-gate.service blocks the daemons, their queued start jobs come from the boot. They do not mean that
+  // muster has started anything.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
   if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
 
   try {
     return await tryRunLock(caller, verb);
   } finally {
-    // The boot unit then waits for the lock. Start it even if another process was faster or the lock failed.
+    // Start muster.service again, even if this process did not get the lock. The service then waits until the lock is
+    // free.
     if (verb !== 'down') await ports.systemd.start(bootUnit);
   }
 }
 
-/** The time between two attempts to take the lock at boot. Each attempt runs a program. */
+/** The time between two attempts to take the lock at boot. It is long, because each attempt runs `flock`. */
 const pause: Milliseconds = 5000;
 /** How often a boot tries again if locking itself fails, for example without memory for a new process. */
 const mostFailures = 12;
 
 /**
- * At boot, `up` waits for another `up` by hand, because that one may fail and nothing would start the boot run again.
- * It does not wait for `muster down`, because somebody wants the cluster down then.
+ * Takes the lock for `muster up`. muster.service waits for a typed `muster up` that holds it, because that one may fail
+ * and nothing else would retry. It gives up if `muster down` holds the lock.
  */
 export async function takeLockToStart(caller: Operator, ports: Ports): Promise<Held> {
   if (!caller.atBoot) return takeLock(caller, 'up');
@@ -99,7 +107,10 @@ function tryRunLock(caller: Operator, verb: Verb): Promise<Lock> {
   return tryLock(caller, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
-/** Throws UserError if locking itself fails, because a full disk or a missing `flock` is no bug in muster. */
+/**
+ * Tries once to take the lock. Throws UserError if locking itself fails, because a full disk or a missing `flock` is no
+ * bug in muster.
+ */
 export async function tryLock({ system }: Operator, path: string, holder: string): Promise<Lock> {
   try {
     return await system.lock(path, holder);
@@ -110,30 +121,33 @@ export async function tryLock({ system }: Operator, path: string, holder: string
 
 function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
   const { data } = holderSchema.safeParse(parseJson(text));
-  // The holder has not written its description yet, or is another version of muster.
+  // The lock file has no readable description: its holder has not written one yet, or is another version of muster.
   if (!data) return { holder: 'an unknown process' };
   const how = data.trigger === 'boot' ? 'by the boot unit' : 'by hand';
   return { ...data, holder: `process ${data.pid}, started ${how} at ${formatMoment(printable(data.since))}` };
 }
 
-/** How long to wait for a boot run to stop. If its disk hangs, systemd kills it within two minutes. */
+/** How long to wait for muster.service to stop. If it hangs on a disk, systemd kills it within two minutes. */
 const stopLimit: Milliseconds = 150_000;
 
-/** Makes the boot stop waiting for this run. That includes units with After=muster.service. */
+/**
+ * Cancels the start job of muster.service, so that the boot and units with After=muster.service go on while muster
+ * keeps running.
+ */
 export function letBootEnd(ports: Ports): void {
-  // If systemd does not answer, the run itself reports it.
+  // Ignore errors here, because the run reports an unreachable systemd by itself.
   leaveQueue(ports).catch(() => undefined);
 }
 
 /**
- * Ends a waiting run of the boot unit, or the pause before its next attempt. Returns false if there is none or it does
- * not end.
+ * Stops muster.service while it is still starting or waiting for its restart. Returns false if it is doing neither, or
+ * does not stop.
  */
 export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
   const [own] = await systemd.list([bootUnit]);
   if (own?.activeState !== 'activating' && own?.job?.type !== 'start') return false;
 
-  // A pending start job would conflict with the stop.
+  // Cancel a pending start job of muster.service first, because it would conflict with the stop job.
   if (own.job) await systemd.cancel(own.job.id);
   const stop = await systemd.stop(bootUnit);
   if ('refused' in stop) return false;

@@ -1,4 +1,4 @@
-/** All messages by code. A released code keeps its meaning. */
+/** All of muster's messages, by code. Once a code has shipped in a release, it never changes its meaning. */
 import { changeMessages } from './changes.ts';
 import { exitsWith, failure, misuse, notice } from './entry.ts';
 import { exitStatus } from './exit-status.ts';
@@ -45,7 +45,7 @@ export class UserError extends Error {
 export const messages = {
   ...changeMessages,
 
-  // These messages report wrong usage. Nothing was changed.
+  // The following messages report a wrong command line, which muster refuses before it changes anything.
   'needs-root': misuse(
     '{what}: run it as root, or only look with: {look}',
     'This command changes what runs, what is enabled, or a file under /etc. Only root may do that.',
@@ -137,7 +137,7 @@ export const messages = {
     'Check the path. It is relative to the current directory.',
   ),
 
-  // systemd or its bus is missing, does not answer, or refuses a request.
+  // The following messages report that systemd or D-Bus is missing, does not answer, or refuses a request.
   'bus-unknown': failure(
     "the user's systemd cannot be found: neither DBUS_SESSION_BUS_ADDRESS nor XDG_RUNTIME_DIR is set; log in as that user (su and sudo do not set them), or use: machinectl shell USER@",
     "`su` and `sudo` do not set the variables that lead to the user's systemd.",

@@ -1,4 +1,4 @@
-/** The parts of an entry in the catalogue of codes. */
+/** The types of the entries that define muster's message codes and explain them. */
 import { exitStatus } from './exit-status.ts';
 
 /** The explanation of a code in `muster explain` and docs/messages.md. It is plain text, with backticks around code. */
@@ -12,11 +12,17 @@ export interface Coded extends Explanation {
   readonly words: string;
 }
 
-/** The entry of a message. A new message needs only this, because the page and `muster explain` are made from it. */
+/**
+ * The definition of one message. A new message needs nothing else, because docs/messages.md and `muster explain` are
+ * generated from it.
+ */
 interface Entry<Words extends string> extends Explanation {
   /** The exit status of a command that ends with this message, or null if the command continues. */
   readonly exit: number | null;
-  /** The text, without a full stop. It gives event, object, effect and remedy. `{name}` is a placeholder. */
+  /**
+   * The message text, without a full stop. It says what happened to what, the effect and the remedy. `{name}` is a
+   * placeholder.
+   */
   readonly words: Words;
 }
 

@@ -5,7 +5,7 @@ export const exitStatus = {
   failure: 1,
   /** The command line is wrong. */
   usage: 2,
-  /** The rejoin guard or `nocluster` keeps the node out of the cluster. */
+  /** muster holds the node back after a crash, or the kernel command line has `nocluster`. */
   held: 3,
   /** A required prerequisite or a service needs a repair. */
   broken: 4,
@@ -21,7 +21,10 @@ export const exitStatus = {
   sigterm: 143,
 } as const;
 
-/** `muster status --check` exits with these statuses instead, as Nagios plugins do. */
+/**
+ * The exit statuses of `muster status --check`, which follow the convention of Nagios plugins and not muster's usual
+ * statuses.
+ */
 export const checkStatus = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 } as const;
 
 /** The meaning of each exit status. `muster --help`, the man page and docs/commands.md show this table. */

@@ -36,8 +36,8 @@ export const headings = {
 };
 
 /**
- * The last step of the remedy of a cause, by the way in which the node starts again. A report names only the command
- * that its node needs, but an explanation does not know what runs there.
+ * The final step that `muster explain` adds to the remedy for a failure: how to start the node again. Some steps say
+ * "if", because `muster explain` does not know which daemons run.
  */
 export const rerunSteps = {
   up: 'then: muster up',

@@ -1,10 +1,13 @@
-/** Findings, and the explanation of each code. */
+/** Defines and explains the findings: problems of the node or of muster.yaml that `muster plan` and runs report. */
 import type { Explanation } from './entry.ts';
 
 /** A problem of this node or its file that an administrator should know. Its code is stable, and explained below. */
 export interface Finding {
   readonly code: FindingCode;
-  /** With an `error` muster cannot do its job, and with a `warning` not always or not soon. A `note` only informs. */
+  /**
+   * An `error` keeps muster from starting the cluster properly. A `warning` may delay the start or sometimes prevent
+   * it. A `note` only informs.
+   */
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
@@ -14,20 +17,26 @@ export interface Finding {
 
 export type FindingCode = keyof typeof findings;
 
-/** A finding that keeps a running cluster from doing its work. It is part of the first line. */
+/**
+ * A problem that keeps a running cluster from doing its work. `muster status` and reports name it in their first line,
+ * after `READY, but`.
+ */
 export interface Obstacle extends Finding {
-  /** The words that follow `READY, but` in the first line. */
+  /** The words that follow `READY, but` in the first line of `muster status` or of a report. */
   readonly effect: string;
-  /** True if resources cannot start. */
+  /** True if this problem keeps pacemaker's resources from starting. */
   readonly blocks: boolean;
   /** The ids of the resources that run nowhere because of this obstacle, without those that only wait for them. */
   readonly resources?: readonly string[];
-  /** The main command of the remedy, for a line that has no room for all its steps. */
+  /** The main command of the remedy, for the one-line output of monitoring, which has no room for all steps. */
   readonly command?: string;
 }
 
 interface Entry extends Explanation {
-  /** The severity of the finding, followed by any exceptions. */
+  /**
+   * The severity as `muster explain` shows it: `error`, `warning` or `note`, optionally followed by the cases in which
+   * it differs.
+   */
   readonly severity: `${'error' | 'warning' | 'note'}${string}`;
 }
 
@@ -276,7 +285,8 @@ export const findings = {
     'Follow the advice in the finding, which usually ends with `muster release`.',
   ),
 
-  // These findings can follow `READY, but`.
+  // These findings concern a cluster that runs but cannot do all its work. `muster status` shows them after `READY,
+  // but`.
   'cib-unsaved': warning(
     'One write of the cluster configuration failed, for example on a full disk. pacemaker then keeps all changes in memory only, even after the disk is repaired.',
     'Repair the disk. Then run `pkill -PIPE -x pacemaker-based`, which allows writes again and stops nothing. The next change of the configuration is saved with all earlier ones.',

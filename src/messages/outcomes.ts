@@ -1,4 +1,4 @@
-/** The explanations of the first word of a report and of `muster status`. */
+/** Explains the states, such as READY or FAILED, with which a report and `muster status` begin. */
 import type { Explanation } from './entry.ts';
 import { exitStatus } from './exit-status.ts';
 

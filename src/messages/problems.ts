@@ -1,6 +1,6 @@
 import type { Coded } from './entry.ts';
 
-/** Every kind of problem that a file can have. */
+/** Every kind of mistake that muster reports in a prerequisites file, by code. */
 export const problems = {
   'unreadable-file': {
     words: 'the file does not exist or cannot be read',

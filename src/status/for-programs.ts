@@ -9,7 +9,7 @@ import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
 import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
 
-/** The output of `muster status --format json`. Like the report, it is a contract with other programs. */
+/** The output of `muster status --format json`. Other programs parse it, so its keys must stay compatible. */
 export interface StatusDocument {
   readonly schema: 'muster.status/1';
   readonly inProgress: boolean;
@@ -17,16 +17,16 @@ export interface StatusDocument {
   readonly headline: Readonly<Record<'word' | 'message' | 'why' | 'remedy', string>> | null;
   /** The problem if only one of corosync and pacemaker runs, and otherwise null. */
   readonly attention: Attention | null;
-  /** The level that `muster status --check` reports. */
+  /** The Nagios level that `muster status --check` reports: OK, WARNING, CRITICAL or UNKNOWN. */
   readonly health: Level;
   readonly obstacles: StatusView['obstacles'];
-  /** The id of the current boot. The run may belong to an earlier one. */
+  /** The kernel's id of the current boot. The report in `run` may belong to an earlier boot. */
   readonly bootId: string;
   readonly run: Report | null;
   readonly daemons: readonly LiveDaemon[];
   /** The state of the cluster, as the daemons report it now. */
   readonly cluster: ReportedCluster | null;
-  /** The forecast for the next boot. It is null unless the cluster runs on this node. */
+  /** Whether the node would start after a reboot. It is null unless the cluster runs on this node. */
   readonly nextBoot: NextBoot | null;
 }
 
@@ -37,20 +37,27 @@ export function statusDocument(view: StatusView): StatusDocument {
   const { message, reason, remedy } = head;
   const headline = inProgress ? null : { word: firstWordOf(head), message, why: reason, remedy };
 
-  // The remedy in `attention` would start the cluster, which would reset a node that needs a reboot.
+  // Omit `attention` if dlm has left a lockspace in the kernel. Its advice is to start the cluster, which would then
+  // reset the node.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
   return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot };
 }
 
-/** Returns a text that is equal for two views if only time has passed between them. */
+/**
+ * Serialises the status without its elapsed times, so that `muster status --watch` can detect whether anything else has
+ * changed.
+ */
 export function withoutTime(view: StatusView): string {
   return JSON.stringify(statusDocument(view), (key, value: unknown) => (times.has(key) ? undefined : value));
 }
 
 const times: ReadonlySet<string> = new Set<keyof Report | keyof ReportedPrerequisite>(['durationMs', 'waitedMs']);
 
-/** Renders metrics whose names differ from the report's, because the collector refuses a metric in two files. */
+/**
+ * Renders the status as Prometheus metrics. Their names differ from those of `muster report`, because node_exporter's
+ * textfile collector refuses the same metric in two files.
+ */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
   return exposition([

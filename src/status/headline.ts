@@ -1,6 +1,6 @@
 /**
- * The state of a node in one line, and what to do. The daemons and the boot unit come first, because the last run may
- * be out of date: after a boot that failed on an invalid file, it is the READY of the boot before.
+ * Builds the headline of `muster status`: the node's state in one line, with reason and remedy. The current state of
+ * the daemons and of muster.service overrides the last report, which may come from an earlier boot.
  */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { joinNames, shortList } from '../lib/text.ts';
@@ -42,11 +42,11 @@ export interface Headline {
   readonly reason: string;
   /** The steps to take. It is empty if nothing has to be done. */
   readonly remedy: string;
-  /** True if the last run's result still applies. */
+  /** True if the headline describes the last run, because the outcome of that run still applies. */
   readonly isOfRun: boolean;
   /** True if the headline reports a problem in the file. */
   readonly isOfFile?: boolean;
-  /** True if the message restricts the first word, as in `READY, but`. */
+  /** True if the services work but a problem limits the cluster, so the headline reads `READY, but …`. */
   readonly isImpeded?: boolean;
 }
 
@@ -54,7 +54,9 @@ function headline({ host }: StatusView, state: NodeState, tone: Tone, message: s
   return { state, tone, where: `on ${host}`, message, reason: '', remedy: '', isOfRun: false };
 }
 
-/** Returns the first word: in capitals if the state is current, and in lower case if it may be out of date. */
+/**
+ * Returns the state as the first word of `muster status`: `READY` if it is current, `ready` if it may be out of date.
+ */
 export function firstWordOf({ state, isOutOfDate }: Headline): string {
   return isOutOfDate ? wordOf(state).toLowerCase() : wordOf(state);
 }
@@ -64,11 +66,15 @@ const outOfDate = '; that was at the end of the last run, and the current state 
 const keepsTrying = 'muster.service keeps trying by itself until it works';
 const asRoot = 'as root: muster status';
 
-/** Returns the headline of a node. While a run is in progress, callers mostly show that run instead. */
+/**
+ * Returns the first line of `muster status`, with reason and remedy. While a run is in progress, callers mostly show
+ * its progress instead.
+ */
 export function headlineOf(view: StatusView): Headline {
   const { daemons, running, obstacles, optional } = view;
   const lockspace = needsReboot(view);
-  // Every other remedy would start the cluster, and so reset the node.
+  // A lockspace that dlm has left in the kernel comes first and needs a reboot. Any other advice would start the
+  // cluster, which would reset the node.
   if (lockspace)
     return {
       ...headline(view, 'not-working', 'bad', lockspace.effect),
@@ -109,7 +115,9 @@ function knownCause(
   return { reason: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
 }
 
-/** Returns the headline of the last run, corrected by what muster has just checked. */
+/**
+ * Returns the headline for the outcome of the last run, updated with the current state of services and prerequisites.
+ */
 function byLastRun(view: StatusView): Headline {
   const { report, bootId, bootUnit } = view;
   if (report?.bootId !== bootId) return withoutRun(view, 'in this boot');
@@ -118,7 +126,8 @@ function byLastRun(view: StatusView): Headline {
   const { outcome, reason, advice, diagnosis } = report;
   if (!outcome) {
     const message = `muster was killed or the machine went down${prefixed('; last state: ', reason)}`;
-    // systemd restarts a crashed run of the boot unit, and no other run.
+    // Advise `muster up` unless muster.service is restarting. systemd retries a crashed muster.service, but not a typed
+    // command.
     const remedy = bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
       : 'continue from the current state: muster up';
@@ -132,8 +141,8 @@ function byLastRun(view: StatusView): Headline {
 }
 
 /**
- * True if muster.service has failed after this run without a run of its own, as with an invalid file. The exit status
- * and the monotonic clock decide that, because a boot may correct the wall clock.
+ * True if muster.service has failed after this report without writing a newer one, as with an invalid muster.yaml. It
+ * compares exit statuses and monotonic times, because the wall clock may jump during a boot.
  */
 function hasFailedSince({ bootUnit, writtenAtMs = Infinity }: StatusView, report: Report): boolean {
   const failure = bootUnit?.failure;
@@ -144,14 +153,15 @@ function hasFailedSince({ bootUnit, writtenAtMs = Infinity }: StatusView, report
 }
 
 /**
- * Corrects the headline of a run that ended well. A daemon may have failed since, the obstacles of that time may be
- * gone, and something optional may have come.
+ * Updates the headline of a successful run to the present. Since then a daemon may have failed, a reported problem may
+ * be gone, or a missing optional prerequisite may be met.
  */
 function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, rechecks } = view;
   if (daemons.length === 0) return { ...head, isOutOfDate: true, message: head.message + outOfDate };
 
-  // A degraded run has already reported what is missing, and a oneshot may have finished.
+  // Do not count two kinds of services as newly failed: those that the run already reported as not ready, and finished
+  // oneshot services.
   const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
   const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
   if (bad.length > 0) return byDaemons(view, bad);
@@ -197,7 +207,10 @@ function afterBadRun(view: StatusView, report: Report, head: Headline): Headline
   return facts.length === 0 ? head : { ...head, reason: shortList(factsOf(left, report), 5, '; '), remedy };
 }
 
-/** Corrects the headline by the present state of the service that ended the run, if nothing else was checked again. */
+/**
+ * Updates the headline of a failed run with the current state of the service that caused the failure. It applies if
+ * muster could not check the cause itself again.
+ */
 function byCulprit(view: StatusView, { diagnosis }: Report, head: Headline): Headline {
   const culprit = view.daemons.find(({ unit }) => unit === diagnosis?.culprit);
   const bad = notWorking(view);
@@ -287,8 +300,8 @@ function allWork(daemons: readonly LiveDaemon[]): boolean {
 }
 
 /**
- * True if the service is known to work now. systemd's state counts for a service that has no check now, unless the
- * last run checked it and it did not work.
+ * True if the service is active and passes its readiness check now. Without a check, being active is enough, unless the
+ * last run found that the service did not work.
  */
 function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
   const then = services.find(service => service.unit === unit)?.state;

@@ -1,4 +1,4 @@
-/** The level and the line of `muster status --check`. */
+/** Computes the Nagios level and the one-line output of `muster status --check`. */
 import type { checkStatus } from '../messages/exit-status.ts';
 import { isAlarming } from '../reboot/next-boot.ts';
 import { prefixed, present, safeLine } from '../report/text/layout.ts';
@@ -15,7 +15,7 @@ export interface Health {
   readonly level: Level;
   readonly state: NodeState;
   readonly text: string;
-  /** The command that repairs the first obstacle. */
+  /** The command that repairs the first problem that keeps the running cluster from working. */
   readonly command?: string | undefined;
 }
 
@@ -28,7 +28,8 @@ export function healthOf(view: StatusView): Health {
     return { level: 'UNKNOWN', state: 'unknown', text: `${unchecked.unit}: ${unchecked.detail}` };
 
   if (running && report) {
-    // A first attempt is only a warning, so a node has one deadline to start before monitoring wakes anybody.
+    // A starting node is only WARNING during the first attempt of muster.service, so monitoring wakes nobody before the
+    // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
     const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeAttempt(report.attempt))}`;
     return { level, state: 'in-progress', text };
@@ -56,7 +57,7 @@ function isRequiredServiceDown(view: StatusView): boolean {
   return notWorking(view).some(({ unit }) => !view.optional.includes(unit));
 }
 
-/** Returns the prerequisites that the last run went without, and that have not come since. */
+/** Returns the prerequisites that were not met in the last run and are still not met. */
 function stillMissing({ rechecks }: StatusView): string[] {
   return rechecks.filter(({ isResolved }) => !isResolved).flatMap(({ name }) => name ?? []);
 }
@@ -64,7 +65,7 @@ function stillMissing({ rechecks }: StatusView): string[] {
 function describe(view: StatusView, head: Headline, level: Level): string {
   const { file, cluster, nextBoot } = view;
   const word = firstWordOf(head);
-  // After a run that failed, the message only explains the outcome.
+  // After a failed run, show the specific reason, because `message` only says what the outcome means in general.
   const summary = level === 'CRITICAL' && head.isOfRun && head.reason ? head.reason : head.message;
   const down = notWorking(view).map(({ unit }) => unit);
 
@@ -82,11 +83,15 @@ function describe(view: StatusView, head: Headline, level: Level): string {
 
 const longestLine = 240;
 
-/** NRPE cuts its answer at 1024 bytes, and Nagios takes what follows a `|` for performance data. */
+/**
+ * Formats the one line of `muster status --check`. It is kept short and free of `|`, because NRPE cuts at 1024 bytes
+ * and Nagios reads performance data after `|`.
+ */
 export function checkLine({ level, text, command }: Omit<Health, 'state'>): string {
   const line = safeLine(`MUSTER ${level} - ${text}`).replaceAll('|', '/');
   const toDo = prefixed('; to do: ', safeLine(command ?? ''));
-  // A command that is cut or changed would be wrong.
+  // Omit the suggested command if it is too long or contains `|`, because a shortened or altered command would be
+  // wrong.
   const tail = toDo.length <= longestLine / 2 && !toDo.includes('|') ? toDo : '';
   return `${cut(line, longestLine - tail.length, { utf8: false })}${tail}\n`;
 }

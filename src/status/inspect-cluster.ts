@@ -17,7 +17,10 @@ export async function inspectCluster(caller: Observer, signal: AbortSignal): Pro
   return { is: 'seen', overview: overviewOf(view) };
 }
 
-/** crm_mon cannot tell a pacemaker that is down from one that is starting, but systemd can. */
+/**
+ * Returns why crm_mon got no answer from pacemaker. It asks systemd whether pacemaker.service is down, because crm_mon
+ * cannot distinguish that from a pacemaker that is starting.
+ */
 async function explainNoAnswer(caller: Observer, reasonOfCrmMon: string): Promise<string> {
   const details = await caller.withPortsToLook(({ systemd }) => systemd.unit(pacemaker)).catch(() => undefined);
   if (!details || isUp(details)) return reasonOfCrmMon;

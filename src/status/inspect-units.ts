@@ -1,4 +1,4 @@
-/** Checks the daemons and the boot unit as they are at this moment. */
+/** Checks the current state of the cluster daemons and of muster.service, for `muster status`. */
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { askLastWords } from '../cluster/logs.ts';
@@ -38,7 +38,8 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
 
-  // A daemon that has just given no answer is not asked again.
+  // Query only the responsive daemons for cluster problems, because one that has just hung would delay the status
+  // again.
   const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
   const view = checks.find(one => one.view)?.view;
   const obstacles = await findObstacles({ units: answering, view }, ports, signal);
@@ -58,7 +59,10 @@ async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string
   return ['corosync.service', 'pacemaker.service', ...(hasPcsd ? ['pcsd.service'] : [])];
 }
 
-/** True if the daemon has answered its check, or is active and has no check. */
+/**
+ * True if muster may send the daemon further queries: it has answered its readiness check, or is active and has no such
+ * check.
+ */
 function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
   if (cluster) return true;
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
@@ -74,7 +78,10 @@ function mergeClusterFacts(checks: readonly DaemonCheck[]): StatusView['cluster'
   return { quorate, waitForAll, dc, standby, maintenance };
 }
 
-/** The fallback's unit fails when it has stepped in, and starts again with each start of muster.service. */
+/**
+ * Returns a warning if muster-fallback.service had to start the cluster in place of muster. That unit then stays failed
+ * until the next start of muster.service.
+ */
 async function inspectFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
   const [state] = await systemd.list([fallbackUnit]);
   if (state?.activeState !== 'failed') return [];
@@ -83,8 +90,8 @@ async function inspectFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
 }
 
 /**
- * Reads the note that the fallback leaves when it steps in, and removes when it starts again. This needs no D-Bus,
- * whose absence may be why muster could not run.
+ * Reads the file in which muster-fallback.service notes why it started the cluster in place of muster. This works
+ * without D-Bus, whose absence may be that very reason.
  */
 export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
   const note = (await files.read(fallbackNote).catch(() => undefined))?.trim();
@@ -125,7 +132,8 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
   const daemon = { unit, active: state.activeState, enabled, ready: undefined, detail: '' };
 
   if (state.activeState === 'inactive') {
-    // Once a unit is down, systemd may have forgotten that it ran at all. It only remembers a failure for sure.
+    // Count an inactive oneshot service as finished unless it has failed. systemd may forget that an inactive unit ever
+    // ran, but it remembers a failure.
     const { type, remainAfterExit, result } = (await ports.systemd.details(unit)).service ?? {};
     return { daemon, isFinished: type === 'oneshot' && !remainAfterExit && result === 'success' };
   }
@@ -143,7 +151,8 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
 
 /** Returns muster's own readiness check of a unit, unless the file replaces that check. */
 function builtInReadiness(unit: string, config: Config | undefined, ports: Ports): ReturnType<typeof readinessOf> {
-  // Only a start checks the file's own `ready`: a resource may have moved since, and a command may be expensive.
+  // Skip a `ready` check from muster.yaml, which applies only during a start. It may test a resource that has moved
+  // since, or run an expensive command.
   const hasOwn = config?.services.find(service => service.unit === unit)?.ready !== undefined;
   if (hasOwn) return undefined;
   return readinessOf(unit, ports, { requireQuorum: config?.stack.requireQuorum ?? false });
@@ -157,7 +166,7 @@ function withReadiness(daemon: LiveDaemon, answer: ReadinessLook | undefined, in
   if (answer?.status === 'met')
     return { daemon: { ...daemon, ready: true, detail: reason }, cluster, view: answer.view };
 
-  // The daemons answer only root. To others they seem not to be there.
+  // A failed check means "not ready" only for root, because the cluster daemons do not answer other users.
   if (caller.isPrivileged && answer?.status !== 'unknown')
     return { daemon: { ...daemon, ready: false, detail: reason }, cluster };
 

@@ -19,12 +19,18 @@ import type { Observer } from './observer.ts';
 import { diagnoseLaterFailure, recheck } from './recheck.ts';
 import type { FileView, StatusView } from './view.ts';
 
-/** How long a daemon may take to answer a person, who waits at a console. */
+/** How long `muster status` waits for a daemon's answer. It is short, because a person is waiting. */
 export const patienceOfPeople: Milliseconds = 2000;
-/** Monitoring waits longer, because a node that is only busy must not wake anybody. */
+/**
+ * How long `muster status` waits for a daemon's answer when monitoring calls it. It is longer, so that a busy node
+ * raises no alarm.
+ */
 export const patienceOfMonitoring: Milliseconds = 5000;
 
-/** Inspects the node once, and reports on stderr what it cannot see. `forecast` is a recent one for the next boot. */
+/**
+ * Gathers the node's status once, and reports on stderr what it cannot see. Pass `forecast` to reuse a recent
+ * prediction of the next boot.
+ */
 export async function inspectNode(
   caller: Observer,
   signal: AbortSignal,
@@ -34,7 +40,8 @@ export async function inspectNode(
   const { host, bootId } = caller.system.identity();
   const [lastRun, loaded] = await Promise.all([readRun(caller), load(caller)]);
   const config = loaded.config ?? (caller.usesBootFile ? await readLastValid(caller.host.files) : undefined);
-  // Only root checks a run again, because to others a prerequisite may only seem to be missing.
+  // Only root checks again what the last run was missing, because other users may lack the rights to see a
+  // prerequisite.
   const ended = caller.isPrivileged ? endedInBoot(lastRun.report, bootId) : undefined;
 
   const asking = caller.withPortsToLook(async ports => {
@@ -65,7 +72,10 @@ function endedInBoot(report: Report | undefined, bootId: string): Report | undef
   return report?.bootId === bootId && report.outcome ? report : undefined;
 }
 
-/** Forecasts the next boot only if the cluster runs here. Otherwise the rest of the status says why it is down. */
+/**
+ * Predicts whether the node would start after a reboot, but only while the cluster runs here. Otherwise the status
+ * already says why it is down.
+ */
 async function forecastIfRunning(
   config: Config,
   { caller, ports, signal }: Inspection,

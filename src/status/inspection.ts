@@ -3,7 +3,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import type { Observer } from './observer.ts';
 
-/** Everything that the steps of one inspection of the node share. */
+/** The caller, machine access, abort signal and time limit that all checks of one `muster status` share. */
 export interface Inspection {
   readonly caller: Observer;
   readonly ports: Ports;
@@ -12,7 +12,10 @@ export interface Inspection {
   readonly patience: Milliseconds;
 }
 
-/** Aborts a check that takes too long and returns undefined, because a missing answer is also a result. */
+/**
+ * Runs one check of `muster status` under a time limit. On a timeout it aborts the check and returns undefined, so that
+ * the status can report "no answer".
+ */
 export async function inTime<Seen>(
   inspection: Inspection,
   perform: (bounded: Inspection) => Promise<Seen>,

@@ -15,7 +15,8 @@ export async function askNextBoot(
   // To a user other than root, a prerequisite may only seem to be missing.
   if (!caller.isPrivileged) return cannotTell('only root can check what comes back');
 
-  // `muster release --once` counts only in the boot that it was given in.
+  // Use a made-up boot id, so that the prediction ignores a `muster release --once`, which is valid only in the current
+  // boot.
   const guard = createRejoinGuard({ ...caller.host, bootId: 'the next one', rejoin: config.rejoin });
   const lastBootRun = () => readLastBootRun({ ...caller.history, notice: () => undefined });
   return forecastNextBoot({ ...how, config, guard, lastBootRun });

@@ -1,11 +1,13 @@
-/** Opens the prerequisites file and the record of the rejoin guard, as they apply to a caller. */
+/**
+ * Loads the prerequisites file, and the record from which muster decides whether to hold the node back after a crash.
+ */
 import type { Config } from '../config/config.ts';
 import { loadConfig, type LoadResult } from '../config/load-config.ts';
 import { createRejoinGuard, type RejoinGuard } from '../engine/guard.ts';
 import type { Observer } from './observer.ts';
 
 export interface LoadOptions {
-  /** True if root reads the file even if others can write it. */
+  /** True to accept a file that other users can write, which muster otherwise refuses when it runs as root. */
   readonly trusting?: boolean;
   /** True if messages may quote a file that other users cannot read. */
   readonly revealing?: boolean;
@@ -17,7 +19,7 @@ export function load({ givenFile, system, host }: Observer, options: LoadOptions
   return loadConfig({ file: givenFile, asRoot: system.userId === 0 && !trusting, revealing, files: host.files });
 }
 
-/** Returns the rejoin guard of this node. A user's own systemd manager has none. */
+/** Returns the rejoin guard, which holds this node back after a crash. With `--user` there is none. */
 export function guardOf({ bus, system, host }: Observer, { rejoin }: Config): RejoinGuard | undefined {
   if (bus === 'user') return undefined;
   return createRejoinGuard({ files: host.files, clock: host.clock, bootId: system.identity().bootId, rejoin });

@@ -1,8 +1,8 @@
 import type { Outcome } from '../engine/event.ts';
 
 /**
- * The state of a node. An outcome is that of the last run, as long as it still holds. Each name is also the label of a
- * metric.
+ * The state that `muster status` reports. It is the outcome of the last run while that still applies, or else one of
+ * the other values. Each value is also a Prometheus label.
  */
 export type NodeState =
   | Outcome

@@ -17,7 +17,10 @@ import type { Recheck, StatusView } from './view.ts';
 
 const patience: Milliseconds = 3000;
 
-/** Checks again what the last run missed or ended for. Returns an empty list if only another start can show that. */
+/**
+ * Checks again the prerequisites that the last run missed, or else the cause of its failure. Returns an empty list if
+ * only another start can show whether the cause is gone.
+ */
 export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
   const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
     inTime({ ...inspection, patience }, perform).catch(() => undefined);
@@ -59,11 +62,12 @@ async function recheckHold({ events }: Report, config: Config, { caller, ports }
   if (heldBy === heldByDisable)
     return resolvedIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
 
-  // The kernel command line and a request to stop last for the whole boot.
+  // The other reasons to hold a node, `nocluster` on the kernel command line and a request to stop, last for the whole
+  // boot.
   return { isResolved: false, fact: '' };
 }
 
-/** The folders that need free space, by the code of the cause that reports a lack of it. */
+/** Maps each failure code for a lack of space to the folders whose free space muster checks again. */
 const foldersByCause: Readonly<Record<string, readonly string[]>> = {
   'disk-full': ['/var/lib/corosync', '/var/lib/pacemaker', '/var/log'],
   'shared-memory-full': ['/dev/shm'],
@@ -97,8 +101,8 @@ function resolvedIf(isResolved: boolean, fact: string): Recheck {
 }
 
 /**
- * Finds out why a service has failed since a good run. That may happen seconds after the run, as when the confirmation
- * of this node's fencing comes late.
+ * Finds out why a service has failed after a successful run. This can happen within seconds, for example if pacemaker
+ * learns late that this node was fenced.
  */
 export async function diagnoseLaterFailure(
   report: Report,

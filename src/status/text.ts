@@ -18,7 +18,7 @@ import { daemonName } from '../report/phrases/phase.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import type { LiveDaemon, StatusView } from './view.ts';
 
-/** The most lines that show what the run does now. The report has all of them. */
+/** The most progress lines that `muster status` shows for a run in progress. `muster report` shows all of them. */
 const mostLines = 4;
 
 export function renderStatus(view: StatusView, style: Style): string {
@@ -32,7 +32,7 @@ export function renderStatus(view: StatusView, style: Style): string {
   else if (describeCluster(cluster)) page.say('  cluster: ', describeCluster(cluster));
   if (report && !running) addLastRun(page, report, view, head);
 
-  // An invalid file is always worth a line, because the next boot would find it too.
+  // Always mention an invalid muster.yaml, even if the cluster works, because the next boot would hit the same mistake.
   if (file.is === 'invalid' && !head.isOfFile) {
     page.say('  file:    ', file.problem);
     page.remedy('  to do:   ', 'muster check');
@@ -73,8 +73,8 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
 }
 
 /**
- * Rebuilds the state of the run from its events. A report omits some events of a prerequisite that comes and goes, so
- * the last observation comes from its list of prerequisites.
+ * Rebuilds the state of a run by replaying the events in its report. A report omits some events of a flapping
+ * prerequisite, so each latest check result comes from `report.prerequisites`.
  */
 function stateOf({ events, prerequisites }: Report): RunState {
   const state = events.reduce(apply, initialState);

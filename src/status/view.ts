@@ -11,30 +11,33 @@ export interface StatusView {
   readonly report: Report | undefined;
   /** True if the state file cannot be read, so that muster does not know whether this boot had a run. */
   readonly isUnseen: boolean;
-  /** The monotonic time at which the report was written. It is unknown for a report from the history. */
+  /**
+   * The monotonic time at which the run last wrote its state file. It is undefined if the report comes from the saved
+   * reports instead.
+   */
   readonly writtenAtMs: Milliseconds | undefined;
   /** The process of the run in progress and the age of its report, if there is such a run. */
   readonly running: { readonly pid: number; readonly sinceWritten: Milliseconds } | undefined;
   /** The state of muster.service. It is undefined if systemd cannot be asked, or for a user's own manager. */
   readonly bootUnit: BootUnit | undefined;
   readonly file: FileView;
-  /** True if systemd could be asked. Otherwise nothing is known about the daemons and the boot unit. */
+  /** True if systemd answered. Otherwise nothing is known about the daemons and muster.service. */
   readonly sawSystemd: boolean;
   readonly daemons: readonly LiveDaemon[];
   /** The oneshot services that have done their work and ended well. */
   readonly finished: readonly string[];
   /** The state of the cluster as the daemons report it now, if any of them answers. */
   readonly cluster: ReportedCluster | undefined;
-  /** The services that the file does not require. */
+  /** The services that muster.yaml marks as not required. */
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
   /** The cause and the remedy, if a service has failed since a run that went well. */
   readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
-  /** The forecast for the next boot, which muster makes only while the cluster runs on this node. */
+  /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */
   readonly nextBoot?: NextBoot | undefined;
   /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */
   readonly isDisabled?: boolean;
-  /** The present state of each thing that this boot's last run missed or ended for, if muster can check it. */
+  /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
   readonly rechecks: readonly Recheck[];
 }
 
@@ -42,7 +45,10 @@ export interface Recheck {
   /** The name of the prerequisite, if a prerequisite was checked. */
   readonly name?: string;
   readonly isResolved: boolean;
-  /** The result as one sentence. It is empty if the reason that the run gave is still true. */
+  /**
+   * The result of the repeated check, as one sentence. It is empty if the reason in the last run's report is still
+   * true.
+   */
   readonly fact: string;
   readonly hint?: string | undefined;
 }
@@ -62,7 +68,7 @@ export interface BootUnit {
 export interface BootFailure {
   /** The exit status of the main process, if that exited with an error. */
   readonly exitStatus: number | undefined;
-  /** The words that follow the name of the unit, such as `failed (exit status 78)`. */
+  /** How the unit failed, as words to print after "muster.service", such as `failed (exit status 78)`. */
   readonly how: string;
   /** The time of the failure, on the monotonic clock. */
   readonly at: Milliseconds;
