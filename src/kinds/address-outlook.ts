@@ -13,7 +13,8 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
   if (link)
     return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
 
-  // Somebody may have removed the address by hand, or prepared it for the next boot.
+  // The address is on no interface now, but the saved network settings may have it. Somebody may have removed it by
+  // hand, or prepared it for the next boot.
   for (const { name } of links) {
     if (!(await savedSettingsOf(name, node))?.addresses.includes(address)) continue;
     return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
@@ -27,14 +28,15 @@ function isSaved(address: string, link: Link, { addresses, dynamicFamilies }: Sa
   const family = familyOf(address);
   if (!dynamicFamilies.includes(family)) return false;
   const leased = link.addresses.filter(({ local, dynamic }) => dynamic && familyOf(local) === family);
-  // A lease without an end, as on Azure, looks like a fixed address.
+  // A DHCP lease without an end, as on Azure, looks like a fixed address. So muster cannot tell whether DHCP assigned
+  // this one.
   if (leased.length === 0 && family === 4) return undefined;
   return leased.some(({ local }) => local === address);
 }
 
 /**
- * Reports a prerequisite whose ring address corosync.conf does not give to this node. That happens after a move, a
- * restore or a clone.
+ * Reports an `address:` prerequisite that names a ring address which corosync.conf does not give to this node. That
+ * happens after the node was moved, restored or cloned.
  */
 async function contradiction(address: string, node: RunningNode): Promise<Lost | undefined> {
   const { files } = node.ports;

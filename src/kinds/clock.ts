@@ -54,8 +54,9 @@ export const clock = polledKind({
 });
 
 const tryTimeout = 10_000;
-// systemd reads adjtimex(2). The clock counts as synchronised while the largest possible error is below 16 s.
-// systemd 239 looks at a flag that chrony clears only with `rtcsync`, and `ntpd -x` never tells the kernel.
+// timedatectl reports the kernel's view (adjtimex(2)): the clock is synchronised while its largest possible error is
+// below 16 s. The answer can be a wrong "no" with `ntpd -x`, which never tells the kernel. The same holds for chrony
+// without `rtcsync`, because systemd 239 reads a flag that chrony then never clears.
 const askKernel = ['timedatectl', 'show', '--property=NTPSynchronized', '--value'] as const;
 const askChrony = ['chronyc', '-c', '-n', 'tracking'] as const;
 
@@ -86,7 +87,8 @@ function judgeKernel({ exitCode, stdout, stderr }: CommandResult): Observation {
 }
 
 /**
- * This is 127.127.1.1, the reference of `local` in chrony.conf. With that reference, chrony calls itself synchronised.
+ * chronyc shows this reference ID (127.127.1.1) when chrony follows only its own clock, by `local` in chrony.conf.
+ * chrony then calls itself synchronised, but muster does not accept that.
  */
 const ownClock = '7F7F0101';
 

@@ -1,4 +1,7 @@
-/** `all`, `any`, `atLeast` and `not` are the kinds that are made of other kinds. */
+/**
+ * Implements `all`, `any`, `atLeast` and `not`, which combine several checks into one prerequisite. Each inner check is
+ * called a part.
+ */
 import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
@@ -17,11 +20,14 @@ import {
 import { mapped, withRules } from './fields.ts';
 
 export interface CombinedSettings {
-  /** The parts, which the loader reads one by one like prerequisites. */
+  /** The inner checks of the combination, such as the two entries of `any: [{ link: eth0 }, { link: eth1 }]`. */
   readonly parts: readonly PartSpec[];
 }
 
-/** A part is a mapping with a kind of its own. The loader reads it like a prerequisite. */
+/**
+ * The schema of one inner check, such as `{ link: eth1 }`. It accepts anything, because the loader of muster.yaml
+ * validates each inner check like a prerequisite.
+ */
 const part = z.custom<PartSpec>(() => true);
 
 const listOfParts = z
@@ -31,7 +37,10 @@ const listOfParts = z
 export const all = listKind('all', 'all parts are met', parts => parts);
 export const any = listKind('any', 'at least one part is met', () => 1);
 
-/** Makes a kind with a list of parts. `needed` returns how many of them must be met. */
+/**
+ * Defines a kind of prerequisite that takes a list of inner checks, as `all` and `any` do. `needed` returns how many of
+ * them must be met.
+ */
 function listKind(key: string, metWhen: string, needed: (parts: number) => number): Kind<CombinedSettings> {
   return {
     key,
@@ -75,13 +84,17 @@ export const not: Kind<CombinedSettings> = {
   ...listKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
   schema: mapped(z.strictObject({ not: part }), ({ not }) => ({ parts: [not] })),
-  // The running cluster itself may be why the part is met now.
+  // If the check inside `not:` is met now, the running cluster itself may be the cause. muster then calls the next boot
+  // unknown, and raises no alarm.
   afterReboot: async (_settings, node) =>
     unlessLost(await byLastBoot(node, 'a boot may bring what must be missing', [unitFolder]), 'doubtful'),
   condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), notMet, clock),
 };
 
-/** Combines the latest observations of all parts, in the order of the parts, into one. It has no side effects. */
+/**
+ * A function that turns the latest results of the inner checks, in their listed order, into the result of the whole
+ * prerequisite. It has no side effects.
+ */
 type Combine = (seen: readonly Observation[]) => Observation;
 
 const notYet = unknown('not checked yet');
@@ -92,7 +105,8 @@ function atLeastMet(needed: number, seen: readonly Observation[]): Observation {
   const count = `${groups.met.length} of ${seen.length} met${neededNote}`;
   if (groups.met.length >= needed) return met(`${count}: ${listed(groups.met.map(reasonOf))}`);
 
-  // The result is unknown only if an unknown part could change it.
+  // Too few inner checks are met. The prerequisite is `unknown` only if those that could not be checked might make up
+  // the difference.
   const pendingStatus = groups.met.length + groups.unknown.length >= needed ? 'unknown' : 'unmet';
   const status = seen.length - groups.broken.length < needed ? 'broken' : pendingStatus;
   const decisive = [...groups[status], ...seen.filter(each => each.status !== 'met' && each.status !== status)];
@@ -101,8 +115,8 @@ function atLeastMet(needed: number, seen: readonly Observation[]): Observation {
 }
 
 /**
- * Negates the observation of the only part. A part that cannot be checked may still be met, so `not` is unknown. A
- * broken part will never be met.
+ * Inverts the result of the check inside `not:`. An `unknown` result stays unknown, because that check may really be
+ * met. A `broken` check will never be met, so it satisfies `not:`.
  */
 function notMet(seen: readonly Observation[]): Observation {
   const { status, reason, hint } = seen[0] ?? notYet;
@@ -128,7 +142,8 @@ function combined(parts: readonly Condition[], combine: Combine, clock: Clock): 
     look: signal => checkAll(parts, combine, signal),
     watch(report, signal) {
       const seen = parts.map(() => notYet);
-      // An event-driven part keeps the time Infinity, because its last observation is always current.
+      // Holds the time at which each polled inner check last ran. A check that follows events keeps Infinity, because
+      // its last result never becomes stale.
       const times = parts.map(() => Infinity);
 
       parts.forEach((each, index) =>
@@ -149,7 +164,7 @@ function combined(parts: readonly Condition[], combine: Combine, clock: Clock): 
   };
 }
 
-/** Checks all parts at once, and stops checking the other parts as soon as the result is known. */
+/** Runs all inner checks in parallel, and aborts the remaining ones as soon as the whole prerequisite is met. */
 async function checkAll(parts: readonly Condition[], combine: Combine, signal: AbortSignal): Promise<Observation> {
   const enough = new AbortController();
   const checking = AbortSignal.any([signal, enough.signal]);
@@ -169,7 +184,10 @@ async function checkAll(parts: readonly Condition[], combine: Combine, signal: A
   return combine(seen);
 }
 
-/** Returns the time of the oldest check that a met observation needs. Later checks alone would not make it met. */
+/**
+ * Returns the time of the oldest inner check without which the combination would not be met. That time says how stale
+ * the combined result is.
+ */
 function oldestNeeded(seen: readonly Observation[], times: readonly Milliseconds[], combine: Combine): Milliseconds {
   const since = (time: Milliseconds) => seen.map((each, index) => ((times[index] ?? 0) < time ? notYet : each));
   return [...new Set(times)].sort((a, b) => b - a).find(time => combine(since(time)).status === 'met') ?? Infinity;

@@ -52,8 +52,9 @@ export const command = polledKind({
 });
 
 /**
- * Conceals all but the program. Without commas, YAML makes one word of the whole list, so the program ends where a
- * usual path does.
+ * Replaces the arguments of a command by a placeholder, because they may hold a password. If the commas are forgotten,
+ * YAML joins program and arguments into one string. So the program name is cut at the first character that is unusual
+ * in a path.
  */
 function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
   const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, placeholder);
@@ -71,7 +72,8 @@ function badCommand(input: unknown): string {
 async function look(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const { command, tryTimeout, exit, contains } = settings;
   const real = realOf(settings);
-  // The administrator's own program runs outside the sandbox, where a check that passes in a shell could fail at boot.
+  // The administrator's command runs outside the systemd sandbox of muster's own service. Inside it, a command that
+  // passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
   const name = shorten(redactWords(command).join(' '), 40);
   if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
@@ -91,7 +93,10 @@ async function look(settings: Settings, { commands }: Ports, signal: AbortSignal
   return unmet(`the output of ${name} does not match /${shorten(contains, 40)}/${suffix}`);
 }
 
-/** Returns the last line of the output, without secrets and without any argument that is concealed. */
+/**
+ * Returns the last line that the command printed, for use in a message. It removes passwords, and any argument of the
+ * command that muster hides.
+ */
 function lastLineOf(output: string, settings: Settings): string {
   const real = realOf(settings);
   const line = redactOutput(output.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
@@ -102,8 +107,8 @@ function lastLineOf(output: string, settings: Settings): string {
 }
 
 /**
- * Explains a program that did not start. One with a path may still be mounted, but one that is not in PATH will not
- * appear.
+ * Explains why the program of `command:` did not start. A missing full path is only unmet, because its file system may
+ * be mounted later. A bare name that is not in PATH is broken, so waiting cannot help.
  */
 function notStarted(program: string, error: string): Observation {
   if (error === 'EACCES')

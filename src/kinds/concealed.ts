@@ -1,10 +1,13 @@
 /**
- * These settings come from a file that other users cannot read. The fields that may hold a password have a placeholder,
- * so every report and finding can show them. Only the check itself asks for the real values.
+ * The settings of a prerequisite from a muster.yaml that other users cannot read. Fields that may hold a password
+ * contain a placeholder, so reports can show them safely. Only the check itself reads the true values, from `real`.
  */
 export type Concealable<Settings> = Settings & { readonly real?: Settings };
 
-/** The placeholder is not `***`, because muster warns of a `*` in a name. */
+/**
+ * Reports show this text in place of a secret. It is not `***`, because muster would take that for a wildcard in a name
+ * and warn.
+ */
 export const placeholder = '…';
 
 export function realOf<Settings>(settings: Concealable<Settings>): Settings {
@@ -12,8 +15,8 @@ export function realOf<Settings>(settings: Concealable<Settings>): Settings {
 }
 
 /**
- * Returns the settings with `shown` in place of the real values, which stay available in `real`. `contains` is always
- * concealed, because it may be a token.
+ * Returns a copy of a prerequisite's settings in which the harmless values of `shown` replace the secret ones. The
+ * originals stay in `real`. The pattern of `contains:` is always hidden, because it may be an access token.
  */
 export function concealed<Settings extends { readonly contains?: string | undefined }>(
   real: Settings,

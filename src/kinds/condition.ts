@@ -1,6 +1,6 @@
 /**
- * Defines what every kind provides, and the two ways to make one: by polling or by events. Kinds serve prerequisites
- * and `ready:` of a service.
+ * Defines the interface of a kind of prerequisite, such as `tcp` or `mount`, and helpers to build one that polls or
+ * follows events. The `ready:` check of a service uses the same kinds.
  */
 import type * as z from 'zod/mini';
 import { inOwnTool } from '../cluster/remedies.ts';
@@ -21,9 +21,12 @@ export interface Observation {
   readonly status: ObservationStatus;
   /** The reason in one line that begins with a fact: `/srv/data is not mounted`. */
   readonly reason: string;
-  /** The remedy, if one is known. A met observation has a hint only if it counts as met without proof. */
+  /**
+   * The remedy, if one is known. A met result has a hint only if muster lets the prerequisite pass although it could
+   * not verify it.
+   */
   readonly hint?: string;
-  /** The reason as a code, if anything depends on it. */
+  /** A machine-readable code for the reason. It is set only where other code must recognise that reason. */
   readonly reasonCode?: ReasonCode | undefined;
 }
 
@@ -41,7 +44,7 @@ export const unmet = observing('unmet');
 export const broken = observing('broken');
 export const unknown = observing('unknown');
 
-/** Returns a handler for `catch` that turns the error of a check into an unknown observation. */
+/** Returns a handler for `catch` that turns the error of a check into a result with the status `unknown`. */
 export function asUnknown(what: string): (error: unknown) => Observation {
   return error => unknown(`${what}: ${messageOf(error)}`);
 }
@@ -54,56 +57,79 @@ export function withHint(hint: string | undefined): { readonly hint?: string } {
 export interface Condition {
   /** Checks the condition once. Rejects only on abort. */
   look(signal: AbortSignal): Promise<Observation>;
-  /** Reports the first observation as soon as it is known, and then every change, until abort. Repeats are allowed. */
+  /**
+   * Calls `report` with the first result of the check, and then with every change, until `signal` aborts. It may report
+   * the same result twice.
+   */
   watch(report: Observer, signal: AbortSignal): void;
-  /** The greatest age that an observation of a polled kind may have at the gate. Event-driven kinds have none. */
+  /**
+   * How old the last result of a polled check may be when muster decides to start the cluster. Checks that follow
+   * events have no such limit.
+   */
   readonly freshFor?: Milliseconds | undefined;
   /**
-   * Resolves when the watch has reported the current state, after another check if needed. The engine calls it before a
-   * start.
-   *
-   * Some kinds need it because their own event may come late: a mount hides the path under it, or a disk error makes a
-   * mount read-only. `corosync-config` and `peers` need it because their check takes time after an event.
+   * Resolves when `watch` has reported the current state, after another check if needed. muster calls it before it
+   * starts a service, so that it does not act on a stale result. A result is stale if an event comes late, as when a
+   * mount hides a path or a disk error makes a mount read-only. `corosync-config` and `peers` need it too, because
+   * their check takes time after an event.
    */
   readonly catchUp?: (() => Promise<unknown>) | undefined;
-  /** The units that muster starts when the watch begins. A condition itself changes nothing. */
+  /**
+   * The units with `start: true`, which muster starts when it begins to wait for this prerequisite. The check itself
+   * starts nothing.
+   */
   readonly starts?: readonly UnitToStart[];
   /** The actions that a run repeats while it waits, to help the condition to be met. An iSCSI login is one. */
   readonly actions?: readonly Action[];
 }
 
-/** An action ends within seconds, and rejects only on abort. */
+/**
+ * A step that muster repeats to help a prerequisite become met, such as an iSCSI login. It ends within seconds, and
+ * rejects only on abort.
+ */
 export type Action = (signal: AbortSignal) => Promise<void>;
 
 /**
- * Receives the observations of a watch. `checkedAt` is the time of the oldest check behind the observation, on the
- * clock of the ports. It defaults to now.
+ * A callback that receives each result while muster watches a prerequisite. `checkedAt` is the time (`ports.clock`) of
+ * the oldest check that the result relies on, and defaults to now.
  */
 export type Observer = (observation: Observation, checkedAt?: Milliseconds) => void;
 
 export interface UnitToStart {
   readonly unit: string;
-  /** The condition's own check. If it is met, muster starts nothing. */
+  /** Checks the prerequisite before muster starts its unit. If it is already met, muster does not start the unit. */
   readonly look: (signal: AbortSignal) => Promise<Observation>;
 }
 
-/** A part of a combination names a kind and holds its validated settings. */
+/**
+ * Describes one check inside `all`, `any`, `atLeast` or `not`: its kind, such as `mount`, and its validated settings.
+ */
 export interface PartSpec {
   readonly kind: string;
   readonly settings: unknown;
 }
 
-/** A kind is an entry of list.ts. It has a key in the prerequisites file and a schema, and it makes conditions. */
+/**
+ * A type of prerequisite, such as `tcp` or `mount`; list.ts exports them all. Each has a key in muster.yaml and a
+ * schema, and builds the check from the validated settings.
+ */
 export interface Kind<Settings> {
   readonly key: string;
-  /** The words that follow "met when" in the schema, the docs and the completion. */
+  /**
+   * Completes the sentence "met when …" for this kind of prerequisite. The JSON schema, the docs and the completion
+   * show it.
+   */
   readonly metWhen: string;
   /** True if the kind polls, so that `every` and `backoff` have an effect. It is false for event-driven kinds. */
   readonly polled: boolean | 'as-parts';
-  /** True if the kind makes sense only for `ready` of a service after pacemaker. */
+  /**
+   * True if this kind of check cannot be a prerequisite, because it needs a running pacemaker. It serves only as
+   * `ready:` of a service that starts after pacemaker.
+   */
   readonly onlyReady?: boolean;
   /**
-   * The place where the mapping of a combination holds its parts. The loader puts them into the settings as `parts`.
+   * For `all`, `any`, `atLeast` and `not`: the YAML keys under which the inner checks stand, such as `atLeast.of`. The
+   * loader of muster.yaml puts those checks into the settings as `parts`.
    */
   readonly parts?: { readonly path: readonly string[]; readonly form: 'list' | 'one' };
   /** Validates the mapping of a prerequisite without the fields that all kinds share. Unknown keys are errors. */
@@ -116,7 +142,8 @@ export interface Kind<Settings> {
    */
   conceal?(settings: Settings): Settings;
   /**
-   * Returns the texts that a rehearsal shows. Without this method, a rehearsal says only whether the condition is met.
+   * Returns sample results for a rehearsal, which simulates a boot without running the real check. Without this method,
+   * the simulation shows only "met" or "not met".
    */
   rehearsed?(settings: Settings): Rehearsed;
   /**
@@ -131,7 +158,10 @@ export interface Kind<Settings> {
   condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;
 }
 
-/** A rehearsal shows `met` or `unmet`. `silence` is the time that a check takes while the condition is not met. */
+/**
+ * Sample results of a check for a simulated boot: the text when it is met, and the result when it is not. `silence` is
+ * how long an unsuccessful check takes.
+ */
 export type Rehearsed = readonly [met: string, unmet: Observation, silence?: Milliseconds];
 
 /**
@@ -146,15 +176,22 @@ export interface Polling {
   readonly startsAgain?: boolean;
 }
 
-// Kinds without events repeat their check: at once, then with backoff, one at a time, on the clock of the ports.
+// The following code serves prerequisites that have no events. It checks at once, then repeats with growing pauses, and
+// never runs two checks at a time.
 
 interface Poll {
   /** Checks once. The check ends within `tryTimeout`, or is dropped soon after. */
   readonly look: (signal: AbortSignal) => Promise<Observation>;
   readonly tryTimeout: Milliseconds;
-  /** The time for which a met observation is valid. It defaults to the `every` of the polling. */
+  /**
+   * The pause between checks while the prerequisite is met, for which the last result stays valid. It defaults to the
+   * prerequisite's `every`.
+   */
   readonly whenMet?: Milliseconds;
-  /** Calls `again` when the next check should run at once. Only polled kinds that also have events provide it. */
+  /**
+   * Subscribes to events, such as a change of corosync.conf, and calls `again` to run the next check without the pause.
+   * Only some polled prerequisites have such events.
+   */
   readonly nudges?: (again: () => void, signal: AbortSignal) => void;
 }
 
@@ -170,9 +207,15 @@ export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): K
   };
 }
 
-/** `catchUp` waits for at most this many checks, because a new event may arrive during each of them. */
+/**
+ * Before it starts a service, muster waits for the check that follows the latest event. New events may keep arriving,
+ * so it waits for at most this many checks.
+ */
 const mostRounds = 5;
-/** A check gets this much extra time to report its own timeout. */
+/**
+ * muster abandons a polled check this long after its `tryTimeout`, so that the check can first report the timeout in
+ * its own words.
+ */
 const grace = 1000;
 
 export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Condition {
@@ -184,7 +227,8 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
     const plan = () => ({ nudge: new AbortController(), reported: Promise.withResolvers<undefined>() });
     let next = plan();
 
-    // An event during a check counts for the next one, because the check may have seen the state before it.
+    // If an event arrives while a check runs, another check must follow, because the running one may have seen the old
+    // state.
     poll.nudges?.(() => {
       answer = next.reported.promise;
       next.nudge.abort();
@@ -207,7 +251,9 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
     }
   }
 
-  /** After an event, an observation does not count as met until the next check. */
+  /**
+   * Waits until a check that began after the latest event has reported, because an earlier "met" may no longer be true.
+   */
   async function catchUp(): Promise<void> {
     let awaited: Promise<undefined> | undefined;
     for (let round = 0; round < mostRounds && awaited !== answer; round += 1) {
@@ -245,7 +291,8 @@ async function boundedCheck(poll: Poll, ports: Ports, signal: AbortSignal): Prom
   }
 }
 
-// Kinds with events check only when the system reports a change.
+// The following code serves prerequisites that do not poll. They check only when the system reports a change, as
+// through D-Bus or inotify.
 
 export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<Settings> {
   return { ...kind, polled: false };
@@ -262,8 +309,8 @@ interface Check<Seen> {
 }
 
 /**
- * Returns a function that checks and reports at each call, until abort. It serves events that only say "something
- * changed".
+ * Returns an event handler that runs the check and reports its result, until `signal` aborts. It serves events that
+ * only say "something changed", such as those of inotify.
  */
 export function checker<Seen>(
   { look, report, needsRetry }: Check<Seen>,
@@ -289,8 +336,8 @@ export function checker<Seen>(
 }
 
 /**
- * Asks why a condition is in the state that an event has reported. It asks again until the reason is known, or a later
- * state has replaced that one.
+ * Fetches and reports the details after an event that gave only a state, such as "the unit is down". It retries while
+ * the answer is `unknown`, and stops when a newer event arrives.
  */
 export async function askForReason(
   { look, report, isCurrent }: { look: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },

@@ -24,20 +24,26 @@ import { checkRingAddresses, ringHint } from './ring-addresses.ts';
 
 interface Settings {
   readonly 'corosync-config': 'valid';
-  /** True for the prerequisite that muster adds itself. If the test then has no result, corosync starts anyway. */
+  /**
+   * True for the `corosync-config` prerequisite that muster adds by itself. If `corosync -t` then hangs or cannot run,
+   * muster eventually starts corosync anyway.
+   */
   readonly mayStayUnproved?: true;
 }
 
 /**
- * A met check is repeated rarely. Each check writes a line to the journal, and only name resolution can change without
- * an event.
+ * Once corosync.conf is valid, muster repeats `corosync -t` only at this long interval. Each run writes a line to the
+ * journal, and only name resolution can change without an event.
  */
 const whenMet = 60_000;
-/** `corosync -t` gets this limit when its result no longer matters. */
+/** The short time limit for `corosync -t` when no start depends on it, for example because corosync already runs. */
 const briefLimit: Milliseconds = 10_000;
-/** This is systemd's default for TimeoutStartSec=. */
+/**
+ * The time limit for `corosync -t` if muster cannot read TimeoutStartSec= of corosync.service. It is systemd's default
+ * for that setting.
+ */
 const usualLimit: Milliseconds = 90_000;
-/** This limit applies if corosync.service has no start timeout. */
+/** The time limit for `corosync -t` if corosync.service has no start timeout. */
 const withoutLimit: Milliseconds = 300_000;
 const longest: Milliseconds = 3_600_000;
 
@@ -65,24 +71,24 @@ export const corosyncConfig = polledKind<Settings>({
 });
 
 function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: AbortSignal) => Promise<Observation> {
-  /** The time since which the test has had no result. */
+  /** The time since which every `corosync -t` has hung or ended without saying whether corosync.conf is valid. */
   let unprovedSince: Milliseconds | undefined;
 
   return async signal => {
     const began = ports.clock.now();
     const { limit, hasFailed } = await startOf(ports);
-    // If corosync has failed, the test was right to hang. Waiting for it brings the node up once the name server
-    // is back.
+    // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
+    // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
-    // A test without a result holds corosync up only as long as its own start may take. A longer wait would keep a node
-    // down that `systemctl start` brings up. A timer may fire a moment too early.
+    // A `corosync -t` without a verdict delays corosync only for the start timeout of corosync.service. A longer wait
+    // would keep a node down that `systemctl start` brings up. The 500 ms allow for a timer that fires early.
     const hasWaitedEnough = () =>
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
     const path = await corosyncConfPath(ports.files);
     const text = (await ports.files.read(path).catch(() => undefined)) ?? '';
 
-    // Both run at the same time, because `corosync -t` takes longest.
+    // muster reads the network interfaces while `corosync -t` runs, because that command is the slowest step.
     const [{ isUnproved, missingFolder, mayLackRing, ...tested }, reading] = await Promise.all([
       testConfig({ path, text }, ports, hasWaitedEnough() ? briefLimit : limit, signal),
       readLinks(ports, signal),
@@ -104,8 +110,8 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
 }
 
 /**
- * Returns the start timeout of corosync, and whether a start has failed in this boot. After a failure, the test must
- * pass.
+ * Returns the time limit for `corosync -t`, taken from the start timeout of corosync.service, and whether corosync has
+ * failed to start in this boot. After such a failure, `corosync -t` must really pass.
  */
 async function startOf({ systemd }: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
   const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(() => undefined);
@@ -138,12 +144,12 @@ async function isMadeBySystemd(folder: string, { commands }: Ports, signal: Abor
 /** Besides corosync.conf, these paths decide whether corosync starts. */
 const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/usr/sbin/corosync'];
 
-/** Says why corosync would refuse its file at the next boot. Returns undefined if corosync would accept it. */
+/** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */
 async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
   const { ports, signal } = node;
   const path = await corosyncConfPath(ports.files);
-  // The test writes a line to the journal. So a check that runs every minute skips it while corosync runs with the same
-  // files.
+  // `corosync -t` writes a line to the journal. So monitoring, which runs every minute, skips it if corosync runs and
+  // its files have not changed since its start.
   if (!node.isThorough && (await runsWithThese([path, ...testDependsOn], node))) return undefined;
 
   const text = (await ports.files.read(path)) ?? '';
@@ -153,7 +159,8 @@ async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
   if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal))) return undefined;
   if (status === 'broken') return lost('program-missing', reason, hint);
 
-  // Without a running cluster, the network may be down too, as it is where an image is built.
+  // While the cluster is down, the network may be down too, as during an image build. A name or address that is missing
+  // then says nothing about the next boot.
   const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
   if (isUnproved || (needsNetwork && !node.isClusterUp)) return notKnown(reason);
   return lost('corosync-refuses', reason, hint);
@@ -179,7 +186,8 @@ async function ringOutlook(node: RunningNode, outlookOf: (part: PartSpec) => Pro
 
   const answers = await Promise.all((own?.addresses ?? []).map(name => addressesOf(name, briefLimit, ports, signal)));
   const listed = answers.flatMap(each => each.find(isHere) ?? each[0] ?? []);
-  // Without a nodelist, corosync 2 takes the address in the network of each `bindnetaddr`.
+  // If corosync.conf has no nodelist, corosync 2 uses as ring address the local address in the network of each
+  // `bindnetaddr`.
   const bound = bindNetworks(text).flatMap(network => here.find(address => isInNetwork(address, network))?.local ?? []);
   const rings = nodes.length > 0 ? listed : bound;
 

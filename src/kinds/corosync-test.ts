@@ -15,11 +15,14 @@ interface ConfFile {
 }
 
 interface Tested extends Observation {
-  /** True if the test has no result, so the daemon may start anyway. */
+  /**
+   * True if `corosync -t` hung, could not run or ended with an unexpected status. corosync itself may then still be
+   * able to start.
+   */
   readonly isUnproved?: true;
-  /** The directory whose absence ended the test. */
+  /** The directory that `corosync -t` reported as missing, such as the one for its log file. */
   readonly missingFolder?: string;
-  /** True if a missing ring address may be the reason. */
+  /** True if `corosync -t` may have failed because the ring address of this node is on no interface. */
   readonly mayLackRing?: true;
 }
 
@@ -47,12 +50,15 @@ export async function testConfig(
   return invalid(result, conf, isSilent ? await messageInLog(ports, since, signal) : message);
 }
 
-/** The daemon exits with these statuses as well, because a directory or the configuration is wrong. */
+/**
+ * These exit statuses of `corosync -t` mean that a directory or the configuration is wrong, so the corosync daemon
+ * would fail too.
+ */
 const refusals: readonly (number | undefined)[] = [7, 8, 16];
 
 /**
- * corosync 3 and 2 print these messages if no node of the file is this one. Both print them for a file without nodes,
- * too.
+ * Matches the errors of corosync 3 and 2 when no node in corosync.conf is this machine. Both also print them if the
+ * file lists no nodes at all.
  */
 const noOwnNode = /^No (?:valid name found for local host|interfaces defined)/;
 
@@ -68,7 +74,8 @@ const hints: readonly (readonly [RegExp, string])[] = [
 ];
 
 const missingFolders = [
-  // Before 3.1.2, corosync prints this message without the reason.
+  // Before 3.1.2, corosync ends "Cannot chdir" with "Please make sure…" and not with "No such file", so the pattern
+  // accepts both.
   /^Cannot chdir to \w+ directory (\S+)\. +(?:No such file|Please make sure)/,
   /^Required directory not present (\S+)\. /,
   /^Can't open logfile '(.+)\/[^/]+' for reason: No such file/,
@@ -93,7 +100,10 @@ function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: s
   return unmet(reason, hint);
 }
 
-/** muster reads the log up to this many times, because a line may reach the journal late. */
+/**
+ * muster searches corosync's log up to this many times for the error of `corosync -t`, because the line may reach the
+ * journal late.
+ */
 const mostReadings = 5;
 
 /**
@@ -123,8 +133,8 @@ async function messageInLog(
 }
 
 /**
- * Returns the first line that is not a warning. It drops the time, the severity, the subsystem and the words that
- * muster's reason already has.
+ * Extracts the error from the output of corosync: the first line that is not a warning or a notice. It strips the time,
+ * the severity, the subsystem and prefixes such as "parse error in config".
  */
 function reasonFrom(output: string): string {
   const isRemark = /^(?:\w{3} +\d+ [\d:.]+ +)?(?:warning|notice|info|debug) +\[/;

@@ -1,6 +1,6 @@
 /**
- * `dbus: NAME` is met when that name on the bus of systemd has an owner. muster follows D-Bus signals, and never
- * activates the name.
+ * `dbus: NAME` is met when a program owns that name on the D-Bus system bus. muster follows D-Bus signals, and never
+ * makes D-Bus start that program.
  */
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
@@ -15,7 +15,10 @@ import { textField } from './fields.ts';
 const example = 'org.freedesktop.NetworkManager';
 /** The pattern follows the D-Bus Specification, "Message Protocol", "Bus names". */
 const busName = /^(?!.{256})[A-Za-z_-][A-Za-z0-9_-]*(\.[A-Za-z_-][A-Za-z0-9_-]*)+$/;
-/** The bus would take `sshd.service`, but nobody asks for such a name. */
+/**
+ * True for a text such as `sshd.service`. That is a valid D-Bus name, but muster refuses it, because the administrator
+ * surely meant `unit:`.
+ */
 const looksLikeUnit = (text: string) => isUnitName(text) && text.split('.').length === 2;
 
 const wellKnownName = textField({
@@ -86,8 +89,8 @@ async function activationHint(name: string, ports: Ports): Promise<string> {
 }
 
 /**
- * The files in these folders say which unit an activation starts. The folders of the system bus come before those of a
- * user's bus.
+ * D-Bus keeps its service files here, which name the systemd unit that it starts on demand for a bus name. muster
+ * searches the folders of the system bus first, then those of a user's bus.
  */
 const folders = [
   ...['/etc', '/run', '/usr/local/share', '/usr/share', '/lib'].map(folder => `${folder}/dbus-1/system-services`),
@@ -95,8 +98,8 @@ const folders = [
 ];
 
 /**
- * Returns the unit that an activation of the name starts. An unreadable file gives undefined and no error, because only
- * a hint needs the unit.
+ * Returns the systemd unit that D-Bus starts on demand for this bus name. An unreadable service file gives undefined
+ * and no error, because the check itself does not need the unit.
  */
 async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {

@@ -46,7 +46,7 @@ export const device = eventKind({
   afterReboot: ({ device, count }, node) =>
     count === undefined ? deviceOutlook(device, node) : matchesOutlook(device, count, node, deviceOutlook),
   condition({ device, count }, ports) {
-    // No event reports when the last path of a map dies or the first one returns, so a map is checked again and again.
+    // No event reports when a multipath device loses its last path or regains one, so muster polls such a device.
     let hasMap = false;
 
     const { look, watchEach } = pathsOf(device, count, ports.files, async path => {
@@ -89,7 +89,8 @@ async function observe(path: string, { files, systemd }: Ports): Promise<Observa
   if ((await files.type(udevSocket)) === undefined)
     return met(`${path} exists (there is no udev to say whether it is ready)`);
 
-  // A match of a pattern may be too long for the name of a unit.
+  // A path that matched a `*` pattern may be too long for the name of a systemd device unit. It is then enough that the
+  // device exists.
   const unit = deviceUnitName(path);
   if (unit === undefined || isUp((await systemd.list([unit]))[0])) return met(`${path} exists`);
   return unmet(

@@ -1,4 +1,7 @@
-/** Provides the building blocks for the fields of kinds, and helpers that show a value in one line. */
+/**
+ * Provides zod schemas for the fields of prerequisites in muster.yaml, and helpers that shorten a value for a one-line
+ * message.
+ */
 import * as z from 'zod/mini';
 import { writeDuration, type Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
@@ -7,9 +10,9 @@ import { messageOf } from '../lib/text.ts';
 import { simplifyPath, unitTypes } from '../systemd/unit-name.ts';
 
 interface TextField<Value> extends SchemaNote {
-  /** The message for a value that is no text, and for wrong text that `explain` says nothing about. */
+  /** The error message if the YAML value is not a string, or if it is invalid and `explain` has no better message. */
   readonly error: string;
-  /** Returns the value for the settings, or undefined if the text is wrong. */
+  /** Parses the text from muster.yaml into the value of the field. Returns undefined if the text is invalid. */
   readonly read: (text: string) => Value | undefined;
   /** Says why `read` has refused the text. `shown` is as much of it as a message may repeat. */
   readonly explain?: (text: string, shown: string) => string | undefined;
@@ -22,7 +25,7 @@ export function textField<Value>({ error, read, explain, ...note }: TextField<Va
   return mapped(noted(z.string({ error }).check(isReadable), note), text => read(text) ?? z.NEVER);
 }
 
-/** Returns the same definition, with `map` applied to its valid values. */
+/** Returns a zod schema that validates with `schema`, and then converts the value with `map`. */
 export function mapped<From, To>(schema: z.ZodMiniType<From>, map: (value: From) => To): z.ZodMiniType<To> {
   return z.pipe(schema, z.transform(map));
 }
@@ -37,7 +40,7 @@ export function oneOf<const Word extends string>(words: readonly Word[]): z.ZodM
   return z.enum(words, `must be one of ${words.map(word => `\`${word}\``).join(', ')}`);
 }
 
-/** Adds rules about fields that depend on each other. */
+/** Adds validation across fields to a zod schema, such as that `maxOffset` needs `daemon: chrony`. */
 export function withRules<Settings>(
   fields: z.ZodMiniType<Settings>,
   rules: (settings: Settings, refuse: (field: keyof Settings, message: string) => void) => void,
@@ -48,7 +51,10 @@ export function withRules<Settings>(
   return fields.check(check);
 }
 
-/** Defines `tryTimeout` for kinds that ask another machine or program. `normally` applies without the field. */
+/**
+ * Defines the optional field `tryTimeout`, the time limit of one attempt to reach a server or program. `normally` is
+ * its default.
+ */
 export function tryTimeoutField(normally: Milliseconds): Optional<Milliseconds> {
   return optional(duration(), 'time limit of one try', { default: writeDuration(normally), examples: ['30s'] });
 }
@@ -85,7 +91,8 @@ function problemOf(source: string): string | undefined {
     new RegExp(source, 'mu');
     return undefined;
   } catch (error) {
-    // The reason follows V8's own words and the whole expression.
+    // V8's error message begins with "Invalid regular expression" and the whole expression. Only the reason after that
+    // is kept.
     const reason = messageOf(error).replace(/^Invalid regular expression: (\/.*\/mu: )?/s, '');
     return `must be a regular expression: ${reason}`;
   }
@@ -112,13 +119,17 @@ export function firstOf(items: readonly string[], most: number): string {
   return `${items.slice(0, most).join(', ')}${items.length > most ? ', …' : ''}`;
 }
 
-// The following patterns give hints in editors. The schema checks more, and it alone decides.
+// The following patterns go into the JSON schema, so that editors can mark mistakes in muster.yaml. muster's own
+// validation is stricter, and it alone decides.
 
 const characters = String.raw`[A-Za-z0-9:_.\\@-]`;
 const noTemplate = String.raw`(?!.*@(\.service)?$)`;
 const otherTypes = unitTypes.filter(type => type !== 'service').join('|');
 
-/** A unit name without a suffix is a service. A template needs its instance. */
+/**
+ * Matches the name of a systemd unit, whose suffix `.service` may be left out. It refuses a template without an
+ * instance, such as `drbd@.service`.
+ */
 export const unitPattern = `^${noTemplate}(?!@)${characters}{1,255}$`;
 export const servicePattern = `^${noTemplate}(?!@)(?!.*\\.(${otherTypes})$)${characters}{1,255}$`;
 
@@ -131,5 +142,8 @@ export const addressPattern = `^(${ipv4}|${ipv6})$`;
 export const scopedAddressPattern = `^(${ipv4}|${ipv6}(%[\\w.-]+)?)$`;
 export const prefixPattern = `^(default|(${ipv4}|${ipv6})/(12[0-8]|1[01]\\d|[1-9]?\\d))$`;
 
-/** An IPv6 address stands in brackets and may name its interface; digits and dots are a whole IPv4 address. */
+/**
+ * Matches `HOST:PORT`. An IPv6 host stands in brackets and may name its interface. A host of only digits and dots must
+ * be a complete IPv4 address.
+ */
 export const hostAndPortPattern = `^(\\[${ipv6}(%[\\w.-]+)?\\]|${ipv4}|(?![\\d.]+:)[A-Za-z0-9_]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9_.])?):${port}$`;

@@ -1,6 +1,6 @@
 /**
- * `http: URL` is met when a server answers as wanted. muster polls it. No text of this kind contains the user, password
- * or query of the URL, a header, or what the server says.
+ * `http: URL` is met when a server answers with the expected status and body. muster polls it. To protect secrets, its
+ * messages never show the URL's user, password or query, a header, or the response body.
  */
 import * as z from 'zod/mini';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
@@ -13,7 +13,10 @@ import { noAnswer, serverOutlook, unanswered } from './network.ts';
 const defaultTimeout = 10_000;
 const example = '`https://nas.example.com:8443/health`';
 
-/** The value of this field still includes the secrets of the URL. */
+/**
+ * The schema of the URL in `http:`. The parsed value still includes any password and query, so messages must not print
+ * it as it is.
+ */
 const url = textField({
   error: `must be a URL, such as ${example}`,
   read: text => (problemOf(text) === undefined ? new URL(text).href : undefined),
@@ -34,11 +37,17 @@ const statuses = mapped(z.union([status, z.array(status).check(z.minLength(1))],
 const headerName = /^(?!(?:content-length|transfer-encoding)$)[\w!#$%&'*+.^`|~-]+$/i;
 const badName =
   'a name cannot be sent: write `Name: value` with a space, and leave the length of the request to muster';
-/** YAML makes a boolean of `Metadata: true`. It would turn `1.10` into 1.1, so that needs quotes. */
+/**
+ * Accepts booleans and integers as header values too, because YAML parses `Metadata: true` as a boolean. It refuses
+ * unquoted decimals, because YAML would turn `1.10` into 1.1.
+ */
 const isHeaderValue = (value: unknown) =>
   typeof value === 'string' ? /^[\t -~]*$/.test(value) : typeof value === 'boolean' || Number.isSafeInteger(value);
 
-/** No message repeats a name or a value: in `{ key:SECRET }`, YAML takes the secret for a part of the name. */
+/**
+ * The schema of `headers:`. Its errors repeat neither values nor names, because YAML takes the secret in `{ key:SECRET
+ * }` (no space) for part of the name.
+ */
 const headers = mapped(
   z.record(z.string(), z.unknown(), 'must be a mapping of names to values, such as `{ Metadata: "true" }`').check(
     z.refine(given => Object.keys(given).every(name => headerName.test(name)), badName),
@@ -119,7 +128,7 @@ function problemOf(text: string): string | undefined {
     return `is not a URL: look at the host, the port (1 to 65535) and for spaces; ${example} is one`;
 
   try {
-    // To send user and password, muster must decode them.
+    // muster must percent-decode user and password to send them, so this call throws early on a stray `%`.
     decodeURIComponent(`${parsed.username}:${parsed.password}`);
     return undefined;
   } catch {

@@ -10,18 +10,27 @@ import { checker, unknown, type Condition, type Observation } from './condition.
 // One `ip monitor` serves all prerequisites about links, addresses and routes. Any line, also one about lost lines
 // (`No buffer space available`), only means that something changed. muster then reads the whole state again.
 
-/** The monitor does not say when it begins to listen, so muster reads again after these delays. */
+/**
+ * `ip monitor` does not say when it begins to listen, so it may miss early changes. muster therefore reads links and
+ * routes again after these delays.
+ */
 const readAgainAfter = [1000, 5000];
 const restartAfter = 1000;
 
-/** A route disappears without a line of its own when its nexthop object, link or address does. */
+/**
+ * `ip monitor` prints nothing for a route that disappears with its nexthop object, link or address. So muster monitors
+ * those too.
+ */
 const monitorArgv = ['ip', 'monitor', 'label', 'link', 'address', 'route', 'nexthop'];
-/** A routing daemon can cause many of these lines, which change no link. */
+/**
+ * Matches the lines of `ip monitor` about routes. A routing daemon can cause many of them, so muster does not read the
+ * interfaces again for those.
+ */
 const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
 
 /**
- * Runs `ip monitor` until abort, and restarts it when it ends. Before Linux 5.3, it fails because of `nexthop`. The
- * restarts then make muster read everything once a second.
+ * Runs `ip monitor` until abort, and restarts it when it ends. Before Linux 5.3, the command always fails on its
+ * argument `nexthop`. Each restart makes muster read links and routes again, so it then polls once a second.
  */
 async function monitor({ commands, clock }: Ports, report: (line: string) => void, signal: AbortSignal): Promise<void> {
   const readAll = async (until: AbortSignal) => {
@@ -56,18 +65,25 @@ export function cannotSee({ problem, hint }: IpProblem, about: About): Observati
 }
 
 export interface Subject<Known> {
-  /** Reports the current reading, and again after each possible change, until abort. */
+  /** Reports the current interfaces or routes as `ip` lists them, and again after each possible change, until abort. */
   readonly watch: Watch<Known | IpProblem>;
-  /** Makes a condition that evaluates each complete reading. */
+  /**
+   * Builds the check of a prerequisite, which passes the current interfaces or routes to `evaluate` each time that
+   * muster has read them.
+   */
   condition(ports: Ports, evaluate: (known: Known) => Observation): Condition;
 }
 
-/** Makes a subject, such as the links of this node, whose watchers share each reading. `read` rejects only on abort. */
+/**
+ * Makes a shared source of network state, such as the interfaces of this node, so that one call of `ip` serves all
+ * watching prerequisites. `read` rejects only on abort.
+ */
 export function subject<Known extends object>(about: About, read: Ask<Ports, Known | IpProblem>): Subject<Known> {
   const hasFailed = (reading: Known | IpProblem): reading is IpProblem => 'problem' in reading;
   const watch = sharedWatch<Known | IpProblem>((ports, report, signal) => {
     const check = checker({ look: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
-    // A watch that joins a running monitor needs one reading of its own, and takes part in the repeated ones.
+    // If `ip monitor` is already running, a new watcher must read the state once by itself. After that, it reads again
+    // whenever the monitor reports a change.
     const changed: Listener<string> = (line, hasJoined) => {
       if (hasJoined || about === 'routes' || !ofRoutesAlone.test(line)) check();
     };
@@ -91,7 +107,8 @@ type Listener<Value> = (value: Value, hasJoined?: true) => void;
 type Watch<Value> = (ports: Ports, report: Listener<Value>, signal: AbortSignal) => void;
 
 /**
- * Runs one `watch` for all listeners on a node, until the last has left. A listener that joins gets the latest value.
+ * Wraps `watch` so that all listeners share one running instance, which stops when the last listener leaves. A listener
+ * that joins later gets the latest value at once.
  */
 function sharedWatch<Value>(watch: Watch<Value>): Watch<Value> {
   type Shared = { listeners: Set<Listener<Value>>; finished: AbortController; latest?: Value };
@@ -124,8 +141,8 @@ function sharedWatch<Value>(watch: Watch<Value>): Watch<Value> {
 type Ask<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answer>;
 
 /**
- * Callers that ask the same `Source` at the same time share one answer. A later caller asks again. The question is
- * aborted when all callers have given up.
+ * Wraps `ask` so that simultaneous calls with the same `source` share one request and its answer. A later call makes a
+ * new request. The request is aborted only when all its callers have aborted.
  */
 export function sharedQuestion<Source extends object, Answer>(ask: Ask<Source, Answer>): Ask<Source, Answer> {
   const open = new WeakMap<Source, ReturnType<typeof begin>>();
@@ -152,7 +169,7 @@ export function sharedQuestion<Source extends object, Answer>(ask: Ask<Source, A
 }
 
 const timeout = 10_000;
-/** This is enough for tens of thousands of routes. */
+/** The most output that muster accepts from `ip`, in bytes. It is enough for tens of thousands of routes. */
 const maxOutput = 16 * 1024 * 1024;
 
 /** Asks `ip -json`, whose output does not depend on the version as its text does. Rejects only on abort. */
@@ -214,7 +231,8 @@ export interface Link {
 }
 
 /**
- * Converts a row to a link, or to none. Older versions of `ip` print an empty object for a link that they filtered out.
+ * Converts one entry of `ip -json address show` to a list of one `Link`. The list is empty for the `{}` that older
+ * versions of `ip` print for a filtered-out interface.
  */
 function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typeof linkRow>): Link[] {
   if (name === undefined) return [];

@@ -59,7 +59,10 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
   },
 };
 
-/** Describes a login that the next boot lacks. `recorded` is the first target of which open-iscsi has a record. */
+/**
+ * Builds the warning that the next boot would not log in to the wanted iSCSI target. `recorded` is the first target
+ * that open-iscsi knows, which the remedy names.
+ */
 function missingLogin(wanted: string, recorded: string | undefined): Lost {
   if (wanted !== anyTarget)
     return lost('login-not-at-boot', `open-iscsi has no record of ${wanted}`, toLogInAtBoot(wanted, false));
@@ -90,17 +93,20 @@ function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusa
 }
 
 /**
- * iscsiadm waits for the slowest path, so after this time the next round begins without it. That round skips each login
- * that is in progress.
+ * The longest time that muster waits for one round of iSCSI logins and scans, because iscsiadm itself waits for the
+ * slowest path. The next round skips logins that are still in progress.
  */
 const roundLimit: Milliseconds = 5000;
 /**
- * This limit is longer than iscsid tries. An iscsiadm that is killed may leave the lock of its records behind, so
- * muster lets it end.
+ * The time limit for one iscsiadm call. It is longer than iscsid tries to log in, because a killed iscsiadm may leave
+ * its database locked.
  */
 const callLimit: Milliseconds = 180_000;
 
-/** Logs in and scans. It never logs out, and a scan removes no disk. */
+/**
+ * Logs in to iSCSI targets and scans their sessions for new LUNs, with iscsiadm. It never logs out, and a scan removes
+ * no disk.
+ */
 class Initiator {
   /** The reason why the last login failed. It is empty if iscsiadm gave none. */
   refusal = '';
@@ -120,8 +126,8 @@ class Initiator {
   }
 
   /**
-   * True if the distribution's login unit is queued. It would find muster's sessions half made and end at once, so the
-   * units after it would run too early.
+   * True if the distribution's iSCSI login unit is about to start, so muster must not log in yet. That unit would find
+   * muster's logins in progress and end at once, so the units after it would start too early.
    */
   async #isLoginOfBootQueued(): Promise<boolean> {
     const states = await this.#ports.systemd.list(loginUnits).catch(() => []);
@@ -131,7 +137,8 @@ class Initiator {
   async #logIn(): Promise<void> {
     const wanted = this.#wanted;
     const automatic = wanted === anyTarget ? [] : await automaticTargets(this.#ports.files).catch(() => []);
-    // A login by name would also use the portals that an administrator has set to manual.
+    // muster prefers `--loginall=automatic`, because a login by target name would also use the portals that an
+    // administrator has set to manual.
     const isAsAtBoot = wanted === anyTarget || automatic.some(({ name }) => isSame(name, wanted));
     const which = isAsAtBoot ? ['--loginall=automatic'] : ['--targetname', wanted, '--login'];
     this.refusal = refusalIn(await this.#iscsiadm('node', which));
@@ -142,7 +149,8 @@ class Initiator {
     const sessions = await sessionsTo(this.#wanted, this.#ports).catch(() => []);
     const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
     if (working.length === 0) return;
-    // One call is cheaper, but it may hang at a session whose path is dead.
+    // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is
+    // such a session, muster scans each working one separately.
     const isOneCall = this.#wanted === anyTarget && working.length === sessions.length;
     const scopes = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
     await Promise.all(scopes.map(scope => this.#scanUnlessRunning(scope)));
@@ -162,13 +170,13 @@ class Initiator {
   }
 }
 
-/** iscsiadm(8) calls this exit status ISCSI_ERR_NO_OBJS_FOUND. */
+/** iscsiadm exits with this status (ISCSI_ERR_NO_OBJS_FOUND) if its database has no matching target to log in to. */
 const noRecord = 21;
 
 /** Returns the reason why a login failed, or an empty string if iscsiadm gave none. */
 function refusalIn({ spawnError, exitCode, stderr }: CommandResult): string {
   if (spawnError !== undefined) return `iscsiadm cannot be run (${spawnError})`;
   if (exitCode === noRecord) return 'iscsiadm has no record to log in with';
-  // Error 15 only says that a login is in progress.
+  // The pattern ignores iscsiadm's error 15, which only says that a login is already in progress.
   return /initiator reported error \((?!15 )\d+ - (.*)\)/.exec(stderr)?.[1] ?? '';
 }

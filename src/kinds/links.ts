@@ -12,7 +12,10 @@ import { isUsable, linksNow, localLinks, type Link } from './ip.ts';
 // `link: IFACE` is met when the network interface has a carrier.
 
 export const checkCarrier = 'check the cable, the switch port or the lower interface';
-/** Follows dev_valid_name() of the kernel, for short names and alternative names. */
+/**
+ * True if the kernel would accept the text as the name or alternative name of an interface. The rules are those of its
+ * dev_valid_name().
+ */
 const isValidName = (text: string) => /^[^\s/:]{1,127}$/.test(text) && text !== '.' && text !== '..';
 
 export const interfaceName = textField({
@@ -70,7 +73,7 @@ function readAddress(text: string): string | undefined {
 
   const hostBits = (address.includes(':') ? 128 : 32) - Number(length);
   if (hostBits < 0) return undefined;
-  // Both addresses of a /31 or /127 are those of hosts.
+  // A /31 or /127 has no network address, so both of its addresses are accepted as host addresses.
   return hostBits > 1 && isNetwork(address, hostBits) ? undefined : address;
 }
 
@@ -127,7 +130,7 @@ function judgeAddress(written: string, links: readonly Link[]): Observation {
 function missingAddress(wanted: string, zone: string | undefined, links: readonly Link[]): Observation {
   if (zone !== undefined) return unmet(`${wanted} is not on ${zone}`, 'see all addresses: ip -brief address');
 
-  // The hint lists only addresses that other machines can reach.
+  // The message for a missing address lists the existing ones, except loopback and link-local addresses.
   const existing = links.flatMap(({ name, addresses }) =>
     addresses.filter(({ local }) => !/^(127\.|::1$|fe80:)/.test(local)).map(({ local }) => `${local} (${name})`),
   );

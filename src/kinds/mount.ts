@@ -39,7 +39,10 @@ const mountPoint = absolutePath('/srv/data', {
 const badType = 'must be the type of a file system, such as `xfs` or `nfs4`';
 const fileSystemType = z.string(badType).check(z.refine(text => /^[\w.-]{1,64}$/.test(text), badType));
 
-/** mount(8) and systemd keep these options to themselves, so the kernel never shows them. */
+/**
+ * Matches mount options, such as `nofail`, that only mount(8) and systemd use. The kernel never shows them, so muster
+ * refuses them in `options:`.
+ */
 const notOfTheKernel = /^(defaults|_netdev|nofail|(no)?auto|(no)?users?|owner|group|(X|x)-.*|comment=.*)$/;
 
 const option = z.string({ error: 'must be a mount option, such as `noatime`' }).check(
@@ -110,7 +113,8 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
       };
 
       mounted.watch(seen => {
-        // A mount that is lost has to count at once, so only the very first observation waits for the CIB.
+        // Only the very first result waits until muster has read pacemaker's configuration (CIB) for a better hint.
+        // Later results must not wait, because a lost mount has to count at once.
         const mayWait = latest === undefined && seen.reasonCode === 'no-mount-unit';
         latest = seen;
         if (!mayWait) report(corrected(seen));
@@ -121,8 +125,8 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
 }
 
 /**
- * Says what the state of the .mount unit means, without side effects. Few states count as broken, because somebody can
- * still mount by hand.
+ * Turns the state of the .mount unit into met, unmet or broken, without side effects. Even a failed mount is only
+ * unmet, because somebody can still mount it by hand.
  */
 export function judgeMount(path: string): UnitRules {
   return {
@@ -184,7 +188,7 @@ function unmountedReason({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath
   const isInFstab = fragmentPath.startsWith('/run/systemd/generator');
   if (puller === undefined)
     return `${isInFstab ? 'it is in /etc/fstab with noauto' : 'no other unit pulls it in'}, so nothing mounts it`;
-  // A mount that failed has become inactive, too, but was never active.
+  // Only ActiveExitTimestamp proves that the path was mounted earlier, because a failed mount also ends as inactive.
   if (activeExitAt > 0) return 'it was mounted and has been unmounted';
   return `${puller} gave up mounting it, or it was added after the boot`;
 }
@@ -197,8 +201,8 @@ function notLoaded(path: string, unit: UnitState & { readonly loadError?: string
 }
 
 /**
- * Adds the check of type and options. systemd reports only whether the path is mounted. The kernel's table shows its
- * options, also after a remount.
+ * Extends the check of a mount by `fstype:`, `options:` and `writable:`. It reads them from the kernel's mount table,
+ * also after a remount, because systemd reports only whether the path is mounted.
  */
 function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
   const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
@@ -247,7 +251,10 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
   return unmet(`${path} is mounted without ${missing.join(', ')}`, hint);
 }
 
-/** Accepts the names of mount(8) and /etc/fstab too, which say `nfs` for version 4 and leave out `fuse.`. */
+/**
+ * True if the wanted file system type matches the one that the kernel shows. As in /etc/fstab, `nfs` also matches
+ * `nfs4`, and `sshfs` matches `fuse.sshfs`.
+ */
 function isCalled(wanted: string, fstype: string): boolean {
   return fstype === wanted || fstype === `fuse.${wanted}` || (wanted === 'nfs' && fstype === 'nfs4');
 }

@@ -20,8 +20,8 @@ export interface MultipathMap {
 const deadStates = /^(offline|transport-offline|blocked|deleted|cancel|connecting|deleting|dead)\b/;
 
 /**
- * Returns the map that the device is, or that alone carries it, as for a partition. Returns undefined if there is no
- * map, or if muster cannot find out.
+ * Returns the multipath map behind a block device, which is the map itself or lies only on it, as a partition does.
+ * Returns undefined if there is none, or if muster cannot find out.
  */
 export async function multipathMapOf(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {
   const { files } = ports;
@@ -41,15 +41,15 @@ export async function multipathMapOf(path: string, ports: MapPorts): Promise<Mul
       device = below.length === 1 ? (below[0] ?? '') : '';
     }
   } catch {
-    // The device has just gone, which the next event reports.
+    // The device disappeared while muster read /sys. The error is ignored, because the removal triggers another check.
   }
 
   return undefined;
 }
 
 /**
- * True if multipathd has failed all paths. It also fails connected paths, as when the array has unmapped the LUN.
- * muster reads udev's note of that first, because asking the kernel takes a process.
+ * True if multipathd has marked all paths of the map as failed. That can happen to connected paths too, as when the
+ * array has unmapped the LUN. muster reads udev's MPATH_DEVICE_READY first, to avoid running dmsetup each time.
  */
 async function haveAllPathsFailed(name: string, number: string, ports: MapPorts): Promise<boolean> {
   const noted = (await ports.files.read(`/run/udev/data/b${number}`)) ?? '';
@@ -57,6 +57,6 @@ async function haveAllPathsFailed(name: string, number: string, ports: MapPorts)
   const argv = ['dmsetup', 'status', '--noflush', '--', name];
   const options = { timeout: 5000, signal: new AbortController().signal, outside: true };
   const { exitCode, stdout } = await ports.commands.run(argv, options);
-  // Each path is `MAJOR:MINOR A` or `MAJOR:MINOR F`, for active and failed.
+  // `dmsetup status` prints each path as `MAJOR:MINOR A` (active) or `MAJOR:MINOR F` (failed).
   return exitCode === 0 && !/ \d+:\d+ A /.test(stdout);
 }

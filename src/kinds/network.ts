@@ -31,8 +31,8 @@ const hints: Readonly<Partial<Record<NetworkReasonCode, (host: string) => string
 export const noAnswer: NetworkFailure = { reason: 'no answer', reasonCode: 'silent' };
 
 /**
- * Makes the observation for a host that does not answer, with a hint unless the reason says enough. `host` is spelled
- * as in the prerequisites file.
+ * Builds the unmet result for a host that does not answer, with a remedy if one is known for the cause. `host` is
+ * spelled as in muster.yaml.
  */
 export function unanswered(name: string, { reason, reasonCode }: NetworkFailure, host = name): Observation {
   return unmet(`${name}: ${reason}`, reasonCode && hints[reasonCode]?.(host), reasonCode);
@@ -41,7 +41,7 @@ export function unanswered(name: string, { reason, reasonCode }: NetworkFailure,
 /** Returns a host name or a complete IPv4 address, and undefined for any other text. */
 export function nameOrIPv4(text: string): string | undefined {
   if (text.length > 253) return undefined;
-  // Text of digits and dots must be a complete address.
+  // A host of only digits and dots must be a complete IPv4 address, so `10.9.1` does not pass as a name.
   if (/^[\d.]+$/.test(text)) return canonicalAddress(text);
   return /^[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_.])?$/.test(text) ? text : undefined;
 }

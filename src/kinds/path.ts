@@ -13,7 +13,7 @@ import { concealed, realOf } from './concealed.ts';
 import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
 
-/** The matches of a pattern are limited, because each needs its own watch. */
+/** muster considers at most this many paths that match a `*` pattern, because each needs its own inotify watch. */
 export const mostMatches = 5000;
 /** muster reads at most this many bytes of a file for `contains`. */
 const mostRead = 1024 * 1024;
@@ -59,7 +59,8 @@ export const path = eventKind({
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
   afterReboot({ path, absent, count }, node) {
-    // The running cluster itself may have made the path.
+    // With `absent: true`, a path that exists now raises no alarm for the next boot, because the running cluster may
+    // have created it.
     if (absent) return unlessLost(returns, 'doubtful');
     return count === undefined ? pathOutlook(path, node) : matchesOutlook(path, count, node, pathOutlook);
   },
@@ -67,7 +68,10 @@ export const path = eventKind({
 });
 
 function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
-  /** The check that hangs, if any. It blocks a thread of this process, so muster never starts a second one. */
+  /**
+   * The file system call that still hangs, as on a dead NFS server, if any. It blocks a thread of this process, so
+   * muster never starts a second one.
+   */
   let hanging: Promise<Observation> | undefined;
   let check: OneAtATime | undefined;
   const paths = pathsOf(settings.path, settings.count, files, path => observe(path, settings, files));
@@ -91,7 +95,8 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
     watch(report, signal) {
       let isFirst = true;
       const checkUnlessHanging = () => {
-        // The watch has already reported the hanging check. When that one answers, the next check follows.
+        // While an earlier check hangs on the file system, muster skips this one, because it has already reported the
+        // hang. A new check follows when the hanging one returns.
         if (hanging && !isFirst) return Promise.resolve(undefined);
         isFirst = false;
         return look(signal);
@@ -138,7 +143,8 @@ export function describePattern(path: string, count: number | undefined): string
 interface Paths {
   readonly look: () => Promise<Observation>;
   /**
-   * Calls `watchOne` for each path that an observation depends on. A last name `*` stands for all names in its folder.
+   * Calls `watchOne` for each path whose change could alter the result of the check. A path that ends in a `*`
+   * component stands for all entries of that folder.
    */
   readonly watchEach: (watchOne: (path: string, signal: AbortSignal) => void, signal: AbortSignal) => void;
 }
@@ -210,8 +216,8 @@ async function expand(pattern: string, files: Pick<Files, 'list'>): Promise<{ li
 }
 
 /**
- * True if the name matches the pattern. As in a shell, `*` does not match a leading dot. udev makes its links under
- * such names first.
+ * True if the file name matches the pattern. As in a shell, `*` does not match a leading dot. That keeps out the
+ * temporary dot names under which udev first creates its links.
  */
 function fits(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*');

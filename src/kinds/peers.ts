@@ -1,7 +1,7 @@
 /**
- * `peers: N|all` is met when that many other nodes of corosync.conf answer on the network. muster polls them, and
- * checks again when the file changes. It never asks a daemon that it starts itself, because every waiting node has
- * those down, and all would wait for each other. A refused connection is an answer too.
+ * `peers: N|all` is met when that many other nodes of corosync.conf answer on the network; a refused connection counts
+ * too. muster polls them, and checks again when the file changes. It does not require corosync or pcsd to run on a
+ * peer, because all booting nodes would then wait for each other.
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
@@ -36,7 +36,7 @@ export const peers = polledKind({
   }),
   describe: ({ peers }) => `peers ${peers}`,
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
-  // A reboot of this node does not change the others.
+  // muster predicts that the peers still answer after a reboot, because rebooting this node does not affect them.
   afterReboot: () => returns,
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
@@ -48,8 +48,8 @@ export const peers = polledKind({
       const named = await nodeByHostname(nodes, ports);
       const unnamed = nodes.filter(node => node !== named);
       const probes = await Promise.all(unnamed.map(node => probe(node, { port }, ports, signal)));
-      // muster reads the links after the probes, because an address of this node that appeared meanwhile has answered
-      // too.
+      // muster reads its own addresses only after it has probed the nodes. Otherwise a local address that appeared
+      // meanwhile would count as a peer that answered.
       const reading = await readLinks(ports, signal);
       if ('problem' in reading) return cannotSee(reading, 'network interfaces');
 
@@ -66,7 +66,8 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
   if (conf === undefined) return unmet(`${usualConf} does not exist`, getCorosyncConf);
   const nodes = clusterNodes(conf);
   if (nodes.length > 0) return nodes;
-  // With multicast, the file of corosync 2 names no nodes, but pacemaker knows them.
+  // With multicast, corosync.conf of corosync 2 lists no nodes, so muster takes their names from pacemaker's
+  // configuration (CIB).
   const seen = (await readCib(files).catch(() => undefined))?.nodes ?? [];
   if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
   return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
@@ -123,7 +124,7 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }
 
-// `corosync-config` needs the following functions too.
+// The `corosync-config` prerequisite also uses the following helpers, which resolve node names and watch corosync.conf.
 
 export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
   const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
@@ -151,8 +152,8 @@ export function watchConf({ files }: Ports, changed: () => void, signal: AbortSi
 }
 
 /**
- * Returns a listener that calls `again` only if the value differs from the last one, because files and links have more
- * events than changes.
+ * Returns a listener that calls `again` only if the value differs from the last one. inotify and `ip monitor` also send
+ * events when nothing relevant has changed.
  */
 export function onChange(again: () => void): (state: unknown) => void {
   let last: string | undefined;

@@ -58,8 +58,8 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
 ];
 
 /**
- * Sends one ICMP echo with the `ping` of iputils. With `limit`, the answer may take all of that time. The result is
- * broken if `ping` is missing. Rejects only on abort.
+ * Sends one ICMP echo with the `ping` of iputils, and waits up to `limit` for the reply, or 2 s without it. The result
+ * is `broken` if `ping` is not installed. Rejects only on abort.
  */
 export async function echo(
   ports: Ports,

@@ -25,7 +25,7 @@ const hostName = textField({
 const badAddress = 'must be an IP address, such as `10.9.0.5`';
 const wantedAddress = textField({ error: badAddress, read: canonicalAddress, pattern: addressPattern });
 
-/** The value of this field always has its port, as in `10.0.0.53:53`. */
+/** The schema of `server:`. It adds port 53 if none is given, so the parsed value always looks like `10.0.0.53:53`. */
 const nameServer = textField({
   error: 'must be the IP address of a name server, with a port if it is not 53: `10.0.0.53` or `[fd00::53]:5353`',
   read(text) {
@@ -72,7 +72,8 @@ export const resolve = polledKind({
   afterReboot: () => returns,
   poll(settings, { network }) {
     const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
-    // muster asks only for the wanted family, because some name servers never answer for the other one.
+    // With `server:` and `to:`, muster asks only for the record type of that address (A or AAAA). Some name servers
+    // never answer for the other type.
     const type = settings.type ?? (server !== undefined && to !== undefined ? typeOf(to) : undefined);
     const query = { name, type, server } as const;
     return { tryTimeout, look: async signal => judgeName(settings, await network.resolve(query, tryTimeout, signal)) };
@@ -94,7 +95,7 @@ function judgeName(
   }
   if (type !== 'A' && type !== 'AAAA') return met(`${name} has ${count(answer.answers.length, `${type} record`)}`);
 
-  // Name servers change the order of their answers.
+  // The addresses are sorted, so that the message stays the same when a name server rotates its answers.
   const addresses = answer.answers.map(canonical).toSorted();
   const shown = firstOf(addresses, 4);
   if (to === undefined || addresses.includes(to)) return met(`${name} resolves to ${to ?? shown}`);

@@ -32,7 +32,7 @@ export const resource = polledKind({
   describe: ({ resource, anywhere }) => `resource ${resource}${anywhere ? ' anywhere' : ''}`,
   afterReboot: ({ resource }) => notKnown(`the cluster decides where ${resource} runs`),
   poll({ resource, anywhere }, ports) {
-    // The name of this node does not change while pacemaker runs.
+    // Caches pacemaker's name for this node, which does not change while pacemaker runs.
     let here: string | undefined;
 
     const look = async (signal: AbortSignal): Promise<Observation> => {
@@ -44,7 +44,7 @@ export const resource = polledKind({
       return unmet(`${resource} cannot be checked, because pacemaker does not say which node this is`);
     };
 
-    // The limit covers crm_mon and crm_node, one after the other.
+    // The time limit of one check must allow for running crm_mon and then crm_node.
     return { look, tryTimeout: 20_000 };
   },
 });
@@ -55,13 +55,16 @@ type Test = (each: ClusterResource) => boolean;
 
 const hasNodes: Test = ({ nodes }) => nodes.length > 0;
 const isStarting: Test = ({ role }) => role === 'Starting';
-/** Pacemaker lists a resource as active as soon as it begins to start it. */
+/**
+ * True if the resource is on a node and has finished starting. pacemaker already lists a resource as active while its
+ * start is still running.
+ */
 const works: Test = each => hasNodes(each) && !isStarting(each);
 
 /** Evaluates one resource. `here` is the name of this node in the cluster, or undefined if any node will do. */
 export function judgeResource(name: string, view: CrmView, here: string | undefined): Observation {
   const isCalled = (id: string) => id === name || withoutNumber(id) === name;
-  /** Returns `vip`, or `vip in web` if the prerequisite names its group or clone. */
+  /** Names a resource in a message: `vip`, or `vip in web` if the check asks for its group or clone `web`. */
   const titled = ({ id }: ClusterResource) => (isCalled(id) ? name : `${id} in ${name}`);
   const at = ({ nodes }: ClusterResource) => (nodes.length > 0 ? ` on ${nodes.join(', ')}` : '');
 
@@ -70,7 +73,7 @@ export function judgeResource(name: string, view: CrmView, here: string | undefi
 
   const isHere = placeOf(view, here);
   const missing = missingFrom(all, isHere);
-  // An instance on another node does no harm to one that works here.
+  // A clone instance that has failed or is blocked on another node does not matter if the one on this node works.
   const concerns = (each: ClusterResource) => here === undefined || isHere(each);
   const blocked = all.find(each => each.blocked && (missing.length > 0 || concerns(each)));
   if (blocked) {
@@ -104,8 +107,8 @@ export function judgeResource(name: string, view: CrmView, here: string | undefi
 }
 
 /**
- * Returns a test of whether an instance is on this node, or on any node without `here`. A resource in a bundle has the
- * name of the bundle's own node, so the place of its container counts.
+ * Returns a predicate: does a resource run on the node `here`, or on any node if `here` is undefined? For a resource
+ * inside a bundle, the host of its container counts, because crm_mon shows the bundle's guest node.
  */
 function placeOf({ resources }: CrmView, here: string | undefined): Test {
   const replicas = Map.groupBy(resources, ({ replica }) => replica);
@@ -116,8 +119,8 @@ function placeOf({ resources }: CrmView, here: string | undefined): Test {
 }
 
 /**
- * Returns one instance of each primitive or bundle that does not run where it should. The state of that instance shows
- * the reason.
+ * Returns the resources that do not run where they should, with one clone instance or bundle replica for each. The
+ * caller explains the problem from the state of that instance.
  */
 function missingFrom(all: readonly ClusterResource[], isHere: Test): readonly ClusterResource[] {
   const { plain = [], bundled = [] } = Object.groupBy(all, each => (each.replica === undefined ? 'plain' : 'bundled'));
@@ -126,7 +129,7 @@ function missingFrom(all: readonly ClusterResource[], isHere: Test): readonly Cl
     return instances.find(isStarting) ?? instances.find(hasNodes) ?? instances[0] ?? [];
   });
 
-  // One replica of a bundle is enough, with all that is in it.
+  // A pacemaker bundle counts as running if one of its replicas works, with its container and every resource inside.
   const replicas = [...Map.groupBy(bundled, ({ replica }) => replica).values()];
   const local = replicas.filter(replica => replica.some(isHere));
   if (local.some(replica => replica.every(works))) return missing;
@@ -141,8 +144,8 @@ interface StopCause {
 }
 
 /**
- * Finds out why a resource is stopped. Settings come before failures, because pacemaker starts nothing that it may not
- * start, whether an earlier start failed or not.
+ * Finds out why a resource is stopped. It reports settings such as maintenance mode before failed operations, because
+ * those settings prevent a start even after the failure is fixed.
  */
 function stopCauseOf(
   stopped: ClusterResource,

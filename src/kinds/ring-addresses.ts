@@ -15,7 +15,10 @@ interface Ring {
   readonly answers: readonly string[];
 }
 
-/** Resolving a name takes long with dead name servers, and corosync waits for it too. */
+/**
+ * The time limit for resolving the name of a ring address. It is long, because a dead name server delays the answer,
+ * and corosync would wait for it too.
+ */
 const nameTimeout: Milliseconds = 30_000;
 const endsWithout = 'without it, corosync 2 would exit at once; bring the address up, or correct corosync.conf';
 
@@ -40,12 +43,14 @@ export async function checkRingAddresses(
   });
 
   const named = await nodeByHostname(nodes, ports);
-  // A node that corosync does not know by the host name is the one whose address is here.
+  // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
+  // local address.
   const candidates = await Promise.all((named ? [named] : nodes).map(node => Promise.all(node.addresses.map(ringOf))));
   const usual = addressChoice(text, false);
   if (candidates.some(rings => rings.length > 0 && rings.map(usual).every(isHere))) return undefined;
 
-  // A name that does not resolve may be that of this node.
+  // If this node is not identified and a ring name does not resolve, that name may be its own. muster then cannot say
+  // that an address is missing.
   if (named === undefined && candidates.flat().some(({ answers }) => answers.length === 0)) return undefined;
 
   const isOld = await isCorosync2(ports, signal);
@@ -57,7 +62,8 @@ export async function checkRingAddresses(
   const wanted = missing.flatMap(ring => taken(ring) ?? []);
   if (wanted.length === 0) return undefined;
 
-  // No interface has 127.0.1.1, but corosync starts with it, and a cluster of one node needs no peers.
+  // A cluster of one node may use a loopback ring address such as 127.0.1.1. No interface lists it, but corosync starts
+  // with it and has no peers to reach.
   if (nodes.length === 1 && wanted.every(isLoopback)) return undefined;
 
   const shown = missing.map(ring =>
@@ -72,7 +78,10 @@ export async function checkRingAddresses(
   return unmet(reason, ringHint(missing.flatMap(({ answers }) => answers).find(isHere), isOld), 'no-ring-address');
 }
 
-/** Without a nodelist, corosync 2 takes the address in the network of each `bindnetaddr`. */
+/**
+ * Checks a corosync.conf without a nodelist. corosync 2 then needs a local address in the network of each
+ * `bindnetaddr`.
+ */
 async function checkBindAddresses(
   usable: readonly LinkAddress[],
   text: string,
@@ -86,14 +95,20 @@ async function checkBindAddresses(
   return unmet(reason, endsWithout, 'no-ring-address');
 }
 
-/** Returns the remedy for a missing ring address. `other` is an address of this node that corosync does not choose. */
+/**
+ * Returns the remedy for a missing ring address. `other` is a local address to which the ring's host name also
+ * resolves, but which corosync does not use.
+ */
 export function ringHint(other: string | undefined, isOld: boolean): string {
   if (other !== undefined)
     return `the name also resolves to ${other}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
   return isOld ? endsWithout : 'without it, corosync would start alone; bring the address up, or correct corosync.conf';
 }
 
-/** Asks corosync for its version. Callers do so only if an address is missing. */
+/**
+ * True if `corosync -v` reports version 2, which needs all its ring addresses to start. muster asks only if an address
+ * is missing.
+ */
 async function isCorosync2({ commands }: Ports, signal: AbortSignal): Promise<boolean> {
   const { stdout } = await commands.run(['corosync', '-v'], { timeout: 5000, signal });
   return /\bversion '2\./.test(stdout);
@@ -102,8 +117,8 @@ async function isCorosync2({ commands }: Ports, signal: AbortSignal): Promise<bo
 const familiesByIpVersion: Record<string, number[]> = { ipv4: [4], ipv6: [6], 'ipv6-4': [6, 4], 'ipv4-6': [4, 6] };
 
 /**
- * Returns a function that chooses an address as corosync does. corosync uses only one address of a name: the first one
- * of the first family that has any.
+ * Returns a function that picks one of the addresses to which a ring's host name resolves, as corosync does. It takes
+ * the first address of the preferred IP family (`ip_version`), or else of the other allowed family.
  */
 function addressChoice(text: string, isOld: boolean): (ring: Ring) => string | undefined {
   const totem = confSections(text).filter(({ path }) => path === 'totem');

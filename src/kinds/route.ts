@@ -73,7 +73,10 @@ const tableNumber = z.int().check(z.gte(1, badTable), z.lte(4_294_967_295, badTa
 const table = mapped(z.union([tableNumber, z.string().check(z.regex(/^[\w.-]{1,60}$/, badTable))], badTable), String);
 
 const routeFields = z.strictObject({
-  /** In the settings, the prefix is canonical and always has its length: the default of IPv4 is `0.0.0.0/0`. */
+  /**
+   * The destination of the route. After parsing, it is a canonical prefix with its length, so `default` for IPv4
+   * becomes `0.0.0.0/0`.
+   */
   route: destination,
   via: z.optional(gateway),
   dev: optional(interfaceName, 'the interface of the route'),
@@ -99,8 +102,8 @@ export const route = eventKind({
 });
 
 /**
- * Replaces `default` by its prefix. Without `via`, it means IPv4, because an IPv6 default that a router advertises
- * would hide that DHCP is late.
+ * Replaces `route: default` by `0.0.0.0/0`, or by `::/0` if `via:` is an IPv6 address. It never accepts both, because
+ * an IPv6 default route from a router advertisement would hide that DHCP is late.
  */
 function withDefaultPrefix(given: RouteSettings): RouteSettings {
   if (given.route !== 'default') return given;
@@ -119,7 +122,8 @@ async function routeOutlook({ route, via, dev, table }: RouteSettings, node: Run
 
   const { dev: link, protocol } = hop;
   if (protocol === 'kernel') {
-    // The kernel makes such a route for the network of an address.
+    // The kernel adds a `proto kernel` route for the network of each local address. So the route returns after a reboot
+    // if that address does.
     const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
     const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
     return source ? addressOutlook(source.local, node) : returns;
@@ -132,7 +136,8 @@ async function routeOutlook({ route, via, dev, table }: RouteSettings, node: Run
   function isIn({ routes, dynamicFamilies }: SavedSettings): boolean | undefined {
     if (isLearnt) return dynamicFamilies.includes(familyOf(route));
     const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
-    // muster does not read which table a saved route is for.
+    // muster does not read the routing table of a route saved in NetworkManager or networkd. So it cannot predict a
+    // route outside the table `main`.
     return isSaved && table !== 'main' ? undefined : isSaved;
   }
 
@@ -192,7 +197,10 @@ function missingRouteHint(prefix: string, here: readonly Hop[], everywhere: read
   return `it comes from ${setters}; see: ${command}${ipv6Note}`;
 }
 
-/** A hop is a route, or one way of a multipath route. Its table is `main`, a name of rt_tables, or a number. */
+/**
+ * One route as `ip route` lists it, or one next hop of a multipath route. Its routing table is `main`, a name from
+ * rt_tables, or a number.
+ */
 interface Hop extends RouteSettings {
   readonly type: string;
   /** The origin of the route: `kernel`, `dhcp`, `static`, or `boot` for `ip route add`. */
@@ -221,7 +229,10 @@ const routeRow = z.extend(hopRow, {
   nexthops: z.optional(z.array(hopRow)),
 });
 
-/** muster asks for each family separately, because a default route without a gateway does not name its family. */
+/**
+ * muster runs `ip route` separately for IPv4 and IPv6, because the output for a default route without a gateway does
+ * not show its family.
+ */
 const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
 const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
 

@@ -44,8 +44,8 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
 };
 
 /**
- * Returns one part for each disk of sbd. The list is empty if sbd does not run on this node, or runs with a watchdog
- * alone.
+ * Returns a `device` or `path` check for each disk in SBD_DEVICE. The list is empty if sbd is not enabled on this node,
+ * or uses only a watchdog.
  */
 async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   const [units, { values }] = await Promise.all([
@@ -54,7 +54,8 @@ async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   ]);
   if (!units.some(({ unitFileState }) => unitFileState.startsWith('enabled'))) return [];
 
-  // sbd also opens links made by hand and single paths of a multipath map, for which systemd never has a device.
+  // sbd also accepts hand-made symlinks and single paths of a multipath map, for which systemd has no device unit. So
+  // outside /dev/disk/by-id and /dev/mapper, muster checks only that the path exists.
   const hasDeviceUnit = /^\/dev\/(disk\/by-id|mapper)\/./;
   return sbdDisksOf(values).map(path =>
     hasDeviceUnit.test(path)

@@ -32,7 +32,10 @@ export const space = polledKind({
   }),
 });
 
-/** Returns the bytes that `free` stands for on a file system of this size. */
+/**
+ * Converts the value of `free:`, such as `500MiB` or `10%`, to bytes. A percentage refers to `size`, the size of the
+ * file system.
+ */
 export function bytesOf(free: string, size: number): number {
   const [, number, prefix, binary, byte] = amount.exec(free) ?? [];
   if (prefix === undefined) return (Number(number) / 100) * size;
@@ -43,7 +46,8 @@ async function observe(path: string, free: string, files: Files): Promise<Observ
   const found = await files.space(path);
   if (found === undefined) return unmet(`${path} does not exist`);
   if (!found.hasInodes) return unmet(`${path} has no free inodes`, 'delete some files there; see: df -i');
-  // The reason leaves out the amount, which changes all the time, because each new reason is a line in the journal.
+  // When there is enough space, the message omits the actual amount. It changes all the time, and muster logs each
+  // changed message to the journal.
   if (found.free >= bytesOf(free, found.size)) return met(`${path} has at least ${free} free`);
   const reason = `${path} has ${formatSize(found.free)} of ${formatSize(found.size)} free, ${free} needed`;
   return unmet(reason, 'free some space there; see: df -h');

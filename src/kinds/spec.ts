@@ -1,6 +1,6 @@
 /**
- * A spec names one of the kinds and holds its settings. This file describes a spec, lists its parts and makes its
- * condition.
+ * A spec is a parsed prerequisite: its kind, such as `tcp`, and its settings. These functions name a spec for messages,
+ * list its nested checks, and build the check that runs it.
  */
 import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
@@ -11,7 +11,10 @@ import * as list from './list.ts';
 
 export type KindKey = keyof typeof list;
 
-/** The schema, the pages and messages list the kinds in this order. Kinds that are not named here follow at the end. */
+/**
+ * The JSON schema, the documentation and messages list the kinds of prerequisite in this order. Kinds that are not
+ * named here follow at the end.
+ */
 const order: readonly (readonly KindKey[])[] = [
   ['unit', 'mount', 'device', 'iscsi', 'path', 'space', 'link', 'address', 'route', 'clock'],
   ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
@@ -26,7 +29,10 @@ export type ConditionSpec = {
   [K in KindKey]: { readonly kind: K; readonly settings: z.infer<(typeof kinds)[K]['schema']> };
 }[KindKey];
 
-/** Makes the condition that a validated spec describes. `instead` lets a rehearsal replace any part of it. */
+/**
+ * Builds the runnable check for a parsed prerequisite. With `instead`, a simulated boot can replace that check, or any
+ * nested one, by a fake.
+ */
 export function conditionOf(
   spec: ConditionSpec,
   polling: Polling,
@@ -49,25 +55,30 @@ export function describeSpec(spec: ConditionSpec): string {
   return redact(describePart(spec));
 }
 
-/** Returns the parts of a combination, and an empty list for any other kind. */
+/**
+ * Returns the checks directly inside an `all`, `any`, `atLeast` or `not`, and an empty list for any other prerequisite.
+ */
 export function partsOf(spec: ConditionSpec): readonly ConditionSpec[] {
   return 'parts' in spec.settings ? (spec.settings.parts as readonly ConditionSpec[]) : [];
 }
 
-/** Returns the specs inside this one that have no parts. A spec without parts is its own only leaf. */
+/**
+ * Flattens nested `all`, `any`, `atLeast` and `not` into the plain checks that they contain. A plain check yields only
+ * itself.
+ */
 export function leavesOf(spec: ConditionSpec): readonly ConditionSpec[] {
   return 'parts' in spec.settings ? partsOf(spec).flatMap(leavesOf) : [spec];
 }
 
 /**
- * Returns the kind of a part with untyped settings, because TypeScript cannot follow the pairing of keys and settings
- * through a union.
+ * Looks up the implementation of a kind of prerequisite, such as `tcp`. Its settings are typed `unknown`, because
+ * TypeScript cannot pair each key of the union with its settings type.
  */
 export function kindOf({ kind }: PartSpec): Kind<unknown> {
   return kinds[kind as KindKey];
 }
 
-/** Returns the same condition, with each observation passed through `filter`. */
+/** Wraps the check of a prerequisite so that each of its results passes through `filter`. */
 function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
   return {
     ...condition,
@@ -77,8 +88,8 @@ function filtered(condition: Condition, filter: (seen: Observation) => Observati
 }
 
 /**
- * Makes a part of `not` unknown if this node could not ask, because silence then says nothing about the other side.
- * Outside `not`, an unreachable network is unmet like a refused connection.
+ * Turns `unmet` into `unknown` if this node could not even ask, as when its network is unreachable. It applies only
+ * inside `not:`, which would otherwise take a local fault as proof that a server is down.
  */
 export function unlessBlind(seen: Observation): Observation {
   return seen.status === 'unmet' && isBlind(seen.reasonCode) ? { ...seen, status: 'unknown' } : seen;

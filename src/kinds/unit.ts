@@ -1,4 +1,7 @@
-/** `unit: NAME` is met when a systemd unit is active, has finished, or does not run. muster follows D-Bus signals. */
+/**
+ * `unit: NAME` is met when a systemd unit reaches the wanted `state:`, which is `active` (the default), `finished` or
+ * `inactive`. muster follows D-Bus signals.
+ */
 import * as z from 'zod/mini';
 import { askLastWords } from '../cluster/logs.ts';
 import { untilAborted } from '../lib/async.ts';
@@ -23,7 +26,7 @@ import {
 } from './condition.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
 
-/** The value of this field always has its suffix, such as `.service`. */
+/** The schema of a unit name in muster.yaml. It appends `.service` to a name without a suffix. */
 export const unitName = textField({
   error: 'must be the name of a systemd unit, such as `iscsid.service`',
   read: text => (isUnitName(completeUnitName(text)) ? completeUnitName(text) : undefined),
@@ -84,11 +87,14 @@ export const unit = eventKind({
   },
 });
 
-// To watch a unit, muster evaluates its state first, which is cheap. It asks for details only if the state is not
-// enough.
+// To watch a unit, muster first judges the basic state that systemd reports, such as `active`. It fetches the unit's
+// other properties over D-Bus only if that is not enough.
 
 export interface UnitRules {
-  /** Evaluates the state alone. Returns undefined if the details are needed. */
+  /**
+   * Decides from the unit's basic state, such as `active` or `failed`, whether the prerequisite is met. Returns
+   * undefined if `byDetails` must decide from further properties.
+   */
   byState(state: UnitState): Observation | undefined;
   byDetails(details: UnitDetails, context: UnitContext): Observation;
 }
@@ -96,10 +102,14 @@ export interface UnitRules {
 export interface UnitContext {
   /** The active units that will start this unit (a timer, a path, a socket, an upholder). */
   readonly starters: readonly string[];
-  /** The missing devices that the unit needs, and the checks of its file system that failed. */
+  /**
+   * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
+   * failed.
+   */
   readonly lacking: readonly UnitState[];
   /**
-   * True if the unit has run since this watch began. systemd forgets the run of a finished unit that nothing refers to.
+   * True if muster has seen the unit run since it began to watch it. muster must remember that, because systemd unloads
+   * a finished unit that nothing refers to.
    */
   readonly ran: boolean;
 }
@@ -148,7 +158,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
         ran = state.activeState !== 'failed' && (ran || isAtWork(state));
         const observation = rules.byState(state);
         if (observation) report(observation);
-        // The watch reports again when systemd is back, but not after a single lost call, so muster repeats this call.
+        // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after
+        // an outage, but not after a single lost D-Bus call.
         else void askForReason({ look, report, isCurrent: () => state === latest }, clock, signal);
       };
 
@@ -169,7 +180,8 @@ function isAtWork({ activeState, subState }: UnitState): boolean {
 // The following functions say what the state of a unit means for `unit:`. They have no side effects.
 
 /**
- * Returns the rules for the wanted state. `yetToStart` is true if muster will start the unit, but has not done so yet.
+ * Returns the functions that judge a unit against the `state:` of its prerequisite. `yetToStart` is true if muster will
+ * start the unit, but has not done so yet.
  */
 function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
   if (wanted === 'inactive') return { byState: idleByState, byDetails: idleNow };
@@ -185,7 +197,7 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
       if (unusable) return unusable;
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
 
-      // An earlier failure says nothing about the coming start.
+      // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
       if (yetToStart && loadState === 'loaded' && isDown(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters.join(' and '));
@@ -194,8 +206,8 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
 }
 
 /**
- * Adapts the rules to a unit that muster starts again. A failure is then not final, and nobody else has to start the
- * unit.
+ * Changes how a unit is judged if muster restarts it after each failure (`start: true` at boot). A failed unit is then
+ * unmet and not broken, and the message says that muster starts it again.
  */
 function startedAgain(rules: UnitRules): UnitRules {
   return {
@@ -217,13 +229,14 @@ function notUpByState(state: UnitState): Observation | undefined {
   const { name, activeState, loadState, subState } = state;
   if (loadState === 'not-found') return notFound(state);
 
-  // Only the details say what is wrong with a unit file.
+  // Returning undefined makes muster fetch the unit's full properties, because only they say what is wrong with the
+  // unit file.
   if (loadState === 'bad-setting' || loadState === 'error') return undefined;
 
   const unusable = notLoaded(state);
   if (unusable) return unusable;
 
-  // Before a restart, the details say why it failed.
+  // If systemd is about to restart the unit, muster fetches its full properties to report why it failed.
   if (activeState === 'activating') return restartIsDue(state) ? undefined : unmet(`${name} is starting (${subState})`);
   if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`);
   if (activeState === 'maintenance') return unmet(`${name} is ${stateOf(state)}`);
@@ -235,7 +248,10 @@ export function seeJobsBefore(unit: string): string {
   return `see what it waits for: systemctl list-jobs --before ${shellQuote(unit)}`;
 }
 
-/** Clusters often wait for these daemons, which Debian and Red Hat name differently. */
+/**
+ * Pairs of unit names that Red Hat and Debian use for the same daemon. If a unit does not exist, the hint suggests its
+ * other name.
+ */
 const twins = [
   ['chronyd', 'chrony'],
   ['ntpd', 'ntpsec'],
@@ -247,7 +263,7 @@ const twins = [
 
 function notFound(state: UnitState): Observation | undefined {
   const { name } = state;
-  // Units of these types come into being without a file.
+  // Mount, swap, scope and device units can appear later without a unit file, so a missing one is unmet and not broken.
   if (['mount', 'swap', 'scope', 'device'].includes(unitType(name) ?? ''))
     return unmet(`${name} does not exist`, 'no unit file creates it, so it exists only once something creates it');
   const twin = twins.find(names => names.includes(name))?.find(other => other !== name);
@@ -309,8 +325,8 @@ function idleByState(state: UnitState): Observation | undefined {
   if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);
   if (state.loadState === 'not-found') return met(`${name} does not exist, so it does not run`);
 
-  // systemd 252 shows a service for an instant as failed or inactive before it restarts it. By the time muster has
-  // asked for the details, systemd has decided.
+  // systemd 252 shows a service as failed or inactive for an instant before it restarts it. So muster asks for the
+  // service's full properties before it believes that, because by then systemd has decided.
   return unitType(state.id) === 'service' ? undefined : idleNow(state);
 }
 

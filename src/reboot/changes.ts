@@ -1,7 +1,10 @@
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 
-/** The search descends this many folders, which is enough for the deepest settings, the records of open-iscsi. */
+/**
+ * The search for changed configuration files descends at most this many folder levels. That is enough for the deepest
+ * ones, the node records of open-iscsi.
+ */
 const deepest = 3;
 
 /**

@@ -16,7 +16,10 @@ import {
 } from './outlook.ts';
 import { startsAtBoot } from './units.ts';
 
-/** Whatever builds or attaches a device at boot has its settings in one of these paths. */
+/**
+ * These paths configure what sets up block devices at boot, such as LVM, RAID or encryption. If one has changed, the
+ * last boot no longer proves that a device comes back.
+ */
 const settings = [
   unitFolder,
   '/etc/crypttab',
@@ -34,8 +37,8 @@ export async function deviceOutlook(path: string, node: RunningNode): Promise<Ou
 }
 
 /**
- * Predicts the outlook of the device that the kernel calls `name`, such as `dm-3`. That device is `path` itself, or
- * lies under it.
+ * Predicts whether the block device that the kernel calls `name`, such as `dm-3`, exists after a reboot. It is the
+ * device at `path`, or one that `path` is built on.
  */
 async function kernelDeviceOutlook(name: string, path: string, node: RunningNode): Promise<Outlook> {
   const { files } = node.ports;
@@ -67,7 +70,8 @@ async function kernelDeviceOutlook(name: string, path: string, node: RunningNode
 
 export async function isOnIscsi(path: string, { ports: { files } }: RunningNode): Promise<boolean> {
   const names = new Set([basename((await files.realPath(path)) ?? '')]);
-  // The loop also visits the devices that it adds.
+  // The loop walks down the whole device stack, because iterating a Set also visits the underlying devices that the
+  // loop adds.
   for (const name of names) {
     if (/\/session\d+\//.test((await files.realPath(`/sys/class/block/${name}`)) ?? '')) return true;
     for (const slave of (await files.list(`/sys/class/block/${name}/slaves`)) ?? []) names.add(slave);
@@ -97,7 +101,8 @@ async function loginOutlook(target: string, node: RunningNode): Promise<Outlook>
     );
   }
 
-  // The firmware or an adapter logs in without a record.
+  // If open-iscsi has no record of the target, the firmware or an iSCSI adapter may log in. So muster predicts by the
+  // last boot.
   if (record === undefined) return byLastBoot(node, `open-iscsi has no record of ${target}`, recordFolders);
 
   const loss = lost('login-not-at-boot', `the iSCSI login to ${target} is not automatic`, toLogInAtBoot(target, true));
@@ -106,6 +111,6 @@ async function loginOutlook(target: string, node: RunningNode): Promise<Outlook>
 
 export function toLogInAtBoot(target: string, hasRecord: boolean): string {
   const automatic = `make the login automatic: iscsiadm -m node -T ${shellQuote(target)} -o update -n node.startup -v automatic`;
-  // Without `-o new`, a discovery would rewrite the records that exist.
+  // The suggested discovery command has `-o new`, because iscsiadm would otherwise overwrite the existing node records.
   return hasRecord ? automatic : `discover it: iscsiadm -m discovery -t sendtargets -p PORTAL -o new; ${automatic}`;
 }

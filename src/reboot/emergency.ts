@@ -4,12 +4,16 @@ import { isOnIscsi } from './devices.ts';
 import { fstabOf, ofEveryBoot } from './mounts.ts';
 import { lost, type Lost, type RunningNode } from './outlook.ts';
 
-/** systemd knows by these types that a device needs the network. */
+/**
+ * systemd treats these file system types as network mounts even without `_netdev`, so their failure does not cause
+ * emergency mode.
+ */
 const ofNetwork = /^(gfs2?|ocfs2|lustre)$/;
 
 /** Reports the first line of /etc/fstab that would send the boot into emergency mode. */
 export async function whyEmergency(node: RunningNode): Promise<Lost | undefined> {
-  // Without udev, as in a container or where an image is built, systemd waits for no device.
+  // muster skips this check without udev, as in a container or an image build, because systemd then waits for no
+  // device.
   if (!node.isClusterUp || (await node.ports.files.type('/run/udev/control')) === undefined) return undefined;
   const lines = (await fstabOf(node)).filter(isVital);
   return (await Promise.all(lines.map(line => failureOf(line, node)))).find(loss => loss !== undefined);
@@ -37,8 +41,8 @@ async function failureOf(line: Mount, node: RunningNode): Promise<Lost | undefin
 }
 
 /**
- * True if this boot mounted the line before local-fs.target. That shows that the initramfs logs in to iSCSI early
- * enough.
+ * True if this boot mounted the fstab entry before local-fs.target was reached. For an iSCSI disk, that proves that the
+ * initramfs logs in early enough, so the entry needs no `_netdev`.
  */
 async function wasMountedEarly({ unit }: Mount, node: RunningNode): Promise<boolean> {
   if (unit === undefined) return false;

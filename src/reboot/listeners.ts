@@ -16,7 +16,8 @@ export async function listenerOutlook(socket: Socket, node: RunningNode): Promis
   if (!unit.endsWith('.scope')) return unitOutlook(unit, node);
 
   const reason = `the program that listens on ${name} does not belong to a service (${unit})`;
-  // A program other than a login may have made the scope, and may do so at boot.
+  // The listening process runs in a systemd scope. Unless that is a login session, some program may create it again at
+  // boot, so muster predicts by the last boot.
   if (!unit.startsWith('session-')) return byLastBoot(node, reason, [unitFolder]);
   return lostUnlessSeen(node, lost('made-by-hand', reason, 'start it in a unit, and enable that'), [unitFolder]);
 }

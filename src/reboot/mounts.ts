@@ -28,7 +28,7 @@ export interface WantedMount {
 
 /** The kernel or systemd itself mounts these paths. */
 export const ofEveryBoot = /^\/(usr|(proc|sys|dev)(\/.*)?|run(\/lock)?)?$/;
-/** These targets pull in the lines of fstab. */
+/** systemd mounts the entries of /etc/fstab at boot as dependencies of these targets. */
 const fstabTargets = ['local-fs.target', 'remote-fs.target'];
 /** Daemons mount file systems of these types by themselves, without fstab. */
 const mountedByDaemons = /^(zfs|gpfs|beegfs|acfs|vxfs|autofs|fuse(\..*)?)$/;
@@ -96,8 +96,8 @@ async function isMountedByService(unit: UnitFacts, node: RunningNode): Promise<b
 }
 
 /**
- * True if systemd made the mount. A unit that only follows the kernel's table becomes active without a time of
- * starting.
+ * True if systemd itself mounted the file system. For a mount made by another program, the .mount unit becomes active
+ * without spending any time in `activating`.
  */
 function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts): boolean {
   return activeEnterAt > inactiveExitAt;
@@ -118,12 +118,16 @@ async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
   if ((await node.ports.files.type(needed)) !== undefined) return device ? deviceOutlook(device, node) : returns;
 
   const reason = `${fstabPath} mounts ${path} from ${source}, which does not exist`;
-  // An image is built without its storage.
+  // If neither the cluster nor the mount is up, this may be an image build without its storage. A missing device then
+  // says nothing about the next boot.
   if (!node.isClusterUp && !isUp(await node.unit(line.unit ?? ''))) return notKnown(reason);
   return lost('mount-not-at-boot', reason, 'correct its line');
 }
 
-/** True if the present mount agrees with its line in fstab. A device has many names, so only its type is compared. */
+/**
+ * True if the current mount agrees with its line in /etc/fstab. For a network mount, the source must match. For a block
+ * device, which has many names, only the file system type is compared.
+ */
 function fits(now: Mounted, line: Mount): boolean {
   if (serversOf(line).length > 0) return now.source.replace(/\/+$/, '') === line.source.replace(/\/+$/, '');
   return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(now.type);
@@ -136,7 +140,7 @@ export function fstabOf(node: RunningNode): Promise<Mount[]> {
 async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: RunningNode): Promise<Outlook> {
   const reason = `${path} has no line in ${fstabPath} and no mount unit`;
   const loss = lost('mount-not-at-boot', reason, orRemove(`add its line to ${fstabPath}`, node));
-  // systemd has mounted the path by a line that is gone now.
+  // systemd knows this mount from a line of /etc/fstab that has since been removed, so the next boot will not mount it.
   if (origin === 'fstab' || (isUp(unit) && isMountedBySystemd(unit))) return loss;
 
   const table = await mountTable(node);
@@ -147,8 +151,10 @@ async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: 
     mountsOfPath.some(({ type }) => mountedByDaemons.test(type)) || (await isMountedByService(unit, node));
   const dependsOn = [fstabPath, unitFolder];
 
-  // After many mounts, systemd reads the kernel's table only once a second.
+  // muster also looks at the kernel's mount table, because the .mount unit may lag. After many mounts, systemd reads
+  // that table only once a second.
   const isMounted = isUp(unit) || mountsOfPath.some(mount => mount.path === path);
-  // A path that is not mounted now may belong to a daemon that is down too.
+  // If the path is not mounted now, the daemon that mounts it may be down too. So muster predicts by the last boot, and
+  // does not report the mount as lost.
   return hasOtherSource || !isMounted ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
 }

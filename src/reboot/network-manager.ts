@@ -18,7 +18,8 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   const ofBoth = (key: string) => ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(','));
   const isAutomatic = value('connection.autoconnect') === 'yes';
   const isSaved = file !== '' && !/^(\/var)?\/run\//.test(file);
-  // For an interface that somebody else has set up, NetworkManager only makes a profile in memory.
+  // For an interface that another tool has set up, NetworkManager makes only an in-memory profile without autoconnect.
+  // muster treats such an interface as unmanaged.
   if (!isSaved && !isAutomatic) return undefined;
 
   const place = `the connection "${value('connection.id')}" of NetworkManager`;
@@ -54,7 +55,7 @@ function agrees(text: string | undefined, addresses: readonly string[], isAutoma
 }
 
 async function activeProfiles(node: RunningNode): Promise<Readonly<Record<'uuid' | 'device' | 'file', string>>[]> {
-  // A call would start a NetworkManager that is down.
+  // muster runs nmcli only if NetworkManager is active, because the D-Bus call of nmcli would otherwise start it.
   if (!isUp((await node.ports.systemd.list([manager]))[0])) return [];
   const lines = await nmcli(['--fields', 'UUID,DEVICE,FILENAME', 'connection', 'show', '--active'], node);
   return lines

@@ -16,7 +16,10 @@ import {
 import type { SavedSettings } from './saved-settings.ts';
 import { startsAtBoot } from './units.ts';
 
-/** The managers of the network keep their settings in these paths. corosync.conf says which address is a ring. */
+/**
+ * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
+ * boot no longer proves that an address or route comes back.
+ */
 const allSettings = [
   ...['/etc/network', '/etc/netplan', '/etc/sysconfig/network', '/etc/sysconfig/network-scripts'],
   ...['/etc/systemd/network', '/etc/NetworkManager/system-connections', unitFolder, usualConf],
@@ -26,7 +29,10 @@ export interface NetworkThing {
   /** The name for messages, such as `10.0.0.5` or `the route default`. */
   readonly name: string;
   readonly link: string;
-  /** True if the saved settings set it up. Returns undefined if they do not show that. */
+  /**
+   * True if the saved settings of NetworkManager or networkd set up this interface, address or route. Returns undefined
+   * if muster cannot tell from them.
+   */
   isIn(saved: SavedSettings): boolean | undefined;
 }
 
@@ -64,7 +70,10 @@ export async function networkOutlook(thing: NetworkThing, node: RunningNode): Pr
   return outlook.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : outlook;
 }
 
-/** Says why the saved settings would not bring the thing back, and how to correct them. */
+/**
+ * Says why the saved network settings would not restore an interface, address or route after a reboot, and how to
+ * correct them.
+ */
 function lossOf({ name, link }: NetworkThing, saved: SavedSettings, node: RunningNode): Lost {
   const { place } = saved;
   if (!saved.isAutomatic)

@@ -45,7 +45,7 @@ export async function networkdSettings(
     doubt: await doubtAbout(link, { inUse, isGone: texts.length === 0 }, files),
     isAutomatic: !/^(manual|down|always-down)$/.test(values('Link', 'ActivationPolicy').at(-1) ?? ''),
     toMakeAutomatic: `remove ActivationPolicy= from ${inUse}`,
-    // networkd listens to routers by default.
+    // IPv6 always counts as dynamically configured, because networkd accepts router advertisements by default.
     dynamicFamilies: /^(yes|true|on|1|both|ipv4|v4)$/i.test(dhcp) ? [4, 6] : [6],
     addresses: [...values('Network', 'Address'), ...values('Address', 'Address')].flatMap(addressIn),
     routes: [...values('Network', 'Gateway').flatMap(gateway => routeOf('', gateway)), ...routes],
@@ -62,7 +62,8 @@ async function doubtAbout(
   if (isGone) return `${inUse} is gone, and muster cannot tell which file will set up ${link}`;
   if ((await files.type(`/sys/class/net/${link}/device`)) !== undefined) return undefined;
 
-  // The files of a container's own interface come with systemd.
+  // A virtual interface usually needs a .netdev file. muster does not look for one if the .network file ships with
+  // systemd, as for a container's own interface.
   if (!inUse.startsWith(ownFolder)) return undefined;
 
   const netdevs = ((await files.list(ownFolder)) ?? []).filter(name => name.endsWith('.netdev'));

@@ -1,4 +1,7 @@
-/** Defines the answer to "will this node come back?". It is the same in every verb, and part of their JSON. */
+/**
+ * Defines muster's prediction of whether this node starts the cluster after a reboot. Every command that shows the
+ * prediction uses this form, also in its JSON output.
+ */
 import type { Finding } from '../messages/findings.ts';
 
 /**

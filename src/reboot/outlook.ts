@@ -1,6 +1,6 @@
 /**
- * An outlook says whether a prerequisite is met again at the next boot. Each kind predicts that with the help of the
- * files in this folder.
+ * An outlook is the prediction of whether a prerequisite is met again at the next boot. The modules in this folder make
+ * it for units, mounts, devices, paths and the network.
  */
 import type { FindingCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -10,8 +10,8 @@ export type Outlook = Returns | Unknown | Lost;
 
 interface NotLost {
   /**
-   * The meaning of a prerequisite that is unmet while the cluster runs, which is an alarm by default. With `harmless`,
-   * only the outlook counts, whatever is there now. With `doubtful`, the outlook then counts as unknown.
+   * Says what to conclude if the prerequisite is unmet right now although the cluster runs. By default, muster warns
+   * about the next boot. With `harmless` it keeps this prediction, and with `doubtful` the prediction becomes unknown.
    */
   readonly ifUnmetNow?: 'harmless' | 'doubtful';
 }
@@ -40,7 +40,10 @@ export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<NotLost['if
   return outlook.is === 'lost' ? outlook : { ...outlook, ifUnmetNow };
 }
 
-/** Combines the outlooks of several parts, of which `needed` must return. */
+/**
+ * Combines several predictions for the next boot into one, where at least `needed` of the predicted things must be
+ * there again.
+ */
 export function atLeastOf(needed: number, parts: readonly Outlook[]): Outlook {
   if (parts.filter(({ is }) => is === 'returns').length >= needed) return returns;
   const gone = parts.filter(part => part.is === 'lost');
@@ -48,18 +51,24 @@ export function atLeastOf(needed: number, parts: readonly Outlook[]): Outlook {
   return notKnown(parts.find(part => part.is === 'unknown')?.reason ?? '');
 }
 
-/** Describes the node as it runs now, for the outlook of one prerequisite. */
+/**
+ * Gives access to the current state of this node, from which muster predicts whether one prerequisite is met after a
+ * reboot.
+ */
 export interface RunningNode {
   readonly ports: Ports;
   readonly signal: AbortSignal;
   /** The name of the prerequisite. */
   readonly name: string;
   /**
-   * The remedy that takes the prerequisite out of the file. It is empty for the prerequisite that muster adds by
-   * itself.
+   * The advice that tells the administrator how to remove this prerequisite from muster.yaml. It is empty for the
+   * prerequisite that muster adds by itself.
    */
   readonly toRemove: string;
-  /** True unless the check runs every minute, and so has to be cheap. */
+  /**
+   * True if the prediction may run expensive tests such as `corosync -t`. It is false where it must be cheap, as in
+   * `muster status`, which monitoring runs every minute.
+   */
   readonly isThorough: boolean;
   readonly isClusterUp: boolean;
   /** The units that the prerequisites file names with `start: true`. */
@@ -67,7 +76,10 @@ export interface RunningNode {
   /** The values of the file's `iscsi` prerequisites, in lower case. */
   readonly iscsiLogins: ReadonlySet<string>;
   unit(name: string): Promise<UnitFacts>;
-  /** Asks a question once, and shares the answer among all prerequisites. `key` names the question. */
+  /**
+   * Caches the result of `ask` under `key`, so that the predictions for all prerequisites share one lookup, such as
+   * reading /etc/fstab.
+   */
   once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer>;
   /**
    * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but one of
@@ -81,16 +93,16 @@ export function orRemove(remedy: string, { toRemove }: RunningNode): string {
 }
 
 /**
- * Predicts by the last boot, because muster cannot read what provides the prerequisite. That boot is evidence until a
- * path of `dependsOn` changes.
+ * Predicts that a prerequisite is met again if it was met in the last boot, and no path of `dependsOn` has changed
+ * since. Otherwise the prediction is unknown. It serves where muster cannot read what provides the prerequisite.
  */
 export async function byLastBoot(node: RunningNode, reason: string, dependsOn: readonly string[]): Promise<Outlook> {
   return (await node.lastBoot(dependsOn)) === 'met' ? returns : notKnown(reason);
 }
 
 /**
- * Reports a loss because the settings lack something, unless the last boot had it with the same settings. In that case
- * something else provides it.
+ * Predicts that a prerequisite is missing after a reboot, because the configuration in `settings` does not provide it.
+ * The exception is a last boot that met it with the same configuration, because then something else provides it.
  */
 export async function lostUnlessUnchanged(
   node: RunningNode,
@@ -102,11 +114,17 @@ export async function lostUnlessUnchanged(
   return byLastBoot(node, loss.reason, [unitFolder]);
 }
 
-/** Reports the loss of something that seems to be made by hand, unless the last boot had it. */
+/**
+ * Predicts that something that seems to be made by hand, such as a loop device, is gone after a reboot. The exception
+ * is a prerequisite that was met in the last boot.
+ */
 export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: readonly string[]): Promise<Outlook> {
   const lastResult = await node.lastBoot([]);
   return lastResult === 'never' || lastResult === 'missed' ? loss : byLastBoot(node, loss.reason, dependsOn);
 }
 
-/** Enabling or disabling any unit changes this folder. */
+/**
+ * Enabling or disabling any unit changes this folder, so its change time shows whether the next boot may start other
+ * units than the last.
+ */
 export const unitFolder = '/etc/systemd/system';

@@ -43,7 +43,8 @@ async function volatileOutlook(path: string, folder: string, node: RunningNode):
   const doubt = `a reboot empties ${folder}, and muster cannot tell what makes ${path} again`;
   if (entry === undefined || (await hasOwner(path, folder, made, node))) return byLastBoot(node, doubt, makers);
 
-  // File times come from a clock that lags by up to one tick.
+  // Converts the file's change time to the monotonic clock. The extra 20 ms allow for file timestamps, which lag by up
+  // to one kernel tick.
   const madeAt = clock.now() - (clock.wallTime().getTime() - entry.changedAt) + 20;
   if ((await serviceStartingAt(madeAt, node)) !== undefined) return byLastBoot(node, doubt, makers);
 

@@ -4,16 +4,16 @@ import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 export interface SavedSettings {
   /** The unit of the network manager. */
   readonly manager: string;
-  /** The file or the connection, as a message names it. */
+  /** The networkd file or NetworkManager connection that holds these settings, worded for a message. */
   readonly place: string;
   /** The folders in which the manager keeps all its settings. */
   readonly folders: readonly string[];
   /** The reason why these settings may not be those of the next boot. */
   readonly doubt: string | undefined;
-  /** True if the interface comes up without anybody asking. */
+  /** True if the network manager brings the interface up by itself at boot. */
   readonly isAutomatic: boolean;
   readonly toMakeAutomatic: string;
-  /** The families for which the manager asks DHCP or a router. */
+  /** The IP versions (4, 6) for which the interface gets its addresses from DHCP or router advertisements. */
   readonly dynamicFamilies: readonly (4 | 6)[];
   readonly addresses: readonly string[];
   readonly routes: readonly SavedRoute[];
@@ -32,8 +32,8 @@ export function addressIn(text: string): string[] {
 }
 
 /**
- * Returns the route as a list, which is empty if both parts are missing. Without a destination, a gateway stands for
- * the default route.
+ * Builds a route from the configured destination and gateway, as a list of one, or an empty list if both are missing. A
+ * gateway without a destination means the default route.
  */
 export function routeOf(destination: string, gateway: string): SavedRoute[] {
   const [address] = addressIn(destination);

@@ -19,7 +19,10 @@ import {
 } from './outlook.ts';
 
 const bootTarget = 'multi-user.target';
-/** The links in these folders exist after a reboot too. A generator writes its links again at each boot. */
+/**
+ * The `.wants` and `.requires` symlinks in these folders still enable a unit after a reboot. That includes the
+ * generator folders under /run, because generators fill them again at each boot.
+ */
 const lastingFolders = [
   unitFolder,
   '/usr/lib/systemd/system',
@@ -28,7 +31,7 @@ const lastingFolders = [
   '/run/systemd/generator.late',
 ];
 
-/** Predicts the outlook of a unit that has to be active, or to have finished. */
+/** Predicts whether a unit that must be active, or must have finished, reaches that state at the next boot. */
 export async function unitOutlook(name: string, node: RunningNode): Promise<Outlook> {
   const unit = await node.unit(name);
   const unusable = await whyUnusable(unit, node);
@@ -36,7 +39,8 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
 
   if (sbds.includes(unit.id)) return byLastBoot(node, `${name} starts only together with the cluster`, [unitFolder]);
   if (node.startedByMuster.has(name) || (await startsAtBoot(unit.id, node))) {
-    // A unit that has neither failed nor been skipped was merely stopped, or has not been started yet.
+    // If the unit is down but has neither failed nor been skipped, it was merely stopped or not started yet. That is no
+    // reason to warn about the next boot.
     const isJustDown = unit.activeState !== 'failed' && unmetConditions(unit) === '';
     if (isUp(unit) || !isJustDown) return returns;
     return unlessLost(
@@ -61,8 +65,8 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
 }
 
 /**
- * Predicts the outlook of a unit that must not run. The cluster itself may have started it, so its present state is no
- * alarm.
+ * Predicts whether a unit with `state: inactive` stays stopped at the next boot. That it runs now is no reason to warn,
+ * because the cluster itself may have started it.
  */
 export async function idleUnitOutlook(name: string, node: RunningNode): Promise<Outlook> {
   const unit = await node.unit(name);
@@ -72,7 +76,8 @@ export async function idleUnitOutlook(name: string, node: RunningNode): Promise<
   if (service?.type === 'oneshot' && !service.remainAfterExit) return unlessLost(returns, 'harmless');
 
   const reason = `${name} must not run, but systemd starts it at boot`;
-  // The unit may run a program that ends by itself.
+  // The unit starts at boot but is not running now, so its program may end by itself. muster then predicts by the last
+  // boot.
   if (!isUp(unit)) return unlessLost(await byLastBoot(node, reason, [unitFolder]), 'harmless');
 
   const loss = lost('unit-at-boot', reason, `leave its start to the cluster: systemctl disable ${shellQuote(name)}`);
@@ -80,7 +85,8 @@ export async function idleUnitOutlook(name: string, node: RunningNode): Promise<
 }
 
 /**
- * Says why the next boot could not start this unit, whoever requests it. Returns undefined if nothing prevents a start.
+ * Says why the next boot could not start this unit at all, for example because it is masked. Returns undefined if
+ * nothing prevents a start.
  */
 export async function whyUnusable(unit: UnitFacts, node: RunningNode): Promise<Outlook | undefined> {
   const { name, unitFileState, fragmentPath } = unit;
@@ -94,7 +100,7 @@ export async function whyUnusable(unit: UnitFacts, node: RunningNode): Promise<O
   if (/^\/run\/systemd\/(transient|system)\//.test(fragmentPath))
     return lost('unit-not-at-boot', `${name} exists only until the next boot (${fragmentPath})`, toKeep);
 
-  // systemd notices a deleted file only at its next reload.
+  // muster checks that the unit file is still on disk, because systemd notices a deleted file only at its next reload.
   if (fragmentPath !== '' && (await node.ports.files.entry(fragmentPath)) === undefined)
     return lost(
       'unit-missing',
@@ -137,8 +143,8 @@ function pullersOf({ wantedBy, requiredBy, boundBy, upheldBy }: UnitFacts): stri
 }
 
 /**
- * Returns the units that still pull this one in after a reboot. The links on disk decide, because systemd knows those
- * of its last reload, including those of `enable --runtime`.
+ * Returns the units that want or require this unit, and will still do so after a reboot. The symlinks on disk decide,
+ * because systemd's own list dates from its last reload and includes `enable --runtime`.
  */
 function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
   return node.once(`pullers of ${name}`, async () => {
@@ -158,7 +164,7 @@ function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
   });
 }
 
-/** A daemon may make its files a moment after systemd calls it active. */
+/** A file or mount that appears up to this long after a service became active still counts as made by that service. */
 export const afterStart: Milliseconds = 2000;
 
 /**
@@ -188,9 +194,10 @@ async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
     const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(block)?.[1] ?? '';
     const [from = 0, active = 0, ended = 0] = times.map(key => Number(value(key)) / 1000);
     const name = value('Id');
-    // These services start with the cluster or are muster's own, so they have made nothing that the cluster waits for.
+    // muster skips services that never started, its own, and corosync, pacemaker and pcsd. None of them can have made
+    // something that the cluster waits for.
     if (from === 0 || /^(muster|corosync|pacemaker|pcsd)\b/.test(name)) return [];
-    // A oneshot never becomes active.
+    // A oneshot service may never become active, so its start then lasts until it has ended.
     return [{ name, from, until: active >= from ? active : Math.max(from, ended) }];
   });
 }

@@ -33,8 +33,8 @@ export function numberIn(output: string, key: string): number | undefined {
 }
 
 /**
- * If corosync 3.1.7 with knet cannot open its ring address, because the port is taken or the address is missing, it may
- * keep running alone. `corosync-cfgtool -s` then lists no link. corosync 3.1.9 exits.
+ * True if corosync runs but `corosync-cfgtool -s` lists no knet link, so it can reach no peer. corosync 3.1.7 may do
+ * that if its port is taken or its ring address is missing; 3.1.9 exits instead.
  */
 async function hasNoLink({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
   const { exitCode, stdout } = await commands.run(['corosync-cfgtool', '-s'], { timeout, signal });
@@ -51,7 +51,10 @@ export async function waitsForAll({ commands }: Tools, signal: AbortSignal): Pro
   return /= 1\s*$/.test(stdout);
 }
 
-/** True if corosync has no quorum after its start until it has seen all nodes. */
+/**
+ * True if `corosync-quorumtool -s` shows the flag WaitForAll. With it, a starting corosync gets quorum only after it
+ * has seen all nodes.
+ */
 export function hasWaitForAll({ stdout }: CommandResult): boolean {
   return /^Flags:.*\bWaitForAll\b/m.test(stdout);
 }
@@ -60,8 +63,8 @@ export function hasWaitForAll({ stdout }: CommandResult): boolean {
 export const notQuorate = 2;
 
 /**
- * `-i` shows addresses. Without it, the tool asks name servers about nodes without `name:`, which can take 10 s each.
- * Old versions have the option too.
+ * The command that shows quorum and members. `-i`, which old versions have too, prints addresses and so avoids DNS
+ * lookups. Those can take 10 s for each node without `name:` in corosync.conf.
  */
 export const quorumStatus = ['corosync-quorumtool', '-s', '-i'] as const;
 
@@ -76,16 +79,17 @@ export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit
 }
 
 /**
- * Evaluates `corosync-quorumtool -s`. Exit status 0 means quorate, 2 not quorate, any other no answer. The table of
- * members marks this node with `(local)`. Without votequorum, the tool reports a bad handle. `waits` is true if
- * corosync waits until it has seen all nodes once.
+ * Decides from the output of `corosync-quorumtool -s` whether corosync is ready, which needs a member marked `(local)`.
+ * Exit status 0 means quorate, 2 not quorate, and any other that corosync did not answer. `waits` is true if
+ * wait_for_all still withholds quorum.
  */
 export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits: boolean): ReadinessLook {
   const { spawnError, timedOut, exitCode, stdout, stderr } = result;
   if (spawnError !== undefined) return cannotRun('corosync-quorumtool', spawnError, installHints.corosync);
   if (timedOut) return notReady('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
 
-  // corosync reads its quorum provider only when it starts.
+  // CS_ERR_BAD_HANDLE means that corosync runs without votequorum. Waiting cannot help, because corosync reads its
+  // quorum provider only when it starts.
   if (stderr.includes('votequorum') && stderr.includes('CS_ERR_BAD_HANDLE')) {
     const reason = 'corosync runs without votequorum, which pacemaker needs';
     return { status: 'broken', reason, hint: addQuorumProvider };

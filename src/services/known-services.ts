@@ -25,8 +25,9 @@ const defaultPort = 2224;
 const timeout = 5000;
 
 /**
- * pcsd is ready when it answers on its unix socket, or else on its TLS port, where "not authorised" is an answer too.
- * `pcs status pcsd` does not help, because it calls a node without known-hosts offline.
+ * pcsd is ready when it answers an HTTP request on its unix socket or, without one, on its TLS port. Even "not
+ * authorised" counts. muster avoids `pcs status pcsd`, which reports a working pcsd as offline if pcs has no
+ * known-hosts file.
  */
 export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network'>): Readiness {
   const look: Readiness['look'] = async signal => {
@@ -42,7 +43,10 @@ export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network
   return { every: 250, look };
 }
 
-/** Returns the first address and the port of a pcsd that has no socket, as before pcs 0.11. */
+/**
+ * Returns the address and TLS port on which pcsd listens, from PCSD_BIND_ADDR and PCSD_PORT. muster needs them if pcsd
+ * has no unix socket, as before pcs 0.11.
+ */
 async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; readonly host: string }> {
   const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
@@ -50,5 +54,8 @@ async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; r
   return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };
 }
 
-/** muster asks these loopback addresses if pcsd listens on all addresses of a family. pcsd takes `::` for IPv6 only. */
+/**
+ * Maps a wildcard address on which pcsd listens to the loopback address that muster connects to. `::` needs `::1`,
+ * because pcsd then listens on IPv6 only.
+ */
 const loopbackOf: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };

@@ -9,10 +9,16 @@ interface RemotePorts {
   readonly systemd: Pick<Ports['systemd'], 'details'>;
 }
 
-/** Since Pacemaker 3, these three settings together replace the key. */
+/**
+ * Since Pacemaker 3, these three TLS settings together replace the shared authkey file, so muster then does not require
+ * that file.
+ */
 const certificates = ['PCMK_ca_file', 'PCMK_cert_file', 'PCMK_key_file'];
 const defaultPort = 3121;
-/** Pacemaker 2 uses the first of these keys that exists, even if PCMK_authkey_location names another. */
+/**
+ * The default paths of the authkey. Pacemaker 2 falls back to the first that exists, even if PCMK_authkey_location
+ * names another file.
+ */
 const usualKeys = ['/etc/pacemaker/authkey', '/etc/corosync/authkey'];
 /** The kernel numbers the states of a TCP socket like this (include/net/tcp_states.h). */
 const states = { established: '01', listening: '0A' };
@@ -62,16 +68,18 @@ interface Socket {
 const isEstablished = ({ state }: Socket): boolean => state === states.established;
 
 interface Sockets {
-  /** The settings of the daemon. */
+  /** The `PCMK_*` variables from pacemaker's environment file, such as PCMK_remote_port. */
   readonly settings: ReadonlyMap<string, string>;
   readonly port: number;
-  /** The sockets on that port, or undefined if the kernel's tables cannot be read. */
+  /**
+   * The TCP sockets on the port of pacemaker_remote, or undefined if /proc/net/tcp and /proc/net/tcp6 cannot be read.
+   */
   readonly sockets: readonly Socket[] | undefined;
 }
 
 async function readSockets(files: Files): Promise<Sockets> {
   const { values: settings } = await daemonSettings('pacemaker', files).catch(() => noSettings);
-  // Pacemaker reads the digits and ignores what follows, such as a comment.
+  // Like pacemaker, muster reads the leading digits of PCMK_remote_port and ignores what follows, such as a comment.
   const port = Number.parseInt(settings.get('PCMK_remote_port') ?? '', 10) || defaultPort;
   const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files);
   return { settings, port, sockets: tables.length > 0 ? socketsOn(port, tables.join('\n')) : undefined };
@@ -83,19 +91,25 @@ async function readable(paths: readonly string[], files: Files): Promise<string[
   return texts.filter(text => text !== undefined);
 }
 
-/** Returns the sockets with this local port. A row of the table is `0: 00000000:0C31 00000000:0000 0A … INODE`. */
+/**
+ * Returns the sockets with this local port from the text of /proc/net/tcp. A row there is `0: 00000000:0C31
+ * 00000000:0000 0A … INODE`, with port and state in hex.
+ */
 function socketsOn(port: number, table: string): Socket[] {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = table.split('\n').map(line => line.trim().split(/\s+/));
   return rows.flatMap(row => (row[1]?.endsWith(local) === true ? [{ state: row[3] ?? '', inode: row[9] ?? '' }] : []));
 }
 
-/** Returns the path of the missing key. Returns undefined if the key exists, or if certificates replace it. */
+/**
+ * Returns the expected path of pacemaker_remote's authkey if that file is missing. Returns undefined if it exists, or
+ * if TLS certificates replace it.
+ */
 async function missingKey(settings: ReadonlyMap<string, string>, files: Files): Promise<string | undefined> {
   if (certificates.every(name => settings.has(name))) return undefined;
   const named = settings.get('PCMK_authkey_location');
   const places = [...(named === undefined ? [] : [named]), ...usualKeys];
-  // A key that cannot be read is not reported as missing, because only root can open the directory.
+  // If muster may not look at the authkey, it assumes that the file exists, because only root can open its directory.
   const types = await Promise.all(places.map(path => files.type(path).catch(() => 'file')));
   return types.every(type => type === undefined) ? places[0] : undefined;
 }
@@ -113,11 +127,13 @@ export async function processesOf(unit: string, files: Files): Promise<string[]>
  * none.
  */
 async function ownSockets({ files, systemd }: RemotePorts): Promise<ReadonlySet<string> | undefined> {
-  // With the mount option hidepid, the processes of root look as if they had exited.
+  // If /proc is mounted with hidepid, other users cannot see root's processes, not even PID 1. muster then cannot tell
+  // which sockets pacemaker_remote owns.
   if ((await files.type('/proc/1')) === undefined) return undefined;
 
   const pids = await processesOf(pacemakerRemote, files);
-  // A drop-in may have moved the unit to another slice.
+  // If the unit has no processes under system.slice, a drop-in may have moved it to another slice. muster then asks
+  // systemd for its main PID.
   if (pids.length === 0) pids.push(String((await systemd.details(pacemakerRemote)).service?.mainPid ?? 0));
 
   const pathsOf = async (pid: string): Promise<string[]> => {
@@ -133,6 +149,7 @@ async function ownSockets({ files, systemd }: RemotePorts): Promise<ReadonlySet<
 /** True if a process of the unit is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */
 export async function isStalled(unit: string, files: Files): Promise<boolean> {
   const paths = (await processesOf(unit, files)).map(pid => `/proc/${pid}/stat`);
-  // The second field, the name, may contain anything, even a parenthesis.
+  // In /proc/PID/stat, the state follows the last `)`, because the process name before it may contain anything, even a
+  // parenthesis.
   return (await readable(paths, files)).some(stat => /^\s[Tt]\b/.test(stat.slice(stat.lastIndexOf(')') + 1)));
 }

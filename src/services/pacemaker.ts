@@ -4,12 +4,15 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
 
-/** A controller that works answers crm_node within this time. */
+/**
+ * A working pacemaker-controld answers `crm_node` within this time, so the first check waits no longer for the node's
+ * name.
+ */
 const quickAnswer: Milliseconds = 500;
 const shortestPause: Milliseconds = 500;
 const pausePerNode: Milliseconds = 16;
 const longestPause: Milliseconds = 5000;
-/** After this time, muster asks again whatever the log says. */
+/** muster reuses the last answer of crm_mon while pacemaker's log is unchanged, but for no longer than this. */
 const longestSilence: Milliseconds = 2000;
 
 /**
@@ -26,9 +29,9 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
 
   return {
     /**
-     * One check takes about 50 ms of CPU, and 3 to 4 ms more for each further node. The pause keeps that below a
-     * quarter of a core. It does not depend on the duration of the last check, because crm_mon waits while pacemaker
-     * starts. Most of the cost is reading the CIB: `--exclude` would save only a third.
+     * The pause between checks grows with the number of nodes, to keep crm_mon below a quarter of a core. One check
+     * costs about 50 ms of CPU, plus 3 to 4 ms per further node. `--exclude` saves only a third, because reading the
+     * CIB dominates. A check's duration is no measure of its cost, because crm_mon waits while pacemaker starts.
      */
     get every() {
       return Math.max(shortestPause, Math.min(nodes * pausePerNode, longestPause));
@@ -38,7 +41,8 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
       if ((await isSilent()) && last && at - last.at < longestSilence) return last.result;
       last = undefined;
 
-      // If pacemaker already works, one check is enough, so both tools run at once. Otherwise the name is asked later.
+      // The first check runs crm_mon and crm_node in parallel, to finish quickly if pacemaker already works. If
+      // crm_node does not answer, muster asks it again once crm_mon lists nodes.
       const asking = askCrmMon(ports, signal);
       const [view, name] = await Promise.all([asking, isFirst ? askNodeName(ports, signal, quickAnswer) : undefined]);
       isFirst = false;
@@ -49,7 +53,8 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
       if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
 
       const result: ReadinessLook = { ...judgeNode(view, nodeName), view };
-      // If there was no answer, the next one may come without a line in the log.
+      // muster caches the result only if pacemaker reported a state for this node. A daemon that was silent may begin
+      // to answer without writing to pacemaker.log.
       if (result.cluster !== undefined) last = { at, result };
       return result;
     },
@@ -57,9 +62,10 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
 }
 
 /**
- * Returns a test of whether pacemaker has logged nothing since the last call. pacemaker logs each change of the CIB at
- * once, so crm_mon would show the same as before. A log that has never grown proves nothing: there may be another one
- * (PCMK_logfile), or none. The daemonised form of crm_mon would not do instead, because it lagged by 1.75 s.
+ * Returns a function that is true if pacemaker.log has not changed since its last call. muster can then skip crm_mon,
+ * because pacemaker logs each change of the CIB at once. It is false until the log has grown once, because pacemaker
+ * may log elsewhere (PCMK_logfile) or not at all. muster does not use a daemonised crm_mon instead, because that lagged
+ * by 1.75 s.
  */
 function silenceOf({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
   let last: Milliseconds | undefined;
@@ -92,7 +98,7 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   const node = nodes.find(each => each.name === name);
   if (node === undefined) return notReady(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
 
-  // pacemaker reports a joining node as standby.
+  // muster tests `pending` before it reads `standby`, because pacemaker also reports a joining node as standby.
   if (node.pending && !node.unclean)
     return notReady(`node ${name} is still joining (pending)`, { reasonCode: 'pending' });
 

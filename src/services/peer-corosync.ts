@@ -1,6 +1,6 @@
 /**
- * Finds out from outside whether corosync runs on other nodes. The cluster needs its UDP ports, so no firewall hides
- * them.
+ * Finds out whether corosync runs on another node, by sending a packet to its UDP port. No firewall blocks that port,
+ * because the cluster itself needs it.
  */
 import { confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
 import { addressesOf } from '../kinds/peers.ts';
@@ -9,9 +9,9 @@ import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 
 /**
- * `not-running` means that the host says that nobody listens, or that no host has the address. `may-run` means silence.
- * corosync answers no stranger, so it looks the same as a host that is off behind a router. `unknown` means that this
- * node cannot ask yet.
+ * The result of probing a peer's corosync port. `not-running`: the port is closed, or no host has the address.
+ * `may-run`: no reply, which fits both a running corosync and a host that is off behind a router. `unknown`: this node
+ * cannot send the probe yet.
  */
 export type PeerCorosync = 'not-running' | 'may-run' | 'unknown';
 
@@ -24,7 +24,7 @@ export async function askPeerCorosync(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PeerCorosync> {
-  // An SCTP link has no UDP port.
+  // With `knet_transport: sctp`, corosync has no UDP port to probe, so muster must assume that it may run.
   if (confSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp')) return 'may-run';
   const rings = await Promise.all(ringEndsOf(node, conf).map(end => askRing(end, ports, signal)));
   if (rings.includes('may-run')) return 'may-run';
@@ -49,8 +49,9 @@ async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): P
 }
 
 /**
- * True if a peer refuses packets on its first ring, while corosync runs on this node. The packets of the local corosync
- * use up the one refusal a second that Linux sends. So muster asks many times within two seconds.
+ * True if the corosync port on a peer's first ring is closed, tested while corosync runs on this node. The peer's
+ * kernel sends only one ICMP "port unreachable" a second, and the local corosync usually gets it. So muster probes many
+ * times within two seconds.
  */
 export async function isRingPortClosed(
   node: ClusterNode,

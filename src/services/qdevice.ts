@@ -47,8 +47,9 @@ function deviceValue(key: string, output: string): string | undefined {
 }
 
 /**
- * In `corosync-quorumtool -s`, the device has a row with id 0 and its votes. The flags of each node show whether it
- * gets them: `A,V,NMW`.
+ * Decides from `corosync-quorumtool -s` whether corosync counts the quorum device. The row with id 0 holds the votes of
+ * the device. In this node's flags, such as `A,V,NMW`, `A` means that the device is alive and `V` that it votes for
+ * this node.
  */
 export function judgeVote({ reason }: ReadinessLook, { stdout }: CommandResult): ReadinessLook {
   const votes = /^\s*0\s+(\d+)\s.*\bQdevice\b/m.exec(stdout)?.[1];

@@ -15,8 +15,8 @@ export interface QuorumAfter {
   readonly quorum: number;
   readonly isQuorateNow: boolean;
   /**
-   * True with AutoTieBreaker, where one of two equal halves keeps quorum. An odd number of nodes has it only with
-   * `wait_for_all`.
+   * True if corosync uses auto_tie_breaker, which lets one of two equal halves of the cluster keep quorum. With an odd
+   * number of nodes, corosync enables it only together with `wait_for_all`.
    */
   readonly hasTieBreaker: boolean;
 }
@@ -35,7 +35,8 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
 
   const rows = [...stdout.matchAll(/^\s*(\d+)\s+(\d+)\s+(\S+).*$/gm)].map(([row, id, votes, flags = '']) => ({
     id: Number(id),
-    // `(votes 1)` next to a 0 means that the device has votes, but not for this node.
+    // A row such as `0 0 Qdevice (votes 1)` means that the quorum device has a vote, but does not give it to this node.
+    // The other nodes may still get it, so the number in parentheses counts.
     votes: Number(/\(votes (\d+)\)\s*$/.exec(row)?.[1] ?? votes),
     isOwn: /\(local\)\s*$/.test(row),
     hasDevice: /^A,V(?:,|$)/.test(flags),
@@ -61,8 +62,8 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
 }
 
 /**
- * True if the other nodes lose quorum when this one leaves. `decider` comes from {@link tieBreakerOf}. If it is
- * unknown, a tie counts as lost.
+ * True if the other nodes lose quorum when this one leaves. `decider` is the id of the node whose half wins a tie
+ * (auto_tie_breaker). If it is undefined, a tie counts as lost quorum.
  */
 export function losesQuorum(after: QuorumAfter, decider: number | undefined): boolean {
   const { staying, own, remainingVotes, expectedVotes, quorum, isQuorateNow, hasTieBreaker } = after;
@@ -72,14 +73,14 @@ export function losesQuorum(after: QuorumAfter, decider: number | undefined): bo
 }
 
 /**
- * Returns the node whose half keeps quorum, or undefined if `corosync-cmapctl -g quorum.auto_tie_breaker_node` gave no
- * answer. That node has the lowest or highest id of the last membership, or is the first listed node in it. The next
- * node of the list does not replace one that leaves now.
+ * Returns the id of the node whose half keeps quorum in a tie, or undefined if corosync-cmapctl did not report
+ * `quorum.auto_tie_breaker_node`. That setting picks the lowest id, the highest id, or the first listed node among the
+ * current members. This node still counts as a member, because corosync decides by the membership before it leaves.
  */
 export function tieBreakerOf({ staying, own }: QuorumAfter, asked: CommandResult): number | undefined {
   const members = [...staying, own];
   const value = asked.exitCode === 0 ? /=\s*(.*\S)/.exec(asked.stdout)?.[1] : undefined;
-  // Before corosync 3.1, the exit status is always 0.
+  // muster recognises an unset key by the error text, because corosync-cmapctl before 3.1 always exits with 0.
   const isDefault = asked.stderr.includes('CS_ERR_NOT_EXIST');
   if (isDefault || value === 'lowest') return Math.min(...members);
   if (value === 'highest') return Math.max(...members);

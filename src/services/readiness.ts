@@ -1,12 +1,15 @@
 /**
- * Defines the check of whether a daemon is ready. The state active is never enough, because pacemaker is active 0.03 s
- * after its fork.
+ * Defines the check of whether a daemon really works. systemd's state `active` does not prove that, because pacemaker
+ * is already active 0.03 s after its fork.
  */
 import type { CrmView } from '../cluster/crm-mon.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
-/** One check of one daemon can show these facts about the cluster. */
+/**
+ * What muster learns about the cluster while it checks whether corosync or pacemaker is ready, such as quorum and the
+ * DC.
+ */
 export interface ClusterFacts {
   readonly quorate?: boolean;
   readonly waitForAll?: boolean;

@@ -1,4 +1,7 @@
-/** Finds reasons not to stop the cluster on this node. Every stop without `--force` asks for them first. */
+/**
+ * Finds reasons why stopping the cluster on this node would do harm, such as lost quorum. muster checks them before
+ * every stop without `--force`.
+ */
 import { readCib } from '../cluster/cib.ts';
 import {
   activeOn,
@@ -28,19 +31,23 @@ export interface Objection {
 
 const timeout = 10_000;
 const namePatience = 5000;
-/** These units and resource agents hold locks on this node for others. */
+/**
+ * The units of the lock managers dlm and lvmlockd. If one runs, as a unit or as a cluster resource, muster checks
+ * before a stop who uses its locks.
+ */
 const lockUnits = ['dlm.service', 'lvmlockd.service'];
 const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
 const askTieBreaker = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
- * Returns all objections, including one for each thing that muster cannot find out. Without `votes`, it does not check
- * quorum. It ends within a time limit, and rejects only on abort or without systemd.
+ * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. With
+ * `votes: false`, it skips the quorum check. It ends within a time limit, and rejects only on abort or if systemd does
+ * not answer.
  */
 export async function objectionsToStop(ports: Ports, signal: AbortSignal, { votes = true } = {}): Promise<Objection[]> {
   const daemons = [corosync, pacemaker, pacemakerRemote];
   const states = await ports.systemd.list([...daemons, ...lockUnits]);
-  // A daemon counts as running unless it is certainly down.
+  // A daemon that is starting or stopping counts as running, so muster also checks what stopping it would do.
   const down = ['inactive', 'failed'];
   const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(unit => !down.includes(unit.activeState));
   const [quorum, resources] = await Promise.all([
@@ -86,8 +93,8 @@ export async function lookAtResources(ports: Tools, signal: AbortSignal): Promis
 }
 
 /**
- * Returns the resources of this node, if no other node could take any. That is no objection, because a cluster has a
- * last node.
+ * Returns the resources that run on this node if no other node is available to take them over. They do not prevent a
+ * stop, because otherwise the last node could never be stopped.
  */
 export async function resourcesWithoutOtherNode(ports: Tools, signal: AbortSignal): Promise<string[]> {
   const seen = await lookAtResources(ports, signal);
@@ -97,7 +104,10 @@ export async function resourcesWithoutOtherNode(ports: Tools, signal: AbortSigna
   return seen.here.filter(({ agent }) => !agent.startsWith('stonith:')).map(({ id }) => id);
 }
 
-/** If the controller hangs, the name of the node comes from corosync. */
+/**
+ * Finds the name of this node by looking up its corosync node id in the output of crm_mon. muster needs that if
+ * pacemaker-controld hangs, so that crm_node does not answer.
+ */
 async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSignal): Promise<string | undefined> {
   const id = /^Node ID:\s*(\d+)/m.exec((await quorumLook(ports, signal, timeout)).stdout)?.[1];
   return id === undefined ? undefined : nodes.find(node => node.id === id)?.name;
@@ -161,9 +171,12 @@ export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection 
   return { code: 'fencing', message, remedy };
 }
 
-/** Pacemaker releases the locks of its own resources before it stops dlm, so only other users matter. */
+/**
+ * Objects to a stop if a mount or volume that is no cluster resource uses dlm locks. dlm could then not stop, and the
+ * node would be fenced. Cluster resources do not matter, because pacemaker stops them before dlm.
+ */
 async function locks(here: readonly ClusterResource[], files: Ports['files']): Promise<Objection | undefined> {
-  // An instance of a clone may have its number after its name.
+  // crm_mon may name a clone instance `NAME:0`, but the CIB knows only `NAME`, so the number is removed.
   const ids = new Set(here.map(({ id }) => id.replace(/:\d+$/, '')));
 
   try {
