@@ -8,11 +8,16 @@ import { startersOf } from '../systemd/systemd.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { collect, waysFrom, type NodeFacts } from './node-facts.ts';
 
-/** These are systemd's own targets (systemd.special(7)). They want a unit because it is enabled. */
+/**
+ * Matches the standard targets that a boot reaches (systemd.special(7)). A unit that one of them wants starts at boot.
+ */
 const reachedAtBoot =
   /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|network|network-online|remote-fs|local-fs|boot-complete)\.target$/;
 const notReachedAtBoot = /^(rescue|emergency|initrd|system-update|runlevel\d)\.target$/;
-/** sbd starts and stops with corosync. */
+/**
+ * Matches units that may pull in a cluster daemon without bypassing muster: muster itself, and sbd, which starts and
+ * stops with corosync.
+ */
 const partOfTheCluster = /^(sbd|sbd_remote|muster)\.service$/;
 
 const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
@@ -31,13 +36,15 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
   return collect(daemons.length > 0 ? daemons : atBoot, async (way): Promise<Finding[]> => {
     const started = way.length === 1 ? 'it' : (way[0] ?? '');
     const message = `${await describeWay(way, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
-    // Before `muster install`, the node is meant to start through these units.
+    // Before `muster install`, it is normal that systemd starts the cluster by itself, so that is only a warning.
     const severity = isInstalled ? 'error' : 'warning';
     return [{ code: 'autostart', severity, message, remedy: 'to let muster start it in order: muster install' }];
   });
 }
 
-/** Maps each unit that pulls in or triggers a daemon to the chain from that daemon. Finds only loaded units. */
+/**
+ * Finds each loaded unit that pulls in or triggers a cluster daemon, and maps it to the chain of units between the two.
+ */
 function waysToDaemons(node: NodeFacts): Promise<Ways> {
   const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
   const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, partOfTheCluster].some(names => names.test(unit));
@@ -45,7 +52,10 @@ function waysToDaemons(node: NodeFacts): Promise<Ways> {
   return walk(daemons, level => Promise.all(level.map(above)));
 }
 
-/** A link under /usr/lib or a drop-in of a target starts a unit that systemd does not count as enabled. */
+/**
+ * True if systemd starts the unit at boot. That includes a unit that is not enabled, but that a boot target pulls in by
+ * a drop-in or a link under /usr/lib.
+ */
 async function startsAtBoot(unit: string, node: NodeFacts): Promise<boolean> {
   const { unitFileState, loadState, wantedBy, requiredBy, upheldBy } = await node.unit(unit);
   if (unitFileState === 'enabled')
@@ -69,7 +79,10 @@ async function describeWay(way: readonly string[], node: NodeFacts): Promise<str
   return `${start}${target ? ', and it' : ' and'} pulls in ${daemon}${through}`;
 }
 
-/** Returns the timer, path and socket units of the boot that only start a daemon. Call `loadEnabled` first. */
+/**
+ * Returns the timer, path and socket units that start at boot and trigger a cluster daemon. Call `loadEnabled` first,
+ * because systemd reports only loaded units.
+ */
 export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
   const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
   return collect([...new Set(triggers)], async unit => ((await startsAtBoot(unit, node)) ? [unit] : []));
@@ -77,7 +90,10 @@ export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
 
 const whileWaiting = 'starts the cluster even while muster waits or holds this node';
 
-/** Reports triggers that start a daemon, because muster cannot distinguish such a start from an administrator's. */
+/**
+ * Reports timer, path and socket units that can start the cluster while muster still waits. muster cannot distinguish
+ * such a start from an administrator's.
+ */
 function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const triggers = [...ways].filter(([unit]) => isTrigger(unit));
   return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
@@ -93,7 +109,10 @@ function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   });
 }
 
-/** Each restart of a unit pulls in its dependencies again. A unit that is ordered after a daemon does not run yet. */
+/**
+ * Reports services with Restart= that pull in a cluster daemon, because each restart would start the cluster while
+ * muster waits. A service that is ordered after a daemon is harmless, because it does not run during that wait.
+ */
 async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const services = [...ways.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
   const restarting = await collect(services, async unit => {

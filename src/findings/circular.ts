@@ -1,4 +1,7 @@
-/** Finds things that only the cluster should start, but that a prerequisite waits for or systemd starts. */
+/**
+ * Finds prerequisites that can be met only after the cluster has started, and so would block its start. Also finds
+ * units that both pacemaker and systemd start.
+ */
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { fstabPath, readFstab, serversOf } from '../cluster/fstab.ts';
@@ -37,7 +40,8 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
       return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
     }
 
-    // Only the cluster on this node provides a thing here. Another node may already provide an address to connect to.
+    // A mount, address or unit that a resource provides on this node cannot exist before the cluster starts here. A
+    // server address is less of a problem, because a peer may already run its resource.
     const here = provided.find(one => isProvidedHere(spec, one));
     const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
     if (!by || (here && (await systemdStarts(spec, node)))) return [];
@@ -54,7 +58,10 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
   return collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required));
 }
 
-/** Builds the finding for a circular wait. `needed` is true if the thing is required and has no alternative. */
+/**
+ * Builds the finding for a prerequisite that waits for the cluster, which in turn waits for it. It is an error if
+ * `needed` says that the cluster cannot start without it.
+ */
 function circle(name: string, needed: boolean, what: string, advice: string): Finding[] {
   const message = `prerequisite ${name} waits for ${what}`;
   const remedy = `remove ${name} from the file, ${advice}`;
@@ -91,7 +98,10 @@ function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {
   return !(kind === 'path' && settings.absent) && isBelow(mainSetting(spec), provided);
 }
 
-/** True if systemd starts this unit at boot. Then it is up before the cluster, and nothing is circular. */
+/**
+ * True if another unit pulls in the unit or mount that this prerequisite waits for. systemd then starts it without the
+ * cluster, so the wait can end.
+ */
 async function systemdStarts({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
   const mount = kind === 'mount' ? mountUnitName(settings.mount) : undefined;
   const unit = kind === 'unit' ? settings.unit : mount;
@@ -104,7 +114,10 @@ function serverOf({ kind, settings }: ConditionSpec): { readonly host: string; r
   return url ? { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port) } : undefined;
 }
 
-/** Returns the setting that has the name of its kind, or an empty string if that setting is not text. */
+/**
+ * Returns what a prerequisite waits for, such as `/srv` for `{ mount: /srv }`, or an empty string if that value is not
+ * text.
+ */
 function mainSetting({ kind, settings }: ConditionSpec): string {
   const value: unknown = Object.entries(settings).find(([key]) => key === kind)?.[1];
   return typeof value === 'string' ? value : '';
@@ -113,14 +126,17 @@ function mainSetting({ kind, settings }: ConditionSpec): string {
 async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<boolean> {
   if (!node.services.includes(pcsd) || !(await isOwnPcsd(spec, node))) return false;
 
-  // pcsd and pcsd-ruby pull each other in, which starts neither at boot.
+  // pcsd and pcsd-ruby pull each other in, so only a third unit counts as starting pcsd at boot.
   const helper = 'pcsd-ruby.service';
   const starters = startersOf(await node.unit(pcsd));
   if (starters.includes(helper)) starters.push(...startersOf(await node.unit(helper)));
   return starters.every(unit => unit === helper || node.services.includes(unit));
 }
 
-/** Recognises a wait for the socket or port of this node's pcsd. A wait for its unit is a `deadlock`. */
+/**
+ * True if the prerequisite waits for the socket or port of this node's pcsd. `checkDeadlock` reports a wait for
+ * pcsd.service itself.
+ */
 async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
   if (spec.kind === 'unix') return /^(\/var)?\/run\/pcsd\.socket$/.test(spec.settings.unix);
 
@@ -144,7 +160,7 @@ async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
 
   const names = prerequisites.map(({ unit }) => unit);
   const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
-  // There may be many prerequisites that are up, so only those that a daemon pulls in are checked further.
+  // To save requests to systemd, skip the prerequisite units that are running and that no cluster daemon pulls in.
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
 

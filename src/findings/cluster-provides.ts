@@ -6,7 +6,10 @@ import { completeUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export interface Provided {
   readonly by: Resource;
-  /** The resource provides these paths and everything under them. A pattern stands for paths that cannot be listed. */
+  /**
+   * The paths that the cluster resource provides, each with everything under it. A regular expression covers names that
+   * are not known in advance, such as partitions.
+   */
   readonly paths: readonly (string | RegExp)[];
   readonly addresses: readonly string[];
   readonly links: readonly string[];
@@ -14,7 +17,10 @@ export interface Provided {
   readonly units: readonly string[];
 }
 
-/** Lists what each resource provides. `drbd` holds DRBD's configuration files, which say who owns a device. */
+/**
+ * Lists the paths, addresses, links and units that each cluster resource provides. `drbd` holds the texts of DRBD's
+ * configuration files, which name the devices of DRBD resources.
+ */
 export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = []): Provided[] {
   return (cib?.resources ?? []).map(by => {
     const type = by.agent.split(':').at(-1) ?? '';
@@ -47,14 +53,17 @@ function pathsOf(type: string, value: (name: string) => string, drbd: readonly s
     case 'iscsi':
       return [new RegExp(`^/dev/disk/by-path/ip-.*-iscsi-${escapeExpression(value('target'))}-lun-`)];
     case 'ZFS':
-      // By default, a pool is mounted at its own name.
+      // By default, ZFS mounts the pool `tank` at /tank, so the resource provides that path too.
       return value('pool') ? [`/dev/zvol/${value('pool')}`, `/${value('pool')}`] : [];
     default:
       return [];
   }
 }
 
-/** With `auto`, the agent assembles every array of its own mdadm.conf. */
+/**
+ * Returns the device paths that a software RAID resource provides. The device `auto` covers all md devices, because the
+ * resource agent then assembles every array in its mdadm.conf.
+ */
 function raidPaths(device: string): Provided['paths'] {
   if (device === 'auto') return [/^\/dev\/md[\d/_]/];
   const path = simplifyPath(device);
@@ -69,7 +78,10 @@ function mappedPaths(name: string): Provided['paths'] {
   return name === '' ? [] : [`/dev/mapper/${name}`, `/dev/disk/by-id/dm-name-${name}`];
 }
 
-/** The device mapper doubles each hyphen in a name and joins the names with one. */
+/**
+ * Returns the device paths of an LVM volume or a whole volume group. Under /dev/mapper, volume `data` of group `my-vg`
+ * is `my--vg-data`.
+ */
 function volumePaths(group: string, volume: string): Provided['paths'] {
   if (group === '') return [];
   const mapped = (name: string) => name.replaceAll('-', '--');
@@ -77,7 +89,10 @@ function volumePaths(group: string, volume: string): Provided['paths'] {
   return [`/dev/${group}`, new RegExp(`^/dev/(mapper/|disk/by-id/dm-name-)${escapeExpression(mapped(group))}-(?!-)`)];
 }
 
-/** If the configuration does not name the devices of a resource, it may own any DRBD device. */
+/**
+ * Returns the device paths of a DRBD resource. If DRBD's configuration names none, every /dev/drbd device counts,
+ * because any may belong to it.
+ */
 function drbdPaths(resource: string, texts: readonly string[]): Provided['paths'] {
   // The configuration writes `device /dev/drbd0;`, `device minor 0;` or `device drbd_r0 minor 0;`.
   const devices = [...drbdSection(texts, 'resource', resource).matchAll(/\bdevice\s+([^;{}]+);/g)]
@@ -86,7 +101,7 @@ function drbdPaths(resource: string, texts: readonly string[]): Provided['paths'
   return [`/dev/drbd/by-res/${resource}`, ...(devices.length > 0 ? devices : [/^\/dev\/drbd\w+$/])];
 }
 
-/** The parameter in which each agent keeps the address that it gives to this node, or routes to it. */
+/** Maps each resource agent for a floating IP address to the name of the parameter that holds the address. */
 const addressParameters: Readonly<Record<string, string>> = {
   IPaddr: 'ip',
   IPaddr2: 'ip',

@@ -7,7 +7,10 @@ import { shortList } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NodeFacts } from './node-facts.ts';
 
-/** corosync accepts a file without a quorum provider, but pacemaker's controller exits again and again. */
+/**
+ * Reports a corosync.conf without a valid quorum provider. corosync starts if the provider is missing, but pacemaker's
+ * controller then exits again and again.
+ */
 export async function checkQuorumProvider({ services, files }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(corosync) || !services.includes(pacemaker)) return [];
   const conf = await readCorosyncConf(files);
@@ -23,8 +26,8 @@ export async function checkQuorumProvider({ services, files }: NodeFacts): Promi
 }
 
 /**
- * With wait_for_all, a node has no quorum until it has seen all others. `requireQuorum` then lets the first node fail,
- * and `attempts` or `onFailure: stop` ask muster to stop a healthy node.
+ * Reports `requireQuorum: true` in muster.yaml together with wait_for_all in corosync.conf. The first node to boot has
+ * no quorum until it has seen all others, so muster would report a healthy node as failed.
  */
 export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
   const { requireQuorum, attempts, onFailure } = node.config.stack;
@@ -39,7 +42,7 @@ export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
   return [{ code: 'require-quorum', severity: wouldStop ? 'error' : 'warning', message, remedy }];
 }
 
-/** corosync.conf and `services:` must agree on whether there is a quorum device. */
+/** Checks that `services:` in muster.yaml lists corosync-qdevice if, and only if, corosync.conf has a quorum device. */
 export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
   if (!node.services.includes(corosync)) return [];
   const { hasDevice, hasTwoNode } = await node.quorum();
@@ -59,7 +62,9 @@ export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
   return [{ code: 'quorum-device', severity: 'warning', message, remedy }];
 }
 
-/** Debian's corosync package installs a corosync.conf with a loopback address, which no other node can reach. */
+/**
+ * Reports loopback ring addresses, which no other node can reach. The sample corosync.conf of Debian's package has one.
+ */
 export async function checkRingLoopback({ services, files }: NodeFacts): Promise<Finding[]> {
   if (!services.includes(corosync)) return [];
 

@@ -1,4 +1,7 @@
-/** Finds waits that are in the wrong place, and time limits that do not fit each other. */
+/**
+ * Finds sleeps and other waits that delay the cluster daemons, and time limits in muster.yaml that conflict with those
+ * of systemd.
+ */
 import { generatedDropIn } from '../boot/units.ts';
 import { loginUnits } from '../cluster/iscsi.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
@@ -11,14 +14,17 @@ import type { Finding } from '../messages/findings.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { collect, type NodeFacts } from './node-facts.ts';
 
-/** Between corosync and pacemaker a node votes but cannot act, so nothing may delay pacemaker there. */
+/**
+ * Reports programs and services that run after corosync has started but before pacemaker. During that time the node
+ * votes but cannot manage resources, and may be fenced.
+ */
 export async function checkGap(node: NodeFacts): Promise<Finding[]> {
   const [from, to] = [node.services.indexOf(corosync), node.services.indexOf(pacemaker)];
   if (from < 0 || to < 0) return [];
 
   // `checkSleeps` reports the sleeps, so this check leaves them out.
   const programs = ((await node.settings(pacemaker))?.mustSucceed ?? []).filter(argv => !isSleep(argv));
-  // The arguments are left out, because they may hold a password.
+  // The message names the ExecStartPre= program without its arguments, because they may hold a password.
   const found = programs.map(([program = '']): Finding => {
     const message = `pacemaker.service first runs ${program} (ExecStartPre=), while corosync already votes. If the program fails, pacemaker does not start`;
     const remedy =
@@ -51,8 +57,8 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Advises what to use instead of a sleep. Cloud guides add one, because a fenced virtual machine may be back before its
- * fencing is confirmed.
+ * Advises replacing an ExecStartPre= sleep with a prerequisite or with `rejoin: { pause }`. Cloud guides add such a
+ * sleep, because a fenced virtual machine may reboot before its fencing is confirmed.
  */
 function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts): string {
   const prerequisite = 'add a prerequisite for what it waited for';
@@ -68,7 +74,10 @@ export function isSleep([program = '', ...words]: readonly string[]): boolean {
   return /(^|\/)(ba|da|k|z)?sh$/.test(program) && words.some(word => /(^|[\s;&|(])(\/\S*\/)?sleep\s+\d/.test(word));
 }
 
-/** No service between corosync and pacemaker waits for its `requires:`. A later one does, and delays those after it. */
+/**
+ * Explains the effect of `requires:` on services that start after corosync. Up to pacemaker, muster waits for those
+ * prerequisites before corosync instead. A later service waits by itself, and delays the services listed after it.
+ */
 export function checkRequires({ config, services }: NodeFacts): Finding[] {
   const behind = servicesBehindTheCluster(config);
   const notAtTheGate = behindTheGate(config);
@@ -111,7 +120,8 @@ export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
   const ofDaemons: Finding[] = await collect(node.config.services, async ({ unit, startTimeout }) => {
     if (startTimeout === undefined) return [];
     const service = await node.settings(unit);
-    // A service with Type=simple starts at once. Its limit applies to ExecStartPre= only.
+    // systemd counts a Type=simple service as started at once, so TimeoutStartSec= limits only its ExecStartPre= and
+    // cannot kill the daemon.
     if (!service || service.type === 'simple') return [];
     if (service.timeoutStartMs === 0 || service.timeoutStartMs >= startTimeout) return [];
     const message = `the file gives ${unit} ${formatDuration(startTimeout)} to start (startTimeout), but systemd stops it after ${formatDuration(service.timeoutStartMs)} (TimeoutStartSec)`;
@@ -127,7 +137,8 @@ async function ownTimeout(node: NodeFacts): Promise<Finding[]> {
   if (!service) return [];
 
   const plan = planRun(node.config, await unitTimeouts(node));
-  // muster asks for more time through a child process, so systemd must accept messages from all processes of the unit.
+  // With NotifyAccess=all, systemd does not kill a waiting muster.service, because muster can extend its start timeout
+  // through the child process systemd-notify.
   if (service.notifyAccess === 'all' || service.timeoutStartMs >= plan.longest.total) return [];
   const message = `systemd kills muster.service after ${formatDuration(service.timeoutStartMs)} (TimeoutStartSec), but a run with this file can take ${formatDuration(plan.longest.total)}. muster cannot ask for more time (NotifyAccess=${service.notifyAccess || 'none'})`;
   const remedy = `set NotifyAccess=all or TimeoutStartSec=${inMinutes(plan.longest.total)} under [Service]: systemctl edit muster.service`;
@@ -139,8 +150,8 @@ function inMinutes(duration: Milliseconds): string {
 }
 
 /**
- * Reads the start and stop limits of the services, and the start limit of an sbd that starts with them. The engine has
- * its own limit for units without one.
+ * Reads TimeoutStartSec= and TimeoutStopSec= of the services that muster starts, and TimeoutStartSec= of sbd if it is
+ * enabled. Unlimited timeouts are left out, because muster applies its own limit to those units.
  */
 export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
   const { services } = node;
@@ -154,7 +165,10 @@ export async function unitTimeouts(node: NodeFacts): Promise<UnitTimeouts> {
   return { start, stop: await limits(services, 'timeoutStopMs') };
 }
 
-/** Finds prerequisites that wait for the iSCSI login unit. The `muster init` of version 0.2.0 wrote such entries. */
+/**
+ * Finds prerequisites that wait for the iSCSI login unit, as `muster init` 0.2.0 wrote them. That unit may take two
+ * minutes if a path is dead, and misses LUNs that appear late.
+ */
 export function checkIscsiLogin({ config }: NodeFacts): Finding[] {
   const logins = prerequisiteUnits(config).filter(
     ({ unit, state }) => loginUnits.includes(unit) && state !== 'inactive',

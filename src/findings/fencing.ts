@@ -15,9 +15,9 @@ import type { NodeFacts } from './node-facts.ts';
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
 /**
- * Checks whether peers may fence this node while it waits for its prerequisites or for `stagger`. When `dc-deadtime` is
- * over, quorate nodes fence every node that they have not seen. Also checks that pacemaker has more time than that to
- * become ready.
+ * Checks whether this node may wait so long at boot that its peers fence it. After pacemaker's `dc-deadtime`, quorate
+ * nodes fence every node that they have not seen. Also checks that pacemaker's `readyTimeout` in muster.yaml is longer
+ * than `dc-deadtime`.
  */
 export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
   const { config } = node;
@@ -43,8 +43,8 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
   const isAnyRequired = awaited.some(({ required }) => required);
   const { stagger, followPeers } = config.stack;
 
-  // At boot, muster keeps trying after the deadline while a required prerequisite is unmet. With a `dc-deadtime` above
-  // the deadline, the administrator has already decided.
+  // muster waits without a limit for a required prerequisite, which normally deserves a warning about fencing. An
+  // administrator who has raised pacemaker's `dc-deadtime` to muster's deadline has already weighed that risk.
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
   const planned = Math.max(0, ...limits.map(({ latest }) => latest));
@@ -66,8 +66,8 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
 }
 
 /**
- * Checks SBD_DELAY_START, because pacemaker waits for sbd but corosync does not. A run omits `msgwaitOf`, so that it
- * reads no disk.
+ * Checks sbd's start delay (SBD_DELAY_START), during which corosync already votes but pacemaker cannot start.
+ * `msgwaitOf` reads the length of the delay from sbd's disk; `muster up` omits it to avoid disk access.
  */
 export async function checkSbd(
   node: NodeFacts,
@@ -92,22 +92,30 @@ export async function checkSbd(
     return [{ code: 'timeouts', severity: 'error', message, remedy }];
   }
 
-  // A remote node does not vote, and neither does a corosync that waits for sbd.
+  // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
+  // corosync is ordered after sbd.
   if (isRemote || sbd.before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return [];
   return [sbdGap(waits, place, (await node.quorum()).waitForAll)];
 }
 
-/** Reports that corosync votes during the delay of sbd. `place` is the file with the settings of sbd. */
+/**
+ * Builds the finding that corosync already votes while sbd's start delay holds up pacemaker. `place` is the path of
+ * sbd's configuration file.
+ */
 function sbdGap(waits: string, place: string, waitForAll: boolean): Finding {
   const danger = waitForAll ? '' : ', so this node may be fenced';
   const andWait = waitForAll ? '' : `, and ${addWaitForAll}`;
   const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
-  // A virtual machine may be back before its peers know that it was fenced. There, crmsh sets the delay and checks it.
+  // The advice keeps SBD_DELAY_START on a virtual machine, which may reboot before its peers know that it was fenced.
+  // crmsh sets and checks the delay there.
   const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
   return { code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy };
 }
 
-/** Without a disk, sbd depends on the quorum, which a quorum device can delay by its `sync_timeout`. */
+/**
+ * Reports diskless sbd whose watchdog timeout is shorter than the `sync_timeout` of the quorum device. The node may
+ * then notice a lost quorum only after its peers consider it reset.
+ */
 export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   const { deviceTimeout } = await node.quorum();
   const sbd = await node.unit('sbd.service');
@@ -119,7 +127,8 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   if (deviceTimeout <= watchdog) return [];
 
   const enough = Math.ceil(deviceTimeout / 1000) + 5;
-  // pacemaker exits for good if its watchdog timeout is shorter than sbd's. An unset or negative one needs no raising.
+  // pacemaker exits permanently if its stonith-watchdog-timeout is shorter than sbd's watchdog timeout, so the advice
+  // raises that property first. An unset or negative value can stay.
   const options = (await readCib(node.files))?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
   const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;

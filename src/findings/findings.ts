@@ -31,7 +31,10 @@ function ifConfParses(check: FindingCheck): FindingCheck {
   return async node => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node) : []);
 }
 
-/** This table pairs each check with its subject, for the message `not checked: SUBJECT`. */
+/**
+ * The checks that always run. Each has a short description, which muster prints as `not checked: DESCRIPTION` if the
+ * check throws.
+ */
 const checks: readonly (readonly [FindingCheck, string])[] = [
   [units.checkKernelCommandLine, 'the kernel command line'],
   [units.checkUnits, 'whether all units exist'],
@@ -67,27 +70,28 @@ const sbdDelay = 'the delay of sbd';
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /**
- * Returns the findings, the worst first. A check that throws becomes a finding too. The checks take a few round trips
- * to systemd, however long the file is.
+ * Checks this node and its prerequisites file, and returns the problems, the worst first. A check that throws yields a
+ * `not checked` note. The checks take a few round trips to systemd, however many prerequisites there are.
  */
 export function findings(node: NodeFacts): Promise<Finding[]> {
   return run([...checks, [checkSbd, sbdDelay], [checkStars('warning'), 'patterns']], node);
 }
 
 /**
- * Works like `findings`, but also runs programs and asks the peers. A boot must not wait for that, because a peer that
- * is down costs seconds.
+ * Runs the checks of `findings` plus slow ones that start programs or ask other nodes. It is for commands that an
+ * administrator types, because each unreachable node would delay a boot by seconds.
  */
 export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
     [checkGuesses, 'entries of an earlier muster init'],
-    // A run writes the stop order itself.
+    // `muster up` needs no check of the order in which units stop at shutdown, because it writes that order itself.
     [checkStopOrder, 'the stop order'],
     [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
     [() => checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
-    // A run reports the next findings as obstacles.
+    // `muster up` reports the following problems by itself, as warnings in the first line of its report (`READY, but
+    // …`).
     [checkResourcesMayStart, 'whether resources may start'],
     [checkGuardWatches, 'whether the rejoin guard runs'],
     [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
@@ -97,7 +101,8 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
 }
 
 /**
- * Returns only the findings that explain why the named prerequisites cannot be met at boot, or why some are missing.
+ * Runs only the checks that explain why the named prerequisites cannot be met at boot, such as a deadlock. Also reports
+ * misplaced configuration files, whose prerequisites muster does not see.
  */
 export async function prerequisiteFindings(
   config: Config,
@@ -136,8 +141,8 @@ async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Adds the reasons why the next boot would not start. If a check has found the same code, its finding stays, because
- * its severity is often worse.
+ * Merges the reasons why the cluster would not start at the next boot into the findings of the checks. If both have the
+ * same code, only the check's finding stays, because it is often more severe.
  */
 export function withReasons(found: readonly Finding[], reasons: readonly Finding[]): Finding[] {
   return worstFirst([...found, ...reasons.filter(({ code }) => !found.some(one => one.code === code))]);

@@ -1,11 +1,17 @@
-/** Checks whether the rejoin guard would notice a crash of this node. */
+/**
+ * Checks whether muster-guard.service would notice a crash of this node, so that muster can delay or prevent its return
+ * to the cluster.
+ */
 import { corosync } from '../cluster/units.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
 import type { Finding } from '../messages/findings.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { NodeFacts } from './node-facts.ts';
 
-/** `rejoin:` needs the guard unit, which records how the cluster went down. */
+/**
+ * Reports `rejoin:` in muster.yaml while muster-guard.service is not enabled. Without that unit, muster cannot
+ * distinguish a crash from a clean shutdown.
+ */
 export async function checkGuard({ config, ...node }: NodeFacts): Promise<Finding[]> {
   if (!usesGuard(config.rejoin)) return [];
   const { loadState, unitFileState } = await node.unit(guardUnit);
@@ -19,7 +25,10 @@ export async function checkGuard({ config, ...node }: NodeFacts): Promise<Findin
   return [{ code: 'guard-missing', severity, message, remedy }];
 }
 
-/** The guard starts with corosync, so it misses a cluster that ran before `muster install`. A run starts the guard. */
+/**
+ * Reports that corosync runs without muster-guard.service, so that a crash would go unnoticed. That happens if corosync
+ * started before `muster install`; `muster up` starts the missing unit.
+ */
 export async function checkGuardWatches(node: NodeFacts): Promise<Finding[]> {
   if (node.config.rejoin.pause === 0) return [];
   const [guard, ring] = await Promise.all([node.unit(guardUnit), node.unit(corosync)]);

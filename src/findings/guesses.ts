@@ -4,11 +4,19 @@ import { joinNames, mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import { collect, type NodeFacts } from './node-facts.ts';
 
-/** Matches the opening comment of a file from an earlier `muster init`. That comment may be wrapped anywhere. */
+/**
+ * Matches the header comment that `muster init` 0.1.0 or 0.2.0 wrote into muster.yaml, wherever its lines are wrapped.
+ */
 const earlierHead = /^# What .+ needs before its cluster (?:.|\n# )*?muster(?:\s|# )+init`/m;
-/** An earlier `muster init` wrote each entry on one line, under a comment that ends with a colon. */
+/**
+ * Matches a prerequisite as `muster init` 0.1.0 or 0.2.0 wrote it. That is a comment that ends with a colon, then
+ * `name: { … }` on one line.
+ */
 const entry = /((?:^ {2}#.*\n)+?)(?<=:\n) {2}"?([\w.-]+)"?: (\{.*\})$/gm;
-/** A node works without the prerequisites of these names, and its peers do not wait a minute for it. */
+/**
+ * Matches the names that an earlier `muster init` gave to prerequisites that a node can work without. Waiting a minute
+ * for one of them can get the node fenced.
+ */
 const spare = /^(ring\d+|qdevice-host|clock|time-daemon|(fence|link|replication)-.+|sbd-disk-\d+)$/;
 
 export async function checkGuesses({ config, saved }: NodeFacts): Promise<Finding[]> {

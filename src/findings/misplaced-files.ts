@@ -8,7 +8,10 @@ import type { Files } from '../ports.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import type { NodeFacts } from './node-facts.ts';
 
-/** Matches the files that editors and package managers leave behind, and those that somebody has switched off. */
+/**
+ * Matches file names that muster ignores without a warning: backups of editors and package managers, notes, and names
+ * such as `x.disabled`.
+ */
 const leftover =
   /^[.#]|~$|^readme|\.(bak|old|orig|save|swp|tmp|off|disabled|example|sample|md|txt|rpm\w+|(dpkg|ucf)-\w+)$|\.ya?ml[._-]/i;
 const likeTheFile = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
@@ -16,12 +19,15 @@ const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
 
 interface Misplaced {
   readonly path: string;
-  /** The path to which the file should move. It is that of a drop-in, so that the move replaces no other file. */
+  /**
+   * The path to which muster advises moving the ignored file. It is in muster's drop-in folder, so that the move does
+   * not replace muster.yaml.
+   */
   readonly shouldBe: string;
 }
 
 export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
-  // `--config` reads one file and nothing beside it.
+  // With `--config FILE`, muster reads only that file, so stray files in /etc/muster do not matter.
   if (config.sources[0] !== defaultFile) return [];
   return (await misplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
     code: 'file-ignored',

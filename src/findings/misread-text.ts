@@ -1,4 +1,7 @@
-/** Finds text that a program reads in another way than its author meant. */
+/**
+ * Finds configuration text that a program misreads, because of how an editor saved the file or because a `*` is taken
+ * literally.
+ */
 import { usualConf } from '../cluster/corosync-conf.ts';
 import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
 import { misreading } from '../lib/saved-text.ts';
@@ -19,7 +22,10 @@ export function checkComments({ config }: NodeFacts): Finding[] {
 const daemons = ['corosync', 'corosync-qdevice', 'pacemaker', 'pcsd', 'sbd'];
 const daemonFiles = ['default', 'sysconfig'].flatMap(folder => daemons.map(name => `/etc/${folder}/${name}`));
 
-/** Finds files that were saved in a way that their own program misreads. */
+/**
+ * Checks whether corosync.conf, fstab, hosts and the settings of the daemons and DRBD were saved in a text format that
+ * their programs misread.
+ */
 export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
   return collect([usualConf, '/etc/fstab', '/etc/hosts', ...daemonFiles, ...(await drbdFiles(saved))], async path => {
     const wrong = misreading(path, (await saved.read(path)) ?? '');
@@ -29,8 +35,8 @@ export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Makes the check for a `*` that muster takes literally. Such a file is still valid, because a boot must not refuse a
- * file that worked before.
+ * Returns a check that reports a `*` in a name in muster.yaml, where muster does not expand wildcards. It is no
+ * validation error, because a boot must not refuse a file that worked before.
  */
 export function checkStars(severity: Finding['severity']): FindingCheck {
   return async ({ config, files }) => {
@@ -38,7 +44,7 @@ export function checkStars(severity: Finding['severity']): FindingCheck {
       collect(leavesOf(spec), async leaf => {
         const value = namesIn(leaf).find(text => text.includes('*'));
         if (value === undefined) return [];
-        // A file may really have such a name.
+        // If a file with a literal `*` in its name exists, the `*` is no mistaken wildcard.
         if (value.startsWith('/') && (await files.type(value).catch(() => undefined))) return [];
         const message = `${subject} has ${value}, but muster does not expand * and looks for exactly that name`;
         const remedy = remedyFor(leaf);
@@ -51,10 +57,16 @@ export function checkStars(severity: Finding['severity']): FindingCheck {
   };
 }
 
-/** These programs take paths, and leave the expansion of patterns to a shell. */
+/**
+ * These programs do not expand `*` in paths, so a wildcard fails in a `command:` prerequisite that runs them without a
+ * shell.
+ */
 const needShell = /(?:^|\/)(?:test|\[|ls|stat|cat|mountpoint|blockdev|lsblk)$/;
 
-/** Returns the settings that name something. In a regular expression, a URL or a header, `*` has its own meaning. */
+/**
+ * Returns the paths, hosts and other names in a prerequisite, in which a `*` would be a mistake. It leaves out regular
+ * expressions, URL paths and HTTP headers, where `*` is valid.
+ */
 function namesIn(spec: ConditionSpec): readonly string[] {
   if (spec.kind === 'http') return [new URL(spec.settings.http).hostname, spec.settings.ca ?? ''];
   if (spec.kind === 'command') {

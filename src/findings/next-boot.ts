@@ -25,22 +25,34 @@ export interface NextBootQuestion {
   readonly config: Config;
   readonly ports: Ports;
   readonly signal: AbortSignal;
-  /** True if the forecast also runs each `command:` and `corosync -t`, and waits longer for an answer. */
+  /**
+   * True if the forecast of the next boot also runs `command:` prerequisites and `corosync -t`, and allows each
+   * prerequisite 30 seconds instead of 7.
+   */
   readonly isThorough: boolean;
-  /** The rejoin guard, set up to answer as it would at the next boot. */
+  /** Says whether muster would keep this node out of the cluster at the next boot because of a crash. */
   readonly guard: RejoinGuard;
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-/** Returns the time limit for one prerequisite. A connection to a server that is gone takes five seconds to fail. */
+/**
+ * Returns how long the forecast of the next boot may check one prerequisite. Even the short limit exceeds the five
+ * seconds that a connection to a dead server takes to fail.
+ */
 function patienceOf({ isThorough }: Pick<NextBootQuestion, 'isThorough'>): Milliseconds {
   return isThorough ? 30_000 : 7000;
 }
 
-/** The forecast gets this much more time for everything but the prerequisites, because a disk may hang. */
+/**
+ * The time that the forecast of the next boot may take beyond checking prerequisites. It is limited, because reading a
+ * disk may hang.
+ */
 const forTheRest: Milliseconds = 3000;
 
-/** Forecasts the next boot. Facts that cannot be read count as unknown, so it rejects only on abort. */
+/**
+ * Predicts whether this node would start its cluster after a reboot. An error or timeout gives the outcome `unknown`,
+ * so the promise rejects only if the signal aborts.
+ */
 export async function forecastNextBoot(question: NextBootQuestion): Promise<NextBoot> {
   using asking = scope(question.signal);
   try {
@@ -88,7 +100,8 @@ async function forecast(question: NextBootQuestion): Promise<NextBoot> {
       unknown,
     };
 
-  // Without muster, no prerequisite counts. But corosync still needs what the implicit prerequisite checks.
+  // If systemd starts the cluster without muster, the listed prerequisites do not matter. muster's built-in
+  // prerequisite still does, because it checks what corosync itself needs.
   const lacksOwn = losses.some(({ prerequisite }) =>
     config.prerequisites.some(one => one.implicit && one.name === prerequisite),
   );
@@ -139,7 +152,8 @@ async function whoStarts(last: string, facts: NodeFacts, node: RunningNode): Pro
 }
 
 /**
- * Finds what would keep the node down: a service that systemd would refuse, a boot that would stop early, or a hold.
+ * Finds what would keep the cluster down at the next boot, apart from prerequisites. That is a service that systemd
+ * cannot start, a boot into emergency mode, or muster holding the node back after a crash.
  */
 async function reasonsToStayDown({ config, guard }: NextBootQuestion, node: RunningNode): Promise<Finding[]> {
   const later = behindTheCluster(config.services);
@@ -152,7 +166,8 @@ async function reasonsToStayDown({ config, guard }: NextBootQuestion, node: Runn
 
 async function holdOf(guard: RejoinGuard, node: RunningNode): Promise<Lost | undefined> {
   const { held, trouble } = await guard.look();
-  // A guard that watches the running cluster records its orderly stop, unless it cannot use its folder.
+  // While muster-guard.service runs, the node looks as if it had crashed. An orderly reboot clears that state, unless
+  // the unit cannot use its state folder.
   if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return undefined;
   return lost('would-be-held', `the rejoin guard would hold this node: ${held.reason}`, held.advice);
 }
@@ -162,11 +177,15 @@ interface Named {
   readonly outlook: Outlook;
 }
 
-/** Only a required prerequisite in front of corosync can keep the node down. */
+/**
+ * Predicts for each required prerequisite whether it will be met at the next boot. It skips those that only services
+ * after pacemaker need, because they cannot keep the cluster down.
+ */
 async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite) => RunningNode): Promise<Named[]> {
   const behind = behindTheGate(facts.config);
   const required = facts.config.prerequisites.filter(one => one.required && !behind.has(one.name));
-  // Reading the CIB is the slowest step, and the implicit prerequisite does not need it.
+  // Finding prerequisites that wait for the cluster itself means reading the CIB, which is slow. Skip that if only
+  // muster's built-in prerequisite is required.
   const circles = required.every(({ implicit }) => implicit) ? Promise.resolve([]) : findCircles(facts);
   circles.catch(() => undefined);
 
@@ -175,7 +194,8 @@ async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite
       ? undefined
       : (await circles).find(one => one.prerequisite === prerequisite.name);
     if (circle === undefined) return outlookOf(prerequisite, node);
-    // The advice of the kind would be wrong here, because it would provide at boot what belongs to the cluster.
+    // This prerequisite waits for the cluster itself, so report that. The usual advice, to provide the missing thing at
+    // boot, would be wrong for a cluster resource.
     const reason = circle.message.replace(`prerequisite ${prerequisite.name} `, 'it ');
     return circle.severity === 'error' ? lost(circle.code, reason, circle.remedy) : notKnown(reason);
   }

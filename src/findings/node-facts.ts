@@ -1,4 +1,7 @@
-/** Gives the checks cached access to the facts of a node, and follows the order of its units. */
+/**
+ * Reads and caches what muster's checks need to know about this node's units and files. Also works out which units
+ * systemd starts or stops after which.
+ */
 import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
 import { knownAddresses, resolvedAddresses } from '../cluster/host-names.ts';
 import type { Config } from '../config/config.ts';
@@ -13,19 +16,22 @@ export interface NodeFacts {
   readonly config: Config;
   /** The units of `services:`, in the order of their start. */
   readonly services: readonly string[];
-  /** Reads files as their authors meant them, even if their own program misreads them. */
+  /**
+   * Reads each file as an editor shows it, even if it was saved in a format that corosync or another program misreads.
+   */
   readonly files: Ports['files'];
   /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
   quorum(): Promise<QuorumOptions>;
   /**
-   * Resolves a name by /etc/hosts, and by the name server if `look` got a `network`. An unknown name has no addresses.
+   * Returns the IP addresses of a host, or none if it is unknown. It reads /etc/hosts, and asks DNS only if the option
+   * `network` was given.
    */
   addressesOf(host: string): Promise<readonly string[]>;
   readonly unit: (unit: string) => Promise<UnitFacts>;
   /** Returns the settings of a service, or undefined for a unit of another type. */
   settings(unit: string): Promise<ServiceSettings | undefined>;
-  /** Returns the units that a unit is ordered after or before. A walk through many units needs nothing else. */
+  /** Returns the After= or Before= list of a unit, without fetching its other properties from systemd. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /** Returns the states of many units in one round trip. */
   states(units: readonly string[]): Promise<ReadonlyMap<string, UnitState>>;
@@ -35,15 +41,24 @@ export type NodeFactsPorts = Pick<Ports, 'files'> & {
   readonly systemd: Pick<Systemd, 'unit' | 'settings' | 'order' | 'list'>;
 };
 
-/** A check returns its findings. It may throw if it cannot read something, and the caller reports that. */
+/**
+ * A function that looks for one kind of problem on this node. If it throws because it cannot read something, muster
+ * reports `not checked`.
+ */
 export type FindingCheck = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
 
 interface LookOptions {
   /** Once this signal aborts, muster sends no new request, and a running check ends with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** The resolver for names that /etc/hosts lacks. A run omits it, because it has no time for a name server. */
+  /**
+   * The DNS resolver for names that /etc/hosts lacks. `muster up` omits it, so that a slow name server cannot delay the
+   * start.
+   */
   readonly network?: Pick<Ports['network'], 'resolve'>;
-  /** The facts that the caller has already read, by unit. */
+  /**
+   * Unit properties that the caller has already read from systemd, by unit name, so that muster does not ask for them
+   * again.
+   */
   readonly known?: ReadonlyMap<string, UnitFacts> | undefined;
 }
 
@@ -100,8 +115,8 @@ export async function collect<Item, Found = Finding>(
 }
 
 /**
- * Reads all facts about those `units` that are not up. A unit that is up is loaded, and its neighbours know its order.
- * So one call covers all units that are up, and 1,000 prerequisites cost 30 calls instead of 2,029.
+ * Reads the full systemd properties of only those `units` that are not active. An active unit needs no request of its
+ * own, because other units' Before= and After= show its order. So 1,000 prerequisites cost 30 calls instead of 2,029.
  */
 export async function factsOfThoseDown(units: readonly string[], node: NodeFacts): Promise<Map<string, UnitFacts>> {
   const states = await node.states(units);
@@ -115,26 +130,34 @@ export async function factsOfThoseDown(units: readonly string[], node: NodeFacts
  */
 export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>): Promise<void> {
   const enabled = (await systemd.unitFiles()).filter(({ state }) => state === 'enabled').map(({ name }) => name);
-  // systemd refuses a whole list if it contains a template.
+  // Leave out template units such as `getty@.service`, because one of them makes systemd refuse the whole request.
   await systemd.list(enabled.filter(name => !/@\.[a-z]+$/.test(name)));
 }
 
-/** Every unit is ordered against these targets, which says nothing about starting. */
+/**
+ * Matches the shutdown targets. The search for the start order skips them, because nearly every unit has a Before= on
+ * one of them.
+ */
 const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|soft-reboot)\.target$/;
 
-/** Returns those `units` that systemd starts only after one of `firsts`, each with the shortest chain from there. */
+/**
+ * Returns those `units` that systemd starts only after one of the units in `firsts`. Each maps to the shortest chain of
+ * ordered units that leads to it.
+ */
 export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
   const found: Ways = new Map();
   if (units.length === 0) return found;
 
-  // Before= leads to few units. After= of an ordinary unit leads to nearly all of the boot.
+  // Search forwards along Before=, which reaches few units. Searching backwards along After= would visit nearly every
+  // unit of the boot.
   const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
   const orders = await Promise.all(firsts.map(first => walk([first], level => Promise.all(level.map(next)))));
   const down = await factsOfThoseDown(units, node);
 
   for (const unit of units) {
     for (const order of orders) {
-      // systemd forgets a unit that nothing pulls in, and then only the After= of that unit shows the order.
+      // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' Before=. Check its
+      // own After= too.
       const before = down.get(unit)?.after.find(other => order.has(other));
       const way = order.get(unit) ?? order.get(before ?? '')?.concat(unit);
       if (way && way.length < (found.get(unit)?.length ?? Infinity)) found.set(unit, way);
@@ -144,9 +167,9 @@ export async function waysFrom(firsts: readonly string[], units: readonly string
 }
 
 /**
- * Returns the `units` that systemd stops only after `unit`, because `unit` is ordered after them, directly or through
- * targets. Targets that nothing pulls in are left out, because a unit that is down has no part in the stop order. The
- * units that `unit` pulls in count even if systemd has not loaded `unit` yet.
+ * Returns those `units` that systemd stops only after `unit`, because `unit` has After= on them, directly or through
+ * targets. A target counts only if it is active or a unit pulls it in, because inactive units do not affect the
+ * shutdown order.
  */
 export async function stopsAfter(
   unit: string,
@@ -173,7 +196,8 @@ export async function stopsAfter(
   };
   const ways = await walk([unit], next, found => units.every(name => found.has(name)));
 
-  // systemd forgets a unit that nothing pulls in, and then only the Before= of that unit shows the order.
+  // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' After=. Check its own
+  // Before= too.
   const others = units.filter(name => !ways.has(name));
   const down = await factsOfThoseDown(others, node);
   return new Set(units.filter(name => ways.has(name) || down.get(name)?.before.some(other => passed.has(other))));

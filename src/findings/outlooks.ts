@@ -1,6 +1,6 @@
 /**
- * Predicts whether each prerequisite will be met at the next boot. Its kind answers first, and its current state
- * corrects that answer.
+ * Predicts whether each prerequisite will be met at the next boot. Each type of prerequisite (mount, unit and so on)
+ * predicts from the node's configuration, and muster then checks whether it is met now.
  */
 import type { Config, Prerequisite } from '../config/config.ts';
 import { prerequisiteUnits } from '../config/prerequisite-units.ts';
@@ -18,10 +18,16 @@ export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isTho
   readonly lastBootRun: () => Promise<Report | undefined>;
 }
 
-/** If the last boot waited longer than this, somebody may have helped it by hand. */
+/**
+ * If the last boot waited longer than this for a prerequisite, an administrator may have fixed it by hand. That boot
+ * then does not prove that the next one will work.
+ */
 const unattended: Milliseconds = 120_000;
 
-/** Returns a function that gives each prerequisite its view of the node. All views share one cache of answers. */
+/**
+ * Returns a function that builds, for one prerequisite, the facts needed to predict its next boot, such as its result
+ * at the last boot. All prerequisites share one cache.
+ */
 export function runningNodeFor({ config, lastBootRun, ...situation }: Situation): (of?: Prerequisite) => RunningNode {
   const answers = new Map<string, Promise<unknown>>();
   function once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer> {
@@ -75,7 +81,8 @@ export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNo
 
     const { status, reason, hint } = await conditionOf(own, polling, node.ports).look(node.signal);
     if (status === 'met') return outlook;
-    // If the cluster does not run, the prerequisite may just be late. An image is also built without its storage.
+    // An unmet prerequisite predicts a failed boot only if the cluster runs now. Otherwise it may just be late, or this
+    // may be a system image that is built without its storage.
     if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
     const remedy = orRemove(hint ?? `repair that, and check it: muster check ${node.name}`, node);
     return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
@@ -83,7 +90,8 @@ export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNo
 
   const outlook = await ofPart(spec);
   const fared = outlook.is === 'returns' ? await node.lastBoot([]) : undefined;
-  // A prerequisite that should return by itself may still fail at each boot, until somebody helps.
+  // Even if the configuration looks right, the prediction is `unknown` when the last boot missed this prerequisite or
+  // waited minutes for it.
   if (fared === 'late') return notKnown('the last boot waited for minutes, so somebody may have helped it');
   return fared === 'missed' ? notKnown('the last boot did not get it') : outlook;
 }

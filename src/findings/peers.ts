@@ -16,7 +16,10 @@ const atOnce = 8;
 
 type Answer = { readonly peer: string; readonly conf: string } | { readonly problem: string };
 
-/** Compares corosync.conf with that of all nodes that pcs can ask. pcs 0.11 and 0.12 compare nothing themselves. */
+/**
+ * Fetches corosync.conf from each peer that pcs is authenticated to, and reports differences from the local file. pcs
+ * 0.11 and 0.12 have no such comparison.
+ */
 export async function checkPeers(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
   const own = await node.files.read(usualConf);
   if (own === undefined) return [];
@@ -65,7 +68,7 @@ function knownHosts(text: string): Readonly<Record<string, unknown>> {
 }
 
 async function ask(peer: string, commands: Commands, signal: AbortSignal): Promise<Answer> {
-  // Without the option, pcs waits 60 s for a node that is down.
+  // Without --request-timeout, pcs waits 60 s for a node that is down.
   const argv = ['pcs', '--request-timeout=2', 'cluster', 'corosync', peer];
   const { exitCode, stdout, stderr, spawnError, timedOut } = await commands.run(argv, { timeout: 10_000, signal });
   if (exitCode === 0) return { peer, conf: stdout };

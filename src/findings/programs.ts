@@ -50,15 +50,16 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
 }
 
 /**
- * Finds programs that are too old for muster. Only commands run by hand use this, because each answer takes a process.
+ * Reports versions of systemd, corosync and pacemaker that are too old for muster. A boot skips this check, because it
+ * starts a process for each version.
  */
 export async function checkVersions(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
   const has = (...units: string[]) => units.some(unit => node.services.includes(unit));
-  // None of these commands asks a daemon.
+  // The version commands work while the cluster is down, because none of them contacts a daemon.
   const versionBy = async (argv: readonly string[], pattern: RegExp) =>
     pattern.exec((await commands.run(argv, { timeout: 5000, signal })).stdout)?.[1];
 
-  // If systemd has loaded the unit, its version does not matter.
+  // If systemd has loaded muster.service, systemd is new enough, so muster does not ask for its version.
   const isAccepted = (await node.unit('muster.service')).loadState === 'loaded';
   const [ofSystemd, ofCorosync, ofPacemaker] = await Promise.all([
     !isAccepted && versionBy(['systemctl', '--version'], /^systemd (?:\d+ \()?(\d[^ )\n]*)/),
@@ -68,7 +69,8 @@ export async function checkVersions(node: NodeFacts, commands: Commands, signal:
 
   const isOlder = (version: string, other: string) => version.localeCompare(other, 'en', { numeric: true }) < 0;
   const found: Finding[] = [];
-  // RHEL 8 allowed Restart= for a oneshot service later. A plain 239 does not say whether it has that.
+  // muster.service needs Restart= on a oneshot service, which came with systemd 244 and RHEL 8's 239-61. A bare version
+  // `239` is not reported, because it may be either old or patched.
   if (ofSystemd && ofSystemd !== '239' && isOlder(ofSystemd, ofSystemd.startsWith('239') ? '239-61' : '244')) {
     const message = `systemd ${ofSystemd} refuses the boot unit of muster, which needs version 244, or 239-61 on RHEL 8`;
     const remedy = 'upgrade this system; RHEL 8 needs 8.7 or newer';

@@ -3,7 +3,9 @@ import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 
-/** A full file system often keeps a few blocks. */
+/**
+ * A file system with fewer free bytes than this counts as full, because a full one often still shows a few free blocks.
+ */
 const least = 256 * 1024;
 
 /** True if the file system of `path` lacks space or inodes. Returns undefined if that cannot be read. */
@@ -12,7 +14,10 @@ export async function isFull(path: string, files: Pick<Files, 'space'>): Promise
   return space && (space.free < least || !space.hasInodes);
 }
 
-/** After one failed write, pacemaker saves nothing until it gets this signal, and then only with the next change. */
+/**
+ * The advice that makes pacemaker save its configuration again after a full disk. After one failed write, pacemaker
+ * saves nothing until it gets SIGPIPE and the configuration changes.
+ */
 export const saveCib =
   'let pacemaker write again: pkill -PIPE -x pacemaker-based; save the configuration: crm_attribute -n last-lrm-refresh -v $(date +%s)';
 
@@ -25,7 +30,10 @@ const folders = [
   { unit: corosync, folder: '/var/lib/corosync', loss: ringLoss, then: '' },
 ];
 
-/** Reports the first folder of the daemons that is full. One is enough, because they usually share a file system. */
+/**
+ * Reports the first state folder of pacemaker or corosync whose file system is full. One report is enough, because the
+ * folders usually share a file system.
+ */
 export async function fullDisk(units: readonly string[], files: Pick<Files, 'space'>): Promise<Obstacle[]> {
   for (const { unit, folder, loss, then } of folders) {
     if (!units.includes(unit) || (await isFull(folder, files)) !== true) continue;

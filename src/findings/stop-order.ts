@@ -10,13 +10,19 @@ import { isUnitName } from '../systemd/unit-name.ts';
 import { stopsAfter, waysFrom, type NodeFacts } from './node-facts.ts';
 import { notLoaded, removeOrder, startedLater } from './units.ts';
 
-/** Returns the units in muster's stop order drop-in. The prerequisites file may have changed since muster wrote it. */
+/**
+ * Returns the units that stop after pacemaker at shutdown, according to muster's drop-in for muster-stop-order.target.
+ * The list may be older than muster.yaml.
+ */
 export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
   const text = await files.read(generatedDropIn(stopOrderTarget)).catch(() => undefined);
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 
-/** The agent nfsserver also stops these units through systemd. */
+/**
+ * pacemaker's resource agent nfsserver stops these units along with nfs-server.service, so they must not be ordered to
+ * stop after pacemaker.
+ */
 const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
 
 /** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
@@ -33,7 +39,7 @@ export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
 
   const ordered = await unitsToStopLater(node);
   const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
-  // On Debian, iscsi.service is another name of open-iscsi.service.
+  // Report a unit only once if it is listed under two names, such as iscsi.service and open-iscsi.service on Debian.
   const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
   return distinct.filter(canRun).map(({ name: unit }) => ({
     code: 'stop-order',
@@ -63,14 +69,20 @@ export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[
   });
 }
 
-/** Returns the units that the cluster needs and that can be ordered before pacemaker without a cycle. */
+/**
+ * Returns the storage, network and other units that the cluster needs, and that systemd should therefore stop after
+ * pacemaker. It leaves out those for which that order would be a dependency cycle.
+ */
 export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
   const units = unitsUnderTheCluster(node.config);
   const later = await afterTheCluster(units, node);
   return units.filter(unit => !later.has(unit));
 }
 
-/** Finds units in the written stop order that have since become resources, or now start after the cluster. */
+/**
+ * Reports units that muster's drop-in stops after pacemaker, but that have since become cluster resources or start
+ * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
+ */
 export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
   const wrong = await afterTheCluster(await writtenStopOrder(node.files), node);
   return [...wrong.keys()].map(unit => ({
@@ -82,9 +94,8 @@ export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Returns those `units` that start with the cluster or after it. Ordering one before pacemaker would make a cycle.
- * pacemaker stops its resources through systemd, so a resource's stop would wait for pacemaker's, fail, and get the
- * node fenced.
+ * Returns those `units` that start with the cluster or after it, and so cannot be ordered to stop after pacemaker. If a
+ * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
  */
 async function afterTheCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
   const resources = units.length === 0 ? [] : (await startedLater(node)).filter(isUnitName);
@@ -92,7 +103,7 @@ async function afterTheCluster(units: readonly string[], node: NodeFacts): Promi
   return waysFrom([bootUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs], units, node);
 }
 
-/** True if the unit is loaded or is a mount, which needs no unit file. Another check reports the other units. */
+/** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */
 function canRun({ name, loadState }: UnitState): boolean {
   return loadState === 'loaded' || (loadState === 'not-found' && name.endsWith('.mount'));
 }

@@ -22,7 +22,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 
   const found = prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative, ...wanted }) => {
     const facts = down.get(unit);
-    // A unit that must not run may be masked or missing.
+    // If a prerequisite waits for a unit to be inactive, a masked or missing unit is no problem.
     if (facts === undefined || wanted.state === 'inactive') return [];
 
     const role = `${alternative ? 'an alternative of ' : ''}the prerequisite ${name}`;
@@ -31,7 +31,8 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
     // A mount needs no unit file. systemd creates the unit when something is mounted.
     if (wanted.kind === 'mount') return facts.loadState === 'not-found' ? [] : load;
 
-    // The cluster starts its resources, and may start a unit that only services after pacemaker require.
+    // Do not warn that nothing starts the unit if muster or the cluster may start it. The cluster may start any unit
+    // that only services after pacemaker require.
     const isStarted = wanted.started || behind.has(name) || later.includes(unit);
     return load.length > 0 || isStarted ? load : nothingStarts(facts, role, needed);
   });
@@ -39,7 +40,8 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Returns the units that are resources of the cluster. `checkCircular` reports a wait for one, and an unreadable CIB.
+ * Returns the systemd units that pacemaker starts as cluster resources. An unreadable CIB gives an empty list, because
+ * `checkCircular` reports that error.
  */
 export async function startedLater({ files }: NodeFacts): Promise<string[]> {
   return clusterProvides(await readCib(files).catch(() => undefined)).flatMap(({ units }) => units);
@@ -57,10 +59,13 @@ export function notLoaded(facts: UnitFacts, role: string, needed: boolean): Find
   return [{ code: failure.code, severity, message: `${facts.name}, ${role}, ${failure.fact}`, remedy: failure.remedy }];
 }
 
-/** Reports a unit that nothing starts. D-Bus or udev may still start a static unit, so this is at most a warning. */
+/**
+ * Reports a prerequisite's unit that is inactive and that no other unit pulls in. It is at most a warning, because
+ * D-Bus or udev may still start the unit.
+ */
 function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding[] {
   const { name, activeState, job, unitFileState } = facts;
-  // Devices and scopes appear without a starter.
+  // Device, scope, swap and slice units can become active although no other unit pulls them in.
   const comesByItself = /\.(device|scope|swap|slice)$/.test(name);
   if (startersOf(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
 
@@ -73,8 +78,9 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
 }
 
 /**
- * Finds prerequisites that wait for a service of muster, or for a unit that systemd starts only after muster. A unit
- * that is only ordered after a service is fine, because muster parks the job of that service.
+ * Finds prerequisites that wait for a unit that starts only after muster's wait has ended, such as one in `services:`.
+ * A unit that merely has After= on such a service is fine, because muster takes that service's start job off systemd's
+ * queue.
  */
 export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
@@ -86,11 +92,13 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const [ways, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
 
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
-    // The run continues without an optional prerequisite after its timeout, and without one that has an alternative.
+    // The deadlock is only a warning if the cluster can still start, because the prerequisite is optional or has an
+    // alternative.
     const severity = alternative || !required ? 'warning' : 'error';
     const found = (deadlock: Deadlock): Finding[] => [{ code: 'deadlock', prerequisite: name, ...deadlock, severity }];
 
-    // A prerequisite of later services may start with the services before them.
+    // If only a later entry of `services:` requires the prerequisite, it may wait for an earlier entry without a
+    // deadlock.
     const [first = ''] = behind.get(name) ?? services;
     if (services.slice(0, services.indexOf(first)).includes(unit)) return [];
     if (services.includes(unit)) return found(waitsForService(name, unit, behind.has(name) ? first : undefined));
@@ -105,7 +113,10 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
 
 type Deadlock = Pick<Finding, 'message' | 'remedy'>;
 
-/** `requiredBy` is the first service that requires the prerequisite, or undefined if all services wait for it. */
+/**
+ * Describes the deadlock of a prerequisite that waits for a unit in `services:`. `requiredBy` is the first service that
+ * requires the prerequisite, or undefined if all services wait for it.
+ */
 function waitsForService(name: string, unit: string, requiredBy: string | undefined): Deadlock {
   const after = requiredBy === undefined ? 'all prerequisites' : `${requiredBy}, and ${requiredBy} requires ${name}`;
   const reason = requiredBy === unit ? `and ${unit} requires ${name}` : `which muster starts only after ${after}`;
@@ -143,7 +154,8 @@ async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): P
 
   const down = await factsOfThoseDown(units, node);
   for (const unit of units) {
-    // systemd forgets a unit that nothing pulls in, and then only that unit shows what it needs.
+    // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' RequiredBy=. Check its
+    // own Requires= and BindsTo= too.
     const needed = requiredFirst(down.get(unit)).find(other => ways.has(other));
     const [daemon] = ways.get(needed ?? unit) ?? [];
     if (daemon !== undefined) found.set(unit, daemon);
@@ -155,7 +167,10 @@ function requiredFirst(facts: UnitFacts | undefined): string[] {
   return facts ? [...facts.requires, ...facts.bindsTo].filter(other => facts.after.includes(other)) : [];
 }
 
-/** A drop-in can only add to After=, so the whole unit has to be edited. */
+/**
+ * Returns advice on removing an After= dependency. It recommends `systemctl edit --full`, because a drop-in can only
+ * add to After=.
+ */
 export function removeOrder(way: readonly string[]): string {
   const [first, last] = [way[0] ?? '', way.at(-1) ?? ''];
   return way.length > 2
@@ -168,7 +183,8 @@ export function checkConflicts(node: NodeFacts): Promise<Finding[]> {
   return collect(node.services, async service =>
     collect((await node.unit(service)).conflictedBy, async other => {
       const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
-      // A unit whose condition was not met at this boot has nothing to do on this node.
+      // Ignore a conflicting unit that systemd skipped at this boot because of a `Condition…=` line, since it does not
+      // run on this node.
       if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return [];
       const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
       const remedy = `disable it: systemctl disable --now ${shellQuote(unit)}`;

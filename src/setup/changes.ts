@@ -1,4 +1,7 @@
-/** Describes the change that a step of the installation makes, as a plan before it and as a report after it. */
+/**
+ * Words the output of `muster install` and `muster uninstall`: `write FILE` for a planned change, and `wrote FILE` for
+ * a finished one.
+ */
 import { count, joinNames } from '../lib/text.ts';
 
 const pastTense = {
@@ -17,10 +20,14 @@ export interface Change {
   readonly verb: keyof typeof pastTense;
   /** The thing that changes: a path, a unit or a short description. */
   readonly object: string;
-  /** The rest of the sentence, including its leading space or comma. */
+  /**
+   * The text that follows the verb and object in the printed line, such as `, because …`. It includes its leading space
+   * or comma.
+   */
   readonly rest?: string;
   /**
-   * True if the change touches something of the administrator's, so that even a short report has the whole sentence.
+   * True if the change affects the administrator's own files or units. The summary then prints it in full instead of
+   * grouping it with others.
    */
   readonly isNotable?: boolean;
 }
@@ -33,7 +40,10 @@ export function asDone({ verb, object, rest = '' }: Change): string {
   return `${pastTense[verb]} ${object}${rest}`;
 }
 
-/** Returns one line for each kind of lasting change, and one for each notable change. */
+/**
+ * Summarises an installation with one line each for the files written, files removed, units enabled and units disabled.
+ * Changes marked `isNotable` get their own lines.
+ */
 export function summariseChanges(changes: readonly Change[]): string[] {
   const usual = changes.filter(({ isNotable }) => !isNotable);
   const line = (verb: Change['verb'], describe: (objects: string[]) => string): string[] => {

@@ -1,7 +1,7 @@
 /**
- * Generates the drop-ins that follow from the prerequisites file. They say what the gate holds back, when the fallback
- * holds the node, and in which order units stop. `muster install`, `muster plan --fix` and each run write them again,
- * so the install record does not list them.
+ * Generates systemd drop-ins from muster.yaml. They set which services wait for muster, the order at shutdown, and when
+ * the cluster must stay down if muster cannot run. `muster install`, `muster plan --fix` and `muster up` all rewrite
+ * them, so /var/lib/muster/install.json does not list them.
  */
 import {
   bootUnit,
@@ -75,8 +75,8 @@ function inSection(section: string, key: string, values: readonly string[]): str
 }
 
 /**
- * Returns the other services that must wait for the gate, whose own unit file names the daemons. It skips units of the
- * early boot, because a gate before them would be a cycle.
+ * Returns the entries of `services:` that need a drop-in to wait behind muster-gate.service, which holds the cluster
+ * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle.
  */
 async function servicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
@@ -97,7 +97,8 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
   const planned = new Map<string, readonly string[]>(last === undefined ? [] : [[last, []]]);
   const dropIns: DropIn[] = [];
   for (const unit of later) {
-    // A unit's own order wins over the order of the file, because both together would be a cycle.
+    // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
+    // the opposite After= would make a cycle.
     const behind = await unitsBehind([unit], planned, node);
     const after = [...planned.keys()].filter(other => !behind.includes(other));
     dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: inSection('Unit', 'After', after) });
@@ -106,7 +107,10 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
   return dropIns;
 }
 
-/** Returns `firsts`, and the units of `planned` that come after them by their own order or their planned `After=`. */
+/**
+ * Returns the units in `firsts`, plus the services that would start after them. It follows both the existing unit files
+ * and `planned`, the After= lines that muster is about to write.
+ */
 async function unitsBehind(
   firsts: readonly string[],
   planned: ReadonlyMap<string, readonly string[]>,
@@ -146,8 +150,8 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
 }
 
 /**
- * Starts the stop order unit if pacemaker already runs. pacemaker pulls it in only at its start, so its next stop would
- * have no order.
+ * Starts muster-stop-order.service, which makes systemd stop storage and network after pacemaker, if pacemaker already
+ * runs without it. pacemaker pulls that unit in only when it starts.
  */
 export async function enforceStopOrder(config: Config, { systemd }: InstallContext): Promise<void> {
   const [manager, own] = await systemd.list([managerOf(config), stopOrderUnit]);
@@ -155,12 +159,18 @@ export async function enforceStopOrder(config: Config, { systemd }: InstallConte
   if (isMissing && isUp(manager) && manager?.job === undefined) await systemd.start(stopOrderUnit);
 }
 
-/** True once `muster install` or `muster plan --fix` has enabled the unit of the stop order. */
+/**
+ * True if muster maintains drop-ins on this node. The sign is that `muster install` or `muster plan --fix` has enabled
+ * muster-stop-order.service.
+ */
 export async function hasDropIns(files: Files): Promise<boolean> {
   return (await files.entry(`${byHand.unitFolder}/${pacemaker}.wants/${stopOrderUnit}`)) !== undefined;
 }
 
-/** Brings the drop-ins up to date with the file. Throws InstallError. */
+/**
+ * Rewrites muster's generated systemd drop-ins to match muster.yaml, and reloads systemd if any changed. Throws
+ * InstallError.
+ */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
   const steps = await dropInSteps(await dropInsOf(look(config, context)), context.files);
   await runSteps(steps.length > 0 ? [...steps, reloadStep(context)] : [], context);

@@ -19,12 +19,15 @@ const linkFolder = `${targetPath}.wants`;
 const pacemakerWants = `${unitFolder}/${pacemaker}.wants`;
 const stopOrderPath = `${unitFolder}/${agentDepsTarget}.d/50-muster.conf`;
 
-/** True on a node of 0.2.0, even if its record is lost. */
+/**
+ * True if the systemd target exists into which muster 0.2.0 linked the cluster daemons. That identifies a 0.2.0
+ * installation even if install.json is lost.
+ */
 export async function hasStartsTarget(files: Files): Promise<boolean> {
   return (await files.type(targetPath)) !== undefined;
 }
 
-/** True if 0.2.0 starts the cluster of this node only while pacemaker is enabled. */
+/** True if muster 0.2.0 left a drop-in that lets muster.service run only while pacemaker is enabled. */
 export async function dependsOnPacemaker(files: Files): Promise<boolean> {
   return (await files.read(enabledMark))?.includes(`.wants/${pacemaker}`) === true;
 }
@@ -36,7 +39,10 @@ export async function isOfEarlierVersion(record: InstallRecord, files: Files): P
   return mark === undefined || mark.includes('ConditionPathExists=');
 }
 
-/** True if the boot unit is an administrator's copy of an earlier one, which `muster install` does not replace. */
+/**
+ * True if the administrator keeps a copy of an old muster.service whose sandbox hides files from muster. `muster
+ * install` does not replace such a copy.
+ */
 export async function keepsEarlierSandbox(record: InstallRecord, writesUnits: boolean, files: Files): Promise<boolean> {
   const path = `${unitFolder}/${bootUnit}`;
   if (!(await files.read(path))?.includes('BindReadOnlyPaths=/:/run/muster/view')) return false;
@@ -45,12 +51,18 @@ export async function keepsEarlierSandbox(record: InstallRecord, writesUnits: bo
   return (await planRemoval(files, known)).kept === true;
 }
 
-/** Returns the units in the stop order that an earlier version wrote. */
+/**
+ * Returns the units that stop after pacemaker at shutdown, according to the drop-in (50-muster.conf) of an earlier
+ * muster version.
+ */
 export async function earlierStopOrder(files: Files): Promise<string[]> {
   return (await files.read(stopOrderPath))?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 
-/** Removes the earlier stop order, unless it was edited. */
+/**
+ * Plans the removal of the drop-in with which an earlier muster version stopped units after pacemaker. An edited
+ * drop-in stays.
+ */
 export function planStopOrderRemoval(record: InstallRecord, files: Files): Promise<FileChange[]> {
   return dropInRemoval(stopOrderPath, record, files);
 }
@@ -60,14 +72,19 @@ export interface Relinking extends Step {
 }
 
 export interface Undoing {
-  /** The removals of the earlier drop-ins, which have to be gone before `relinking`. */
+  /**
+   * Removes the drop-ins of earlier muster versions. This must precede `relinking`, because they redirect the links
+   * that `systemctl enable` creates.
+   */
   readonly removals: readonly FileChange[];
   /**
-   * The steps that link each enabled unit where its vendor intends. A unit that its administrator disabled stays so.
+   * The steps that take each unit that muster 0.2.0 had linked into its own target, and enable it in the normal place.
+   * Disabled units stay disabled.
    */
   readonly relinking: readonly Relinking[];
   /**
-   * The steps that remove the earlier links. They come last, because the links show a repeated run what was enabled.
+   * The steps that remove the target of muster 0.2.0 and the links into it. They come last, because after an
+   * interruption only those links show which units were enabled.
    */
   readonly unlinking: readonly Step[];
 }
@@ -79,11 +96,13 @@ export async function planUndoing(
 ): Promise<Undoing> {
   const { files } = context;
   const hasTarget = await hasStartsTarget(files);
-  // Only the names of the links count, because systemd follows no link to find the unit.
+  // The name of a link in a .wants folder identifies the unit. systemd ignores where the link points, so muster does
+  // too.
   const linked = ((await files.list(linkFolder)) ?? []).map(unit => ({ unit, link: `${linkFolder}/${unit}` }));
   if (hasTarget && (await files.list(pacemakerWants))?.includes(qdevice))
     linked.push({ unit: qdevice, link: `${pacemakerWants}/${qdevice}` });
-  // pacemaker also starts corosync, so a node without the gate never starts corosync alone.
+  // Enable pacemaker first, because it pulls in corosync. An interruption then cannot leave a node that boots corosync
+  // without pacemaker.
   linked.sort((a, b) => Number(b.unit === pacemaker) - Number(a.unit === pacemaker));
 
   const relink = async ({ unit, link }: (typeof linked)[number]): Promise<Relinking> => {
@@ -93,7 +112,7 @@ export async function planUndoing(
   };
   const unlink = async () => {
     await files.syncFolder(bootLink(''));
-    // `muster uninstall` of 0.1.0 may have enabled the target.
+    // Also remove the boot link of the old target itself, which `muster uninstall` 0.1.0 may have created.
     for (const link of [...linked.map(one => one.link), bootLink(earlierStartsTarget)]) await files.remove(link);
     await files.removeFolder(linkFolder);
     await files.remove(targetPath);
@@ -107,14 +126,20 @@ export async function planUndoing(
   };
 }
 
-/** systemd refuses to enable a masked unit, but the unit is to be enabled when somebody unmasks it. */
+/**
+ * Enables a masked unit by copying its .wants link, because `systemctl enable` refuses masked units. The unit then
+ * starts at boot once somebody unmasks it.
+ */
 async function copyLink(from: string, to: string, { commands }: OfflineContext): Promise<void> {
   const limits = { timeout: 30_000, signal: new AbortController().signal };
   const { exitCode, stderr, spawnError } = await commands.run(['cp', '-Pf', '--remove-destination', from, to], limits);
   if (exitCode !== 0) throw new Error(spawnError ?? stderr.trim());
 }
 
-/** Plans the removal of the earlier drop-ins. It also searches the disk, because the record may have been lost. */
+/**
+ * Plans the removal of the 50-muster.conf drop-ins of earlier muster versions. It searches /etc/systemd/system as well
+ * as install.json, because that list may have been lost.
+ */
 async function dropInRemovals(record: InstallRecord, files: Files): Promise<FileChange[]> {
   const folders = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const onDisk = folders.map(folder => `${unitFolder}/${folder}/50-muster.conf`);
@@ -142,10 +167,12 @@ async function dropInRemoval(path: string, record: InstallRecord, files: Files):
 
   const planned = known && (await planRemoval(files, known));
   if (planned && !planned.kept) return [planned];
-  // An edited drop-in stays in the record, because only the record shows the next run that it was edited.
+  // Keep a drop-in that the administrator has edited, and keep its entry in install.json. Only the checksum there shows
+  // the next `muster install` that it was edited.
   if (planned && !text?.includes('[Install]')) return [{ ...planned, result: known }];
 
-  // With an [Install] section, `systemctl enable` would link the unit into a target that is gone.
+  // Remove even an edited drop-in if it has an [Install] section. Otherwise `systemctl enable` would link the unit into
+  // the deleted target of muster 0.2.0.
   const edited = planned && { rest: ', although it was edited', isNotable: true };
   const change: Change = { verb: 'remove', object: path, ...edited };
   return [{ path, intent: known, step: { change, run: () => files.remove(path) } }];
@@ -153,7 +180,10 @@ async function dropInRemoval(path: string, record: InstallRecord, files: Files):
 
 const unitFolders = [unitFolder, '/usr/local/lib/systemd/system', '/usr/lib/systemd/system', '/lib/systemd/system'];
 
-/** True for a timer, path or socket unit that does nothing but start a daemon. Reads only files, as a chroot allows. */
+/**
+ * True for a timer, path or socket unit that triggers a cluster daemon. It reads unit files instead of asking systemd,
+ * so that it works in a chroot.
+ */
 export async function onlyStartsDaemon(unit: string, files: Files): Promise<boolean> {
   const [, name] = /^(.+)\.(?:timer|path|socket)$/.exec(unit) ?? [];
   if (name === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The files that `muster install` writes. The build puts their texts in the place of this module
- * (scripts/bundling.mjs).
+ * Provides the texts of the units, scripts, schemas and man pages that `muster install` writes. The build
+ * (scripts/bundling.mjs) replaces this module with the texts themselves.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileSchema, scenarioSchema } from '../../scripts/json-schema.ts';
@@ -14,9 +14,12 @@ const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted
 
 /** The unit files, by name. `filled` in layout.ts inserts the paths. */
 export const units: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => name.includes('.')));
-/** The shell scripts that these units run, by name. */
+/** The shell scripts that muster's systemd units run, by file name. */
 export const unitScripts: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => !name.includes('.')));
 export const example = read('examples/muster.yaml');
 export const schemas = { file: json(fileSchema()), scenario: json(scenarioSchema()) };
-/** The pages have no date, so that the same program always writes the same pages. */
+/**
+ * The texts of muster(8) and muster.yaml(5). They carry no date, so that one version of muster always installs
+ * identical files.
+ */
 export const manPages = { command: musterPage('@version@', ''), file: filePage('@version@', '') };

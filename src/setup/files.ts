@@ -1,4 +1,7 @@
-/** The files that `muster install` writes and records: the program with its units, and the settings of the node. */
+/**
+ * Lists the files that `muster install` writes: the program, its systemd units, and settings for other tools such as
+ * needrestart.
+ */
 import { enabledMark } from '../boot/enabled.ts';
 import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../boot/units.ts';
 import { pcsd } from '../cluster/units.ts';
@@ -17,20 +20,27 @@ import {
   type InstallRecord,
 } from './steps.ts';
 
-/** muster's units that have an [Install] section. The gate comes last, because it makes the boot depend on muster. */
+/**
+ * The units that `muster install` enables, in this order. muster-gate.service comes last, because it makes the cluster
+ * daemons wait for muster at boot.
+ */
 export const unitsToEnable = [guardUnit, unparkUnit, stopOrderUnit, bootUnit, gateUnit];
 
 const bundlePath = `${byHand.folder}/muster.mjs`;
 const runtimePath = `${byHand.folder}/node`;
 const distributionRuntime = '/usr/bin/node';
 
-/** Lists the files of an installation by hand, in a safe order. Throws InstallError. */
+/**
+ * Lists the program, man pages, scripts and units that `muster install` writes when no package provides them.
+ * muster.service comes after the files that it needs. Throws InstallError.
+ */
 export async function programFiles(context: InstallContext): Promise<DesiredFile[]> {
   const manPages = await context.manPages();
   const scripts = Object.entries(unitScripts).map(([name, text]) =>
     textFile(scriptPath(name), 'a script of the units', text, 0o755),
   );
-  // The boot unit comes last, because it may be enabled already, and it needs the others.
+  // Write muster.service last, because it may already be enabled, and a reboot half-way must find the other units that
+  // it needs.
 
   const names = [...Object.keys(units).filter(name => name !== bootUnit), bootUnit];
   return [
@@ -59,7 +69,8 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
   if (program.form === 'executable') return [await copyOf(program.executable, byHand.command, 'the program', 0o755)];
 
   const runtime = (await files.realPath(program.runtime)) ?? program.runtime;
-  // Use the distribution's Node.js, because it gets security updates. Copy any other, because it may be removed.
+  // If muster runs on /usr/bin/node, keep using that, because it gets security updates. Install a private copy of any
+  // other Node.js, because the original may be removed.
   const shared = runtime === (await files.realPath(distributionRuntime));
   const launcher = `#!/bin/sh\n# Written by muster install.\nexec ${shared ? distributionRuntime : runtimePath} ${bundlePath} "$@"\n`;
   return [
@@ -69,27 +80,36 @@ async function commandFiles({ files, program }: InstallContext): Promise<Desired
   ];
 }
 
-// The remaining files are settings of the node, so `muster install` writes them even with a package.
+// No package contains the files defined below, so `muster install` writes them even if muster came from a .deb or .rpm.
 
 const installedHead = '# Written by muster install: put lines of your own in another file.\n';
 
 const nodeFile = (path: string, what: string, text: string): DesiredFile => textFile(path, what, installedHead + text);
 
-/** The presets of RHEL and SUSE disable every unit that no preset file names. */
+/**
+ * A systemd preset file that keeps muster's units enabled. On RHEL and SUSE, `systemctl preset` disables every unit
+ * that no preset file names.
+ */
 const presets = nodeFile(
   '/etc/systemd/system-preset/50-muster.preset',
   'keeps presets from disabling muster',
   unitsToEnable.map(unit => `enable ${unit}\n`).join(''),
 );
 
-/** needrestart would restart a waiting muster, and block apt until that run has ended. */
+/**
+ * Tells needrestart to leave muster's units alone. Restarting a muster that waits for prerequisites would block apt
+ * until the wait ends.
+ */
 const needrestart = nodeFile(
   '/etc/needrestart/conf.d/muster.conf',
   'needrestart leaves a waiting muster alone',
   '$nrconf{override_rc}{qr(^muster[-.])} = 0;\n',
 );
 
-/** On Debian 11 only the boot starts pcsd-ruby. It stops with pcsd, which then answers nothing at its next start. */
+/**
+ * A drop-in that makes pcsd start its helper pcsd-ruby. On Debian 11 the helper stops with pcsd but starts only at
+ * boot, so a restarted pcsd would not answer.
+ */
 const pcsdRuby = nodeFile(
   `${byHand.unitFolder}/${pcsd}.d/50-muster.conf`,
   `${pcsd} starts pcsd-ruby.service too`,
@@ -97,8 +117,8 @@ const pcsdRuby = nodeFile(
 );
 
 /**
- * An earlier boot unit hid /home, /tmp and devices, and its program could see past that. This program cannot, so this
- * drop-in switches the hiding off.
+ * A drop-in that switches off the sandbox in an administrator's copy of an old muster.service. That sandbox hides
+ * /home, /tmp and devices, which muster must see to check prerequisites.
  */
 export const withoutNamespace = nodeFile(
   `${byHand.unitFolder}/${bootUnit}.d/40-sandbox.conf`,
@@ -121,13 +141,17 @@ export const enabledMarkFile = nodeFile(
   '# muster install has enabled the cluster. While this file exists, muster does not start a disabled cluster at boot.\n',
 );
 
-/** True for a file of the node that `muster install` of any version has written. */
+/**
+ * True if the text begins with the `# Written by muster` header, which every version of `muster install` puts on its
+ * configuration files.
+ */
 export function isWrittenByMuster(text: string | undefined): boolean {
   return text?.startsWith('# Written by muster') === true;
 }
 
 /**
- * Adds muster's own files that the record lacks, as after its loss. Otherwise they would be kept as somebody else's.
+ * Adds files with muster's header to the list of installed files (install.json) if they are missing there. Otherwise
+ * muster would treat them as the administrator's and never remove them.
  */
 export async function withUnrecorded(record: InstallRecord, files: Files): Promise<InstallRecord> {
   const paths = [presets, needrestart, pcsdRuby, withoutNamespace, enabledMarkFile].map(({ path }) => path);
@@ -139,7 +163,10 @@ export async function withUnrecorded(record: InstallRecord, files: Files): Promi
   return { ...record, files: [...record.files, ...found] };
 }
 
-/** Returns the node's files except `enabledMarkFile`, which has to wait until the daemons are enabled. */
+/**
+ * Returns the configuration files that `muster install` writes for systemd presets, needrestart and pcsd.
+ * `enabledMarkFile` is not among them, because it is written only after the daemons are enabled.
+ */
 export function nodeFiles({ services }: Pick<Config, 'services'>): DesiredFile[] {
   return [presets, needrestart, ...(services.some(({ unit }) => unit === pcsd) ? [pcsdRuby] : [])];
 }

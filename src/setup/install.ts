@@ -89,7 +89,8 @@ export async function install(config: Config, context: InstallContext): Promise<
   const acceptance = await tryUnits(context);
   for (const note of takeover.notes) say(`note: ${note}`);
   if (preparation.length + disabling.length === 0 && known.complete) {
-    // The Ansible role looks for `nothing to do`, here and in `muster uninstall`.
+    // Keep the words `nothing to do`, here and in `muster uninstall`, because the Ansible role searches the output for
+    // them.
     say('nothing to do, because muster is installed');
     return;
   }
@@ -105,26 +106,38 @@ export async function install(config: Config, context: InstallContext): Promise<
   );
 }
 
-/** Throws if a prerequisite waits for muster itself, so that the node keeps an autostart that works. */
+/**
+ * Refuses the installation if a required prerequisite could only be met after muster has finished. The node then keeps
+ * its present, working way to start the cluster.
+ */
 async function refuseDeadlock(node: NodeFacts): Promise<void> {
   const deadlock = (await checkDeadlock(node)).find(({ severity }) => severity === 'error');
   if (deadlock) throw new InstallError('install-deadlock', { deadlock: deadlock.message, remedy: deadlock.remedy });
 }
 
-/** A version number proves nothing, so it only gets a note. systemd decides later whether it accepts the units. */
+/**
+ * Prints a note if systemd, corosync or pacemaker looks too old. The installation continues, because a later step tests
+ * whether systemd really accepts muster's units.
+ */
 async function noteOldVersions(node: NodeFacts, { commands, say }: InstallContext): Promise<void> {
   const tooOld = await checkVersions(node, commands, new AbortController().signal);
   for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
 }
 
-/** Makes the step that writes the record report which triggers it adds, if there are any. */
+/**
+ * Adds an output line to the step that writes install.json. It names the timer, path and socket units that muster is
+ * about to disable, if any.
+ */
 function namingTriggers(recording: Step, triggers: readonly string[]): Step {
   if (triggers.length === 0) return recording;
   const object = `in ${recordPath} that ${joinNames(triggers)} ${triggers.length === 1 ? 'is' : 'are'} enabled`;
   return { ...recording, change: { verb: 'record', object } };
 }
 
-/** Returns the enabled triggers of the daemons. It skips those linked under /usr, which uninstall must not enable. */
+/**
+ * Returns the enabled timer, path and socket units that start a cluster daemon, so that `muster install` can disable
+ * them. It skips those linked under /usr, which `muster uninstall` must not enable.
+ */
 async function enabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
   const node = look(config, context);
   const triggers = await daemonTriggers(node);
@@ -132,7 +145,8 @@ async function enabledTriggers(config: Config, context: InstallContext): Promise
 }
 
 /**
- * Writes the stop order for `muster plan --fix`. A node that starts its cluster by hand gets the two units for it too.
+ * Implements `muster plan --fix`: writes the drop-in that makes systemd stop storage and network after pacemaker.
+ * Without `muster install`, it first installs muster-stop-order.service and its target.
  */
 export async function fixStopOrder(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd } = context;
@@ -151,7 +165,8 @@ export async function fixStopOrder(config: Config, context: InstallContext): Pro
 }
 
 /**
- * Removes the stop order of an earlier version. Nothing updates that, so it would keep a unit that became a resource.
+ * Removes the drop-in with which an earlier muster version stopped units after pacemaker. Nothing updates that file, so
+ * it could block the shutdown once a listed unit becomes a cluster resource.
  */
 async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
   const record = await readRecord(context.files);
@@ -162,7 +177,10 @@ async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
   await runSteps([...removing, reloadStep(context), ...(record ? [end] : [])], context);
 }
 
-/** The starter file belongs to the administrator, so it is never recorded and never removed. */
+/**
+ * Plans writing an example muster.yaml if the node has none. That file belongs to the administrator, so `muster
+ * uninstall` never removes it.
+ */
 async function starterSteps(layout: Layout, files: Files): Promise<Step[]> {
   if ((await files.type(configPath)) !== undefined) return [];
   const rest = ' (a starter file; muster init writes one from the configuration of this node)';
@@ -170,7 +188,10 @@ async function starterSteps(layout: Layout, files: Files): Promise<Step[]> {
   return [{ change, run: () => files.write(configPath, starterFile(example, layout), 0o644) }];
 }
 
-/** Runs the program once, because a broken one must not be the only way to start this node. */
+/**
+ * Returns a step that runs the installed `muster --version`, so that the installation fails before the boot depends on
+ * a broken program.
+ */
 function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
   const run = async () => {
     const limits = { timeout: 10_000, signal: new AbortController().signal };
@@ -181,8 +202,8 @@ function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
 }
 
 /**
- * Returns a step that checks that systemd accepts the units before anything depends on them. An older systemd or a
- * drop-in may make one invalid. A node that already uses muster then gets back the units that it has now.
+ * Returns a step that checks that systemd can load muster's units, which an old systemd or a drop-in may prevent. If it
+ * cannot, the step restores the previous unit files and throws.
  */
 async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
   const ownUnits = Object.keys(units);
@@ -203,8 +224,8 @@ async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
 }
 
 /**
- * Throws if a service up to pacemaker is missing, because muster would then start nothing at each boot. An image that
- * has no cluster yet may still get muster first.
+ * Throws if pacemaker or a service before it is missing, because muster would then start nothing at boot. It does not
+ * throw while no cluster daemon is enabled, so that a system image can get muster first.
  */
 async function refuseUnusable(config: Config, context: InstallContext): Promise<void> {
   const later = behindTheCluster(config.services);
@@ -216,13 +237,19 @@ async function refuseUnusable(config: Config, context: InstallContext): Promise<
     throw new InstallError('install-unusable', { missing: missing.message, remedy: missing.remedy });
 }
 
-/** A unit that its vendor enabled in /usr stays enabled, even if it is disabled in /etc. */
+/**
+ * Throws if a timer, path or socket unit can still start the cluster after muster has disabled such units. `systemctl
+ * disable` does not remove a link under /usr.
+ */
 async function refuseLeftovers(config: Config, context: InstallContext): Promise<void> {
   const left = await daemonTriggers(look(config, context));
   if (left.length > 0) throw new InstallError('still-enabled', { units: joinNames(left) });
 }
 
-/** Throws if a package and an installation by hand are mixed, so that the next boot would use another muster. */
+/**
+ * Throws if a packaged muster and one installed without a package are mixed, because the next boot would then run the
+ * wrong one.
+ */
 async function refuseOther(layout: Layout, record: InstallRecord, files: Files): Promise<void> {
   if (layout !== packaged) {
     const file = `${packaged.unitFolder}/${bootUnit}`;
@@ -237,7 +264,8 @@ async function refuseOther(layout: Layout, record: InstallRecord, files: Files):
     if (known?.replaced === null && !(await planRemoval(files, known)).kept) continue;
     const text = await files.read(known?.replaced?.backup ?? file);
     const runs = unit === bootUnit ? packaged.command : packaged.folder;
-    // Both units run their program through a shell, but an older boot unit runs it directly.
+    // The path of the program may stand anywhere in the Exec line. Current units run it through a shell, but an older
+    // muster.service runs it directly.
     const isRun = new RegExp(`^Exec\\w+=(?:.* )?${runs}`, 'm');
     if (text !== undefined && !isRun.test(text)) throw new InstallError('other-unit', { file, unit, runs });
   }

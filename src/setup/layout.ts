@@ -1,19 +1,28 @@
-/** Says where muster's files are: from a package or from an installation by hand. */
+/**
+ * Defines the paths of muster's files, which differ between a .deb or .rpm package and an installation without a
+ * package.
+ */
 import { createHash } from 'node:crypto';
 import type { Files, Program } from '../ports.ts';
 
 export interface Layout {
   readonly command: string;
-  /** The folder with the files that only the command and the units use. */
+  /** The folder with muster's internal files, such as the shell scripts that its units run. */
   readonly folder: string;
-  /** The script of the fallback. It must exist when the program does not, as with a /usr/local that is mounted late. */
+  /**
+   * The path of the script that starts the cluster if muster cannot run. It must be available even if /usr/local, with
+   * the program, is not mounted yet.
+   */
   readonly fallback: string;
-  /** The schema of the prerequisites file. The first line of the starter file names it for editors. */
+  /**
+   * The path of the JSON Schema of muster.yaml. A generated muster.yaml names it in its first line, so that editors can
+   * validate the file.
+   */
   readonly schema: string;
   readonly unitFolder: string;
 }
 
-/** `muster install` copies its own program and writes the units. */
+/** The paths without a package, where `muster install` itself copies the program and writes the units. */
 export const byHand: Layout = {
   command: '/usr/local/sbin/muster',
   folder: '/usr/local/lib/muster',
@@ -22,7 +31,7 @@ export const byHand: Layout = {
   unitFolder: '/etc/systemd/system',
 };
 
-/** A .deb or .rpm contains all of these files, so `muster install` copies nothing. */
+/** The paths that the .deb and .rpm use. The package provides these files, so `muster install` copies nothing. */
 export const packaged: Layout = {
   command: '/usr/sbin/muster',
   folder: '/usr/lib/muster',
@@ -32,7 +41,8 @@ export const packaged: Layout = {
 };
 
 /**
- * Returns the layout of the running program. Only the package's executable is packaged, not an npm module under /usr.
+ * Returns the `packaged` paths if the running program is /usr/sbin/muster, and the `byHand` paths otherwise. An npm
+ * module under /usr does not count as packaged.
  */
 export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program): Promise<Layout> {
   const isPackaged = program.form === 'executable' && program.executable === (await files.realPath(packaged.command));
@@ -44,30 +54,33 @@ export function scriptPath(name: string): string {
   return name === 'muster-fallback' ? byHand.fallback : `${byHand.folder}/${name}`;
 }
 
-/** Fills in a unit of `units/`: each `@field@` becomes that field of the layout. */
+/** Replaces `@command@`, `@folder@` and `@fallback@` in the text of a unit file with the paths of this installation. */
 export function filled(unit: string, layout: Layout): string {
   return unit.replace(/@(command|folder|fallback)@/g, (_, field: 'command' | 'folder' | 'fallback') => layout[field]);
 }
 
-/** Returns the starter file with the schema path of this layout. The example has that of an installation by hand. */
+/** Returns the example muster.yaml for a node that has none, with its schema path adjusted to this installation. */
 export function starterFile(example: string, layout: Layout): string {
   return example.replace(byHand.schema, layout.schema);
 }
 
-/** The SHA-256 of the starter file of 0.1.0 and 0.2.0, which an upgrade leaves in place. */
+/**
+ * The SHA-256 of the example muster.yaml that versions 0.1.0 and 0.2.0 installed, by which muster recognises an
+ * unedited one after an upgrade.
+ */
 const earlierStarter = 'bfd19debe467c359e45a7b12d5af62d643e581f9afacec3793f5a3c05258f661';
 
-/** True for the starter file of any version and layout, as long as nobody has changed it. */
+/** True if the text is the unedited example muster.yaml that `muster install` of any version writes. */
 export function isStarterFile(text: string, example: string): boolean {
   const asExample = text.replace(packaged.schema, byHand.schema);
   return asExample === example || createHash('sha256').update(asExample).digest('hex') === earlierStarter;
 }
 
-/** `muster install` writes the files below with both layouts. */
+/** The paths of muster.yaml and of the installation's records are the same with and without a package. */
 export { defaultFile as configPath } from '../config/load-config.ts';
 
 /** An installation by hand puts its man pages into this folder. */
 export const manFolder = '/usr/local/share/man';
 export const recordPath = '/var/lib/muster/install.json';
-/** This folder keeps the files that muster has replaced. */
+/** `muster install` keeps a backup of each file that it overwrites here, so that `muster uninstall` can restore it. */
 export const replacedFolder = '/var/lib/muster/replaced';

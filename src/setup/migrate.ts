@@ -13,7 +13,10 @@ import { emptyRecord, readRecord, recordSteps, runSteps, type OfflineContext } f
 import { planTakeover } from './takeover.ts';
 import { unitFilesOffline } from './unit-files.ts';
 
-/** Migrates the node. It does nothing if the node does not use muster, or has been migrated already. */
+/**
+ * Converts the units and drop-ins of an earlier muster version to the current ones. It does nothing if the node does
+ * not use muster, or is already converted.
+ */
 export async function migrate(config: Config, context: OfflineContext): Promise<void> {
   const { files, say } = context;
   const recorded = await readRecord(files);

@@ -1,4 +1,7 @@
-/** The steps that change a node, and the record by which they can be undone. */
+/**
+ * Runs the steps of `muster install` and `muster uninstall`. Also keeps the install record
+ * (/var/lib/muster/install.json), which lists the changes so that they can be undone.
+ */
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
 import type { NodeFactsPorts } from '../findings/node-facts.ts';
@@ -17,7 +20,10 @@ export interface InstallContext {
   /** Returns the texts of muster(8) and muster.yaml(5), in roff. */
   readonly manPages: () => Promise<{ readonly command: string; readonly file: string }>;
   readonly dryRun: boolean;
-  /** Prints a note, or the line of a step together with its change. */
+  /**
+   * Prints one line for the administrator. If the line describes an installation step, `change` holds the same
+   * information as data.
+   */
   readonly say: (line: string, change?: Change) => void;
 }
 
@@ -25,7 +31,7 @@ export interface InstallContext {
 export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 export interface Step {
-  /** The change to print. A bookkeeping step has none. */
+  /** What the step changes, for the output. It is undefined for a silent step, such as updating install.json. */
   readonly change?: Change | undefined;
   readonly run: () => Promise<void>;
 }
@@ -35,7 +41,7 @@ export class InstallError extends UserError {
   override readonly name = 'InstallError';
 }
 
-/** Prints each line after its step. A dry run prints all lines and does nothing. */
+/** Runs the installation steps in order, and prints each change once it is made. A dry run only prints the changes. */
 export async function runSteps(steps: readonly Step[], context: Pick<InstallContext, 'dryRun' | 'say'>): Promise<void> {
   for (const { change, run } of steps) {
     try {
@@ -71,12 +77,14 @@ export function textFile(path: string, what: string, text: string, mode = 0o644)
 
 export interface FileChange {
   readonly path: string;
-  /** The entry of the record while the change is under way, or undefined if the file is not muster's. */
+  /**
+   * The file's entry in install.json while the change is under way, or undefined if the file does not belong to muster.
+   */
   readonly intent: FileRecord | undefined;
-  /** The entry of the record after the change. */
+  /** The file's entry in install.json after the change, or undefined if it no longer has one. */
   readonly result?: FileRecord | undefined;
   readonly step?: Step;
-  /** True if the file was edited. It stays unchanged. */
+  /** True if the administrator has edited the file, so muster neither overwrites nor removes it. */
   readonly kept?: boolean;
 }
 
@@ -92,13 +100,15 @@ export async function planFile(files: Files, desired: DesiredFile, record: Insta
   const replaced = replacedBy(path, known, there);
   const result = { path, sha256: [sha256], replaced };
 
-  // An identical file of someone else is not muster's, and must not be removed later.
+  // The file already has the right content. If muster did not write it, it stays out of install.json, so that `muster
+  // uninstall` does not remove it.
   if (there?.sha256 === sha256 && there.mode === mode) return { path, intent: known, result: known && result };
   if (known && there && mayBeEdited && isEdited(known, there))
     return { path, intent: known, result: known, kept: true };
 
   const intent = { ...result, sha256: [...new Set(known?.sha256).add(sha256)] };
-  // After an interrupted installation, the record may name a backup that does not exist. The original is still there.
+  // Make the backup whenever the original file is still in place. An interrupted installation may have listed a backup
+  // in install.json without making it.
   const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : null;
   return { path, intent, result, step: writeStep(files, desired, toSetAside) };
 }
@@ -129,7 +139,9 @@ function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toS
   return { change, run };
 }
 
-/** Plans the removal of a file of the record, or the restoring of the previous one. */
+/**
+ * Plans to remove a file that `muster install` wrote, or to restore the file that it replaced. An edited file stays.
+ */
 export async function planRemoval(files: Files, known: FileRecord): Promise<FileChange> {
   const { path, replaced } = known;
   const there = await files.digest(path);
@@ -155,7 +167,7 @@ const fileRecord = z.strictObject({
   path: z.string(),
   /** The checksums of what muster wrote to the path. During an update, they include what it is about to write. */
   sha256: z.array(sha256),
-  /** The previous file, and where it is kept. */
+  /** The checksum, mode and backup path of the file that muster overwrote, or null if there was none. */
   replaced: z.nullable(z.strictObject({ backup: z.string(), sha256, mode: z.number() })),
 });
 const schema = z.strictObject({
@@ -170,10 +182,13 @@ const schema = z.strictObject({
 export type FileRecord = z.infer<typeof fileRecord>;
 export type InstallRecord = z.infer<typeof schema>;
 
-/** The record of a node without muster. */
+/** The content of install.json for a node on which muster has changed nothing. */
 export const emptyRecord: InstallRecord = { schema: 'muster.install/1', complete: true, units: [], files: [] };
 
-/** Returns the record, or undefined if muster was never installed. Throws InstallError if the record is damaged. */
+/**
+ * Reads install.json, the list of what `muster install` changed. Returns undefined if there is none, and throws
+ * InstallError if it is damaged.
+ */
 export async function readRecord(files: Files): Promise<InstallRecord | undefined> {
   const text = await files.read(recordPath, Infinity);
   if (text === undefined) return undefined;
@@ -189,8 +204,9 @@ export async function writeRecord(files: Files, record: InstallRecord): Promise<
 }
 
 /**
- * Returns the steps that write the record before and after these changes. Between them, the record is not complete.
- * Afterwards it lists the units of `keptDisabled`.
+ * Returns two steps that write install.json, one before and one after the file changes. The first marks the
+ * installation as incomplete, so that an interruption shows. The second lists `keptDisabled` as the units that muster
+ * has disabled.
  */
 export function recordSteps(
   files: Files,

@@ -1,7 +1,7 @@
 /**
- * Puts muster in front of the daemons. `muster install` and an upgrade of the package share these steps. After each
- * step the node still starts its whole cluster. The gate comes first, and then the daemons are enabled. Only after that
- * does a disabled pacemaker keep muster from starting it.
+ * Makes the cluster daemons wait for muster at boot, for both `muster install` and a package upgrade. The order lets
+ * the node start its whole cluster after an interruption at any step. First muster's units are enabled, then the
+ * daemons, and only then does muster begin to respect a disabled pacemaker.
  */
 import { bootLink, enabledMark } from '../boot/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
@@ -16,7 +16,10 @@ import { unitStep, type UnitFiles } from './unit-files.ts';
 
 export interface Takeover {
   readonly steps: readonly Step[];
-  /** The changes of files, which the caller enters in the record. */
+  /**
+   * The files that the steps write or remove. The caller lists them in install.json, so that `muster uninstall` can
+   * undo the changes.
+   */
   readonly changes: readonly FileChange[];
   /** Units that muster has disabled, and that stay so until `muster uninstall`. */
   readonly keptDisabled: readonly string[];
@@ -27,11 +30,17 @@ export interface TakeoverOptions {
   readonly record: InstallRecord;
   readonly dropIns: readonly DropIn[];
   readonly unitFiles: UnitFiles;
-  /** True for an installation by hand, which replaces units that it does not know. */
+  /**
+   * True if `muster install` writes the unit files itself, because there is no package. It then also replaces unit
+   * files that install.json does not list.
+   */
   readonly writesUnits?: boolean;
 }
 
-/** Plans the steps, and changes nothing itself. */
+/**
+ * Returns the steps that enable muster's units and the cluster daemons, and that undo the setup of earlier versions. It
+ * runs none of them.
+ */
 export async function planTakeover(
   config: Config,
   options: TakeoverOptions,
@@ -47,7 +56,8 @@ export async function planTakeover(
 
   const ownUnits = await collect(unitsToEnable, async unit => {
     const state = await unitFiles.stateOf(unit);
-    // An administrator may have switched the guard off, and the boot works without it.
+    // Do not fail if an administrator has masked muster-guard.service, which detects crashes. The boot works without
+    // it.
     const isRefused = unit === guardUnit && state.startsWith('masked');
     return state === 'enabled' || isRefused ? [] : [unit];
   });
@@ -73,7 +83,8 @@ export async function planTakeover(
     ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
     ...fileSteps(written),
     ...(await dropInSteps(dropIns, files)),
-    // The condition of 0.2.0 keeps muster from running on a disabled node, and only muster parks what is linked next.
+    // On a disabled cluster, first replace the drop-in of 0.2.0 that keeps muster.service from running. Otherwise
+    // nothing would hold back the units that the next steps enable.
     ...(isClusterDisabled ? marking : []),
     ...fileSteps(removals),
     ...relinking,
@@ -83,7 +94,8 @@ export async function planTakeover(
   ];
 
   const notes = notesFor(isClusterDisabled, isLastMissing ? last : undefined);
-  // The daemons of a node of 0.1.0 stay on the list for as long as they cannot be enabled.
+  // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
+  // so that they are enabled later.
   const notYet = isLastMissing ? record.units.filter(isOfTheCluster) : [];
   return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
 }
@@ -101,7 +113,10 @@ function notesFor(isClusterDisabled: boolean, missingDaemon: string | undefined)
   return notes;
 }
 
-/** True for a daemon of the cluster. If one is disabled after the first installation, its administrator wants that. */
+/**
+ * True for the cluster daemons, corosync-qdevice and pcsd. If one is disabled after the first `muster install`, muster
+ * takes that as the administrator's choice and leaves it.
+ */
 export function isOfTheCluster(unit: string): boolean {
   return [...clusterDaemons, qdevice, pcsd].includes(unit);
 }

@@ -1,6 +1,7 @@
 /**
- * Takes muster out of the boot. Whatever muster has disabled is enabled first, and only then is muster disabled. The
- * record goes last, so that an interrupted run can be repeated.
+ * Implements `muster uninstall`. It enables the units that muster had disabled before it disables muster, so that the
+ * node can always start its cluster. It deletes its list of changes (install.json) last, so that an interrupted
+ * uninstall can be repeated.
  */
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
@@ -38,7 +39,8 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     return true;
   }
 
-  // An interrupted run may have removed the mark already.
+  // The drop-in 50-enabled.conf shows that `muster install` has enabled the daemons. Look in install.json too, because
+  // an interrupted uninstall may have removed the drop-in.
   const wasMarked = record.complete && record.files.some(({ path }) => path === enabledMark);
   const hasEnabledDaemons = wasMarked || (await files.type(enabledMark)) !== undefined;
   if (!known && !hasEnabledDaemons)
@@ -72,16 +74,19 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   say('/etc/muster and the reports in /var/lib/muster stay');
   if (context.dryRun) return true;
 
-  // A unit may have no [Install] section, and have been linked by hand.
+  // Check that the units are really enabled now. Enabling has no effect on a unit without an [Install] section that
+  // somebody had linked by hand.
   const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
   for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
   return missing.length === 0;
 }
 
 interface GivenBack {
-  /** Units of the record that are disabled. */
+  /** The units that `muster install` disabled, and that `muster uninstall` enables again. */
   readonly toEnable: readonly string[];
-  /** The `linked` units, which 0.2.0 used to start, that the boot should start from now on. */
+  /**
+   * The units that muster 0.2.0 linked into its own target, and that `muster uninstall` enables in the normal place.
+   */
   readonly toRelink: readonly string[];
 }
 
@@ -102,7 +107,8 @@ async function unitsToGiveBack(
   };
 
   const names = [...new Set([...record.units, ...linked])].filter(unit => unit !== earlierStartsTarget);
-  // pacemaker also starts corosync, so after the first step the node can start its whole cluster without muster.
+  // Enable pacemaker first, because it pulls in corosync. Even after an interruption, the node then starts its whole
+  // cluster without muster.
   names.sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
   const hasManager = names.includes(pacemaker) || (await dependsOnPacemaker(files));
   const lacksManager = hasManager && reasonToLeave(await systemd.unit(pacemaker)) !== undefined;
@@ -126,7 +132,10 @@ async function unitsToGiveBack(
   return { toEnable, toRelink };
 }
 
-/** Removes what earlier runs have stored, because outdated records must not hold this node after a new installation. */
+/**
+ * Removes the crash records and the saved last valid configuration. An old crash record must not keep this node out of
+ * the cluster after a new installation.
+ */
 async function forgetRuns(files: Files): Promise<void> {
   for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
   await files.remove(lastValidPath);
@@ -136,7 +145,7 @@ async function forget(record: InstallRecord, files: Files): Promise<void> {
   for (const { replaced } of record.files) if (replaced) await files.remove(replaced.backup);
   const parents = record.files.map(({ path }) => path.slice(0, path.lastIndexOf('/')));
   const dropIns = parents.filter(folder => folder.endsWith('.d') || folder.endsWith('/system-preset'));
-  // muster made these folders. Only the empty ones are removed.
+  // Remove the folders that muster has created, but only those that are empty.
   for (const folder of [guardFolder, replacedFolder, byHand.folder, ...dropIns, '/etc/needrestart'])
     await files.removeFolder(folder);
   await files.remove(recordPath);

@@ -18,7 +18,8 @@ export function unitFilesOnline({ systemd }: InstallContext): UnitFiles {
 }
 
 export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
-  // With --root=, systemctl reads only files. SysV scripts do not matter here.
+  // With --root=/, systemctl works on files alone and needs no running systemd. SYSTEMCTL_SKIP_SYSV keeps it from
+  // handling SysV init scripts too.
   const systemctl = (verb: string, unit: string): Promise<CommandResult> => {
     const argv = ['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', '--root=/', verb, unit];
     return commands.run(argv, { timeout: 30_000, signal: new AbortController().signal });

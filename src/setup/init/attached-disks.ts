@@ -3,9 +3,15 @@ import type { Cib, Resource } from '../../cluster/cib.ts';
 import { isBelow } from '../../findings/cluster-provides.ts';
 import type { NodeEvidence } from './evidence.ts';
 
-/** These agents connect a disk to this node, and the disk may then have any name. */
+/**
+ * Matches the resource agents that attach a disk to this node, such as an iSCSI or cloud disk. muster cannot predict
+ * the device name of such a disk.
+ */
 const attaches = /:(iscsi|gcp-pd-move|openstack-cinder-volume|rbd)$/;
-/** These agents build devices on other devices, under names that follow from their settings. */
+/**
+ * Matches the resource agents that build a device on top of others, such as LVM or DRBD. Their parameters determine the
+ * name of the new device.
+ */
 const stacks = /:(LVM-activate|LVM|drbd|crypt|Raid1|mdraid|ZFS|vdo-vol)$/;
 const bringsNoDisk = new RegExp(
   '^stonith:|:(Filesystem|IPaddr2?|IPv6addr|IPsrcaddr|Route|SendArp|portblock|ping|ethmonitor|iface-\\w+|[\\w-]+-v?ip|awsvip|azure-lb' +
@@ -13,16 +19,24 @@ const bringsNoDisk = new RegExp(
     '|apache|nginx|mysql|pgsql|oracle|oralsnr|SAP\\w+)$',
 );
 
-/** These names say nothing about the device that they belong to. */
+/**
+ * Matches device paths, such as those by UUID or label, that do not show whether a cluster resource creates the device.
+ */
 const anonymous = /^\/dev\/(disk\/by-(part)?(uuid|label)\/|disk\/by-id\/(dm-uuid-(LVM|CRYPT|VDO)|md-)|dm-\d)/;
 
 export type Origin =
-  /** A device is `hidden` if its name does not show whether it lies on a device of the cluster. */
+  /**
+   * A device comes from `outside` the cluster or from a `cluster` resource. It is `hidden` if its path, such as a UUID
+   * link, does not show which.
+   */
   | { readonly is: 'outside' | 'cluster' | 'hidden' }
   /** A device is `doubtful` if muster does not know whether the resource `suspect` attaches it. */
   | { readonly is: 'doubtful'; readonly suspect: string };
 
-/** Makes the test that says where a device of a resource comes from. */
+/**
+ * Returns a function that says whether a device that a resource needs exists without the cluster, or is created by
+ * another resource.
+ */
 export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string, user: Resource) => Origin {
   const ofAgents = (isWanted: (agent: string) => boolean) => cib.resources.filter(({ agent }) => isWanted(agent));
   const attaching = ofAgents(agent => attaches.test(agent));
@@ -31,7 +45,7 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
   const [afterAttaching, afterUnknown] = [followersOf(attaching, cib), followersOf(unknown, cib)];
 
   return (path, { id }) => {
-    // A resource does not bring the device that it needs itself.
+    // Only other resources can create the device, because this resource needs it in order to start.
     const others = provided.filter(({ by }) => by.id !== id);
     if (afterAttaching.has(id) || path.startsWith('/dev/drbd')) return { is: 'cluster' };
     if (others.some(each => isBelow(path, each) || isInVolumeGroup(path, each.by))) return { is: 'cluster' };
@@ -51,11 +65,14 @@ function isInVolumeGroup(path: string, { parameters }: Resource): boolean {
   return group !== '' && prefixes.some(prefix => path.startsWith(prefix));
 }
 
-/** Maps each resource that starts after one of `firsts`, directly or not, to that first resource. */
+/**
+ * Finds the resources that pacemaker starts after one of the resources in `firsts`, directly or indirectly. Maps the id
+ * of each to the id of that earlier resource.
+ */
 function followersOf(firsts: readonly Resource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
   const followers = new Map<string, string>();
   for (const { id } of firsts) for (const next of startsBefore.get(id) ?? []) followers.set(next, id);
-  // The loop also visits the resources that it adds.
+  // Iterating a Map also visits the entries added meanwhile, so this loop finds resources that follow indirectly too.
   for (const [id, first] of followers)
     for (const next of startsBefore.get(id) ?? []) if (!followers.has(next)) followers.set(next, first);
   return followers;

@@ -19,7 +19,10 @@ type UnitFileState = Pick<UnitFile, 'name' | 'state'>;
 export interface NodeEvidence {
   readonly hostname: string;
   readonly corosyncConf: string | undefined;
-  /** True if the key for remote nodes exists. Debian's packages create a different key on each node. */
+  /**
+   * True if /etc/pacemaker/authkey exists, which pacemaker_remote needs. Debian's packages create a different key on
+   * each node, so it may not match the cluster's.
+   */
   readonly hasAuthkey: boolean;
   readonly hosts: string;
   readonly cib: Cib | undefined;
@@ -29,13 +32,19 @@ export interface NodeEvidence {
   readonly drbd: readonly string[];
   /** The iSCSI targets that this node logs in to at boot. */
   readonly iscsiTargets: readonly IscsiTarget[];
-  /** True if multipath has settings, a current map, or a map that it remembers. */
+  /**
+   * True if this node uses multipath: it has a multipath configuration, an active multipath device, or an entry in
+   * /etc/multipath/wwids.
+   */
   readonly usesMultipath: boolean;
   /** The disks of each volume group that the cluster activates, if LVM names them. */
   readonly physicalVolumes: ReadonlyMap<string, readonly string[]>;
   /** The devices of resources that are missing although the cluster runs on this node. */
   readonly missingDevices: ReadonlySet<string>;
-  /** The addresses of each server of a mount, a resource or a target. A name that does not resolve has none. */
+  /**
+   * Maps the host name of each file server and iSCSI portal in use to its IP addresses. The list is empty if the name
+   * does not resolve.
+   */
   readonly resolved: ReadonlyMap<string, readonly string[]>;
   readonly sbd: DaemonSettings;
   readonly dropIns: readonly Readonly<Record<'unit' | 'path' | 'text', string>>[];
@@ -45,13 +54,19 @@ export interface NodeEvidence {
   readonly ownAddresses: readonly LinkAddress[];
   /** One line for each thing that muster could not read. */
   readonly unseen: readonly string[];
-  /** One line for each file that its own program misreads. */
+  /**
+   * One warning for each configuration file, such as corosync.conf or fstab, that was saved in a text format that its
+   * program misreads.
+   */
   readonly misread: readonly string[];
 }
 
 export const authkeyPath = '/etc/pacemaker/authkey';
 const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'resource-agents-deps.target'];
-/** muster skips /run, which is gone at the next boot. Resource agents write drop-ins there for what they start. */
+/**
+ * The folders in which `muster init` looks for drop-ins of the cluster daemons. It skips /run, where resource agents
+ * write temporary drop-ins that are gone at the next boot.
+ */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 
 interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
@@ -59,7 +74,10 @@ interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
   readonly network: Pick<Ports['network'], 'resolve'>;
 }
 
-/** Reads the node. It skips the parts that it cannot read, and lists them in `unseen`. */
+/**
+ * Collects the configuration that `muster init` needs, such as corosync.conf, the CIB and fstab. It lists unreadable
+ * sources in `unseen` and continues.
+ */
 export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<NodeEvidence> {
   const { files, commands } = ports;
   const unseen: string[] = [];
@@ -140,12 +158,15 @@ async function resolveServers(
 
 /** Parses the setting `portal` of the agent iscsi. */
 export function portalOf(text: string): Server {
-  // The last group of a bare IPv6 address is no port.
+  // An IPv6 address without brackets counts as a host as a whole, so that its last group is not mistaken for a port.
   const [, six, name, port = '3260'] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text) ?? [];
   return { host: six ?? name ?? text, port };
 }
 
-/** Leaves out a group unless udev has a link for each of its disks, because a boot could not wait for the others. */
+/**
+ * Maps each LVM volume group to the /dev/disk/by-id links of its disks. It leaves out a group if a disk has no such
+ * link, because muster could not wait for that disk.
+ */
 async function physicalVolumesOf(
   resources: readonly Resource[],
   { commands, files }: EvidencePorts,
@@ -180,7 +201,10 @@ async function missingDevicesOf(
   return new Set(await collect([...new Set(paths)], async path => ((await isMissing(path)) ? [path] : [])));
 }
 
-/** A busy systemd may not answer in time, and in a chroot there is none. With --root=, systemctl reads only files. */
+/**
+ * Lists the unit files and their states. If systemd is too busy to answer or does not run, as in a chroot, `systemctl
+ * --root=/` reads them from disk.
+ */
 async function unitFilesOf(
   { systemd, commands }: EvidencePorts,
   signal: AbortSignal,
@@ -213,8 +237,8 @@ export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
 }
 
 /**
- * A remote node runs pacemaker_remote in place of corosync and pacemaker. A node whose cluster is not set up yet has no
- * corosync.conf either, but it has both services, and neither is enabled.
+ * True if this node runs pacemaker_remote in place of corosync and pacemaker. A missing corosync.conf is not enough,
+ * because the cluster may not be set up yet. So pacemaker_remote must also be enabled, or corosync be absent.
  */
 export function isRemoteNode(evidence: NodeEvidence): boolean {
   if (evidence.corosyncConf !== undefined || evidence.unitFiles === undefined) return false;

@@ -7,9 +7,15 @@ import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.
 import { keyOf, limits, nameFrom, serverProposal, type Part, type Proposal } from './proposal.ts';
 import { leftOutRemarks } from './shorten.ts';
 
-/** No cluster needs these mount points, or the boot does not reach muster without them. */
+/**
+ * Matches system mount points that `muster init` never proposes. Either no cluster needs them, or they are mounted
+ * before muster starts.
+ */
 const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
-/** These mount points may hold the cluster's programs. systemd waits for them, unless they are remote or `nofail`. */
+/**
+ * Matches mount points such as /usr and /opt, which may hold the cluster's programs. They need a prerequisite only if
+ * they are remote or `nofail`, because otherwise systemd waits for them.
+ */
 const ofPrograms = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
 const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs', 'cgroup', 'cgroup2', 'debugfs']);
 
@@ -26,7 +32,7 @@ export function fstabPart(evidence: NodeEvidence): Part {
 
   return {
     heading: 'File systems of /etc/fstab that the cluster does not mount itself.',
-    // The first access to an automount fails if its server is not there yet.
+    // For an automount, wait only for its server, because the first access fails if the server is not there yet.
     proposals: [...wanted.flatMap(mountProposals), ...fromServers.flatMap(serverProposals)],
     stopAfterPacemaker: fromServers.flatMap(({ unit }) => unit ?? []),
     remarks: leftOutRemarks(leftOut),
@@ -34,7 +40,10 @@ export function fstabPart(evidence: NodeEvidence): Part {
   };
 }
 
-/** Makes a test that returns why a mount cannot be expected before the cluster starts, or undefined if it can. */
+/**
+ * Returns a function that gives the reason why `muster init` must not wait for an fstab mount, such as `noauto`. It
+ * gives undefined if waiting is fine.
+ */
 export function leftOutTest(evidence: NodeEvidence): (mount: Mount) => string | undefined {
   const isOfCluster = clusterHostTest(evidence);
   return mount => {

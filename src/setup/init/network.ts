@@ -16,7 +16,10 @@ import { sbdDisks } from './sbd.ts';
 
 const qnetdPort = '5403';
 
-/** Proposes the quorum device, but no ring address, because muster reads those from corosync.conf at each boot. */
+/**
+ * Proposes a prerequisite for the host of the quorum device. Ring addresses need none, because muster reads them from
+ * corosync.conf at each boot.
+ */
 export function quorumPart(evidence: NodeEvidence): Part {
   const { corosyncConf: conf } = evidence;
   const heading = 'The quorum device.';
@@ -32,7 +35,10 @@ export function quorumPart(evidence: NodeEvidence): Part {
   return { heading, proposals: [proposal], taken };
 }
 
-/** A remote node has no ring: members of the cluster connect to it. */
+/**
+ * Returns the network section of muster.yaml for a pacemaker_remote node. It holds only advice, because such a node has
+ * no corosync ring and the cluster nodes connect to it.
+ */
 export function remotePart({ hasAuthkey }: NodeEvidence): Part {
   const missing = `${authkeyPath} does not exist yet. Copy it from a cluster node, or the cluster cannot connect.`;
   const advice =
@@ -45,7 +51,10 @@ export function remotePart({ hasAuthkey }: NodeEvidence): Part {
   };
 }
 
-/** Proposes the networks of resources. The wait is brief, because such a network often carries a spare ring too. */
+/**
+ * Proposes waits for the interfaces and addresses that IP and DRBD resources need. The timeout is short, because such a
+ * network often also carries a spare corosync ring, and peers may fence a late node.
+ */
 export function interfacePart(evidence: NodeEvidence): Part {
   const heading =
     'The networks of resources. The wait is short, because the other nodes may fence a node that is late.';
@@ -83,7 +92,10 @@ function replicationAddressOf(resource: string, { drbd, hostname }: NodeEvidence
   return canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
 }
 
-/** Returns this node's fixed address in the network of a floating one, unless corosync.conf has it already. */
+/**
+ * Returns this node's static address in the same subnet as the floating address `ip`. Returns undefined if that is a
+ * ring address, because muster waits for those anyway.
+ */
 function ownAddressBeside(
   ip: string,
   { ownAddresses, provided, corosyncConf = '', hosts }: NodeEvidence,
@@ -99,9 +111,12 @@ function ownAddressBeside(
   return rings.some(ring => knownAddresses(ring, hosts).includes(address ?? '')) ? undefined : address;
 }
 
-/** The agents of fence-agents take their address in one of these parameters. The old names come last. */
+/** The parameters in which a fence agent may hold the address of its device, with the older names last. */
 const addressNames = ['ip', 'ipaddr', 'ipaddress', 'host', 'hostname'];
-/** IPMI and SNMP speak UDP, whatever their port. */
+/**
+ * Matches the fence agents that use IPMI or SNMP. These protocols use UDP, so muster pings the device instead of
+ * testing a TCP port.
+ */
 const withoutTcp =
   /fence_(ipmilan|idrac|ilo3|ilo4|ilo5|imm|ipmilanplus|\w+_snmp|ifmib|cisco_mds|ibmblade|intelmodular|emerson|ipdu|lindypdu)$/;
 
@@ -120,7 +135,8 @@ export function fencingPart(evidence: NodeEvidence): Part {
 function disksOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   if (!/:(fence_(sbd|scsi|mpath)|external\/sbd)$/.test(agent)) return [];
   const listed = (parameters.get('devices') ?? parameters.get('sbd_device') ?? '').split(/[\s,;]+/);
-  // Only the settings of sbd itself say which disks this node cannot start without.
+  // Skip the disks in sbd's own SBD_DEVICE, which already have a required prerequisite. Other disks of a fence device
+  // get only a short wait.
   const paths = listed.filter(path => deviceOf(path) === path && !sbdDisks(evidence).includes(path));
   return paths.map(path =>
     deviceProposal(path, { limit: briefLimit(evidence), reason: `a disk of the fence device ${id}` }),
@@ -136,7 +152,8 @@ function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
 
 function reach({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
   const host = addressNames.map(name => parameters.get(name)).find(Boolean) ?? '';
-  // muster accepts only one address or name, because some agents take a whole URL or a list.
+  // Skip a fence device whose address is not a single host name or IP address. Some fence agents take a URL or a list
+  // there.
   if (canonicalAddress(host) === undefined && !/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(host)) return [];
   const port = parameters.get('ipport') ?? '';
   const fields = /^\d+$/.test(port) && !withoutTcp.test(agent) ? { tcp: hostAndPort(host, port) } : { ping: host };

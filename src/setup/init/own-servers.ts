@@ -8,7 +8,10 @@ import { knownAddresses } from '../../cluster/host-names.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import type { NodeEvidence } from './evidence.ts';
 
-/** Makes a test for whether a host, by address or by name, is this node, a peer or an address of a resource. */
+/**
+ * Returns a function that says whether a host name or address belongs to this cluster: to this node, a peer or a
+ * floating IP resource.
+ */
 export function clusterHostTest(evidence: NodeEvidence): (host: string) => boolean {
   const { corosyncConf = '', cib, hostname, hosts, provided, ownAddresses, resolved } = evidence;
   const members = clusterNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
@@ -27,8 +30,8 @@ export function clusterHostTest(evidence: NodeEvidence): (host: string) => boole
 }
 
 /**
- * True if the cluster itself serves Lustre or Gluster. Their servers often have addresses in a network of their own,
- * which no file of the cluster names.
+ * True if the mount is Lustre or Gluster and this cluster has resources that serve that type. Comparing addresses is
+ * not enough, because such servers often use a network that the cluster's configuration does not name.
  */
 export function servesThatType({ type }: Pick<Mount, 'type'>, { cib }: NodeEvidence): boolean {
   const resources = cib?.resources ?? [];

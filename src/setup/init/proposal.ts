@@ -1,27 +1,35 @@
-/** Defines the form of a proposal of `muster init`, and how long a boot waits for each kind of thing. */
+/**
+ * Defines the prerequisites that `muster init` proposes for muster.yaml, and the timeout that each type of them gets.
+ */
 import { safeDelay } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 import type { NodeEvidence } from './evidence.ts';
 
-/** A value in the prerequisites file. A list holds alternatives or names. */
+/** A YAML value that `muster init` writes into muster.yaml. */
 export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
 /** A prerequisite that `muster init` proposes for the file. */
 export interface Proposal {
   /** The preferred name. `propose` adds a number if another proposal has it too. */
   readonly name: string;
-  /** The settings as the file will have them, beginning with the kind. */
+  /**
+   * The keys and values of the entry in muster.yaml. The first key gives the type of prerequisite, such as `device` or
+   * `tcp`.
+   */
   readonly fields: Readonly<Record<string, Value>>;
   /** The time after which the cluster starts without this prerequisite. */
   readonly limit: Milliseconds;
-  /** The `keyOf` of each proposal that must be met first. Their final names are not known yet. */
+  /**
+   * The proposed prerequisites that must be met before this one. Each is identified by its `keyOf` value, because names
+   * are assigned later.
+   */
   readonly after?: readonly string[];
-  /** The origin of the proposal, for the comment above its entry. */
+  /** Why `muster init` proposes this prerequisite. It becomes the comment above the entry in muster.yaml. */
   readonly reason: string;
 }
 
-/** One section of the file. */
+/** One section of the generated muster.yaml, such as the storage or the fence devices. */
 export interface Part {
   readonly heading: string;
   readonly proposals: readonly Proposal[];
@@ -29,27 +37,35 @@ export interface Part {
   readonly stopAfterPacemaker?: readonly string[];
   /** The facts that the administrator has to know or decide on. They become comments in the file. */
   readonly remarks?: readonly string[];
-  /** One line for each source, which says what muster took from it. */
+  /** Lines for the output of `muster init`. Each names a source, such as /etc/fstab, and what muster found there. */
   readonly taken: readonly string[];
 }
 
-/** A guess may delay a start, but never prevent it. */
+/**
+ * The timeouts of the prerequisites that `muster init` proposes. A guessed prerequisite gets a finite one, so that a
+ * wrong guess delays the cluster but cannot keep it down.
+ */
 export const limits = {
   /** A wait has no limit only if pacemaker cannot start without the thing, or the administrator has asked for it. */
   required: Infinity,
-  /** An array may take minutes after a power cut. */
+  /**
+   * The timeout for storage that a resource needs. It is long, because a disk array may take minutes to start after a
+   * power cut.
+   */
   storage: 300_000,
   /** This limit applies to storage that no resource is known to need. */
   otherStorage: 120_000,
-  /** This limit applies to a mount after the separate wait for its server. */
+  /**
+   * The timeout for a network mount. It is short, because a separate prerequisite has already waited for the server.
+   */
   mount: 30_000,
   /** The iSCSI login needs little time, because muster keeps logging in while it waits for a named disk. */
   login: 15_000,
 } satisfies Record<string, Milliseconds>;
 
 /**
- * Returns the limit for things that a node can work without. Peers fence a node that they have not seen within
- * dc-deadtime.
+ * Returns the timeout for prerequisites that a node can work without. It stays below pacemaker's dc-deadtime, after
+ * which peers fence a node that they have not seen.
  */
 export function briefLimit({ cib }: NodeEvidence): Milliseconds {
   return safeDelay(cib);

@@ -13,9 +13,15 @@ import { daemonPart, dropInPart, timePart } from './units.ts';
 
 export interface Starter {
   readonly text: string;
-  /** One line for each source that muster has used, and for each that it could not read. */
+  /**
+   * Lines for the output of `muster init`: what it found in each source, such as /etc/fstab, and which sources it could
+   * not read.
+   */
   readonly taken: readonly string[];
-  /** The lines that say what happens if the storage stays away, and how to choose the other behaviour. */
+  /**
+   * Output lines that say whether missing storage keeps this node down or only delays it, and how `--require-storage`
+   * changes that.
+   */
   readonly choice: readonly string[];
 }
 
@@ -54,7 +60,10 @@ function choiceOf({ proposals }: Part, requireStorage: boolean): string[] {
   return ['--require-storage had no effect, because muster found no disk or server that it is sure of'];
 }
 
-/** Merges proposals for the same thing into one with the longer limit. Numbers different things that share a name. */
+/**
+ * Merges proposed prerequisites that wait for the same thing, and keeps the longest timeout. If different ones share a
+ * name, it appends a number.
+ */
 function merged(parts: readonly Part[]): Part[] {
   const alike = Map.groupBy(
     parts.flatMap(({ proposals }) => proposals),
@@ -84,14 +93,14 @@ function merged(parts: readonly Part[]): Part[] {
 }
 
 /**
- * Returns `services:` for an unusual node. A usual member gets undefined, because a copy of the default would become
- * wrong when the node changes.
+ * Returns the `services:` list for a pacemaker_remote node or one without pacemaker. Other nodes get undefined, because
+ * a written copy of the default list would become wrong when the node changes.
  */
 function unusualServices(evidence: NodeEvidence): Value[] | undefined {
   const pcsd = exists(evidence, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
   if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];
 
-  // Some platforms use corosync with a resource manager of their own.
+  // A node may have corosync but no pacemaker, because some platforms bring their own resource manager.
   const isCorosyncAlone = exists(evidence, 'corosync.service') && !exists(evidence, 'pacemaker.service');
   if (!isCorosyncAlone) return undefined;
   const hasDevice =

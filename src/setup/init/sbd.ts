@@ -1,4 +1,7 @@
-/** Proposes the disks of sbd, which are the only thing that `muster init` requires by itself. */
+/**
+ * Proposes a prerequisite for the disks of sbd. By default it is the only one that `muster init` makes required,
+ * because pacemaker does not start without sbd.
+ */
 import { sbdDisksOf } from '../../cluster/sbd.ts';
 import { isEnabled, type NodeEvidence } from './evidence.ts';
 import { limits, type Part } from './proposal.ts';

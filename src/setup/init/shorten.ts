@@ -1,4 +1,4 @@
-/** Keeps the file short for a cluster with hundreds of file systems. */
+/** Keeps the muster.yaml that `muster init` writes short, even for a cluster with hundreds of file systems. */
 import { mostMatches } from '../../kinds/path.ts';
 import { count, joinNames, mostNamed } from '../../lib/text.ts';
 import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
@@ -8,11 +8,17 @@ const mostEntries = 12;
 
 export interface LeftOut {
   readonly thing: string;
-  /** The words that follow `left out, because`. They call each thing `it`. */
+  /**
+   * Why `muster init` does not wait for the thing, such as `it is disabled`. The text completes the sentence `X is left
+   * out, because …`.
+   */
   readonly because: string;
 }
 
-/** Returns one remark for each reason, which names all things that were left out for it. */
+/**
+ * Returns the comments for muster.yaml that say what `muster init` left out and why. Things with the same reason share
+ * one comment.
+ */
 export function leftOutRemarks(all: readonly LeftOut[]): string[] {
   return Array.from(
     Map.groupBy(all, ({ because }) => because),
@@ -24,7 +30,10 @@ export function leftOutRemarks(all: readonly LeftOut[]): string[] {
   );
 }
 
-/** Shortens a long section. Its devices become patterns with a count, and only the first of its other entries stay. */
+/**
+ * Shortens a section of muster.yaml that has more than `mostEntries` prerequisites. Similar devices merge into one
+ * wildcard entry with `count:`. Optional entries beyond the maximum are dropped and named in a comment.
+ */
 export function shortened(part: Part): Part {
   const unique = withoutRepeats(part.proposals);
   if (unique.length <= mostEntries) return { ...part, proposals: unique };
@@ -38,7 +47,7 @@ export function shortened(part: Part): Part {
   return { ...part, proposals: kept, remarks: [...(part.remarks ?? []), ...leftOutRemarks(dropped)] };
 }
 
-/** A thing that is proposed twice gets the longer limit. */
+/** Removes duplicates among the proposed prerequisites, and keeps the one with the longest timeout. */
 function withoutRepeats(proposals: readonly Proposal[]): Proposal[] {
   const alike = [...Map.groupBy(proposals, keyOf).values()];
   return alike.map(same => same.reduce((one, other) => (other.limit > one.limit ? other : one)));
@@ -56,7 +65,10 @@ function patternsOf(devices: readonly Proposal[]): Proposal[] {
   });
 }
 
-/** The paths of one family have the same depth, so one pattern fits them all. */
+/**
+ * Returns a key that groups device paths by their folder under /dev and their depth, so that one wildcard pattern can
+ * cover each group.
+ */
 function familyOf(path: string): string {
   const folder = /^\/dev\/(disk\/[^/]+|mapper)\//.exec(path)?.[1] ?? '';
   return `${folder} ${path.split('/').length}`;

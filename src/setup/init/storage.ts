@@ -25,7 +25,7 @@ import { leftOutRemarks, type LeftOut } from './shorten.ts';
 type Need =
   | { readonly is: 'device'; readonly path: string; readonly reason: string; readonly name?: string }
   | { readonly is: 'server'; readonly host: string; readonly port: string | undefined; readonly reason: string }
-  /** `what` has disks that only the administrator can name. */
+  /** `muster init` cannot find the disks of `what`, such as a ZFS pool, so it asks the administrator to list them. */
   | { readonly is: 'unnamed'; readonly what: string };
 
 interface Storage {
@@ -87,7 +87,8 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
   }
 
   function addServer({ host, port, reason }: Need & { is: 'server' }): void {
-    // A name that does not resolve may stand for an address of the cluster.
+    // A server name that does not resolve may be an address of the cluster itself, so the wait for it always gets a
+    // timeout.
     const isDoubtful = evidence.resolved.get(host)?.length === 0;
     if (isOfCluster(host)) leaveOut(host, servedByCluster);
     else if (port)
@@ -137,7 +138,7 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
     case 'ZFS':
       return [{ is: 'unnamed', what: `the ZFS pool ${value('pool')} (zpool status -P lists them where it runs)` }];
     case 'crypt':
-      // The agent takes a UUID without `UUID=`.
+      // The resource agent crypt accepts a bare UUID as its device, so add the prefix `UUID=` that `deviceOf` expects.
       return device(value('encrypted_dev').replace(/^(?=[\da-f-]{36}$)/i, 'UUID='), `what ${id} opens`);
     case 'drbd':
       return drbdNeeds(id, value('drbd_resource'), evidence);
@@ -146,11 +147,11 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
   }
 }
 
-/** Reads the disks of this node from the resource's own file. */
+/** Returns the backing disks of a DRBD resource on this node, from DRBD's configuration in /etc/drbd.d. */
 function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidence): Need[] {
   const section = drbdSection(drbd, 'resource', resource);
   const own = drbdSection([section], 'on', hostname);
-  // Each volume has one `disk` line. A section `disk { … }` and `meta-disk` must not match.
+  // Match the `disk /dev/…;` line of each DRBD volume, but neither `meta-disk` nor the options section `disk { … }`.
   const disk = /(?<=(?<![-\w])disk\s+"?)\/dev\/[^\s;"]+/g;
   const paths = [...new Set(own.match(disk) ?? section.match(disk))];
   if (paths.length === 0) return [{ is: 'unnamed', what: `DRBD's ${resource} (${id})` }];
@@ -158,7 +159,10 @@ function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidenc
   return paths.map(path => ({ is: 'device', path, reason, name: nameFrom(`drbd-${resource}`, 'drbd') }));
 }
 
-/** Says whether resources use disks, and whether the file names them. */
+/**
+ * Says whether the cluster's resources use no disks, disks that `muster init` can list as prerequisites, or disks that
+ * it cannot identify.
+ */
 type Disks = 'none' | 'named' | 'unnamed';
 
 function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: readonly string[]): Disks {
@@ -178,17 +182,22 @@ function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
 
   const unit = 'multipathd.service';
   if (!isEnabled(evidence, unit) || !evidence.usesMultipath) return logins;
-  // On RHEL, systemd skips multipathd without multipath.conf. A wait for a disk gives it the time that it needs.
+  // The wait for multipathd has a timeout, because RHEL skips that unit without multipath.conf. It is short if the
+  // disks have their own prerequisites, whose waits give multipathd enough time.
   const limit = disks === 'unnamed' ? limits.otherStorage : briefLimit(evidence);
   return [...logins, { name: 'multipathd', fields: { unit }, limit, reason: 'enabled on this node' }];
 }
 
-/** Proposes a login to any target. None is required, because muster does not know which target holds which disk. */
+/**
+ * Proposes the prerequisite `iscsi: any`, which a login to one iSCSI target meets. It demands no particular target,
+ * because muster does not know which target holds which disk.
+ */
 function loginProposals(evidence: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
   const isOfCluster = clusterHostTest(evidence);
   const targets = evidence.iscsiTargets.filter(({ hosts }) => !hosts.every(isOfCluster));
   if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
   const reason = 'a login that muster repeats while it waits, with a scan for LUNs';
-  // Without a named disk, only this entry gives a late array time.
+  // If some disks have no prerequisite of their own, the iSCSI login gets the long storage timeout. Nothing else would
+  // wait for a slow disk array.
   return [{ name: 'iscsi', fields: { iscsi: 'any' }, limit: hasUnnamedDisks ? limits.storage : limits.login, reason }];
 }

@@ -19,8 +19,8 @@ const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
 const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
 
 /**
- * Proposes the units that drop-ins make the daemons wait for, and reports their sleeps. It skips the `onDemand` units,
- * which may be down on a healthy node, so that a wait for them might never end.
+ * Proposes a prerequisite for each unit that the administrator's drop-ins make the cluster daemons wait for, and points
+ * out ExecStartPre= sleeps. It skips the `onDemand` units, such as libvirtd, which may be inactive on a healthy node.
  */
 export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]): Part {
   const mounts = readFstab(evidence.fstab);
@@ -64,9 +64,11 @@ function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mount
   if (mount !== undefined)
     return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, reason };
 
-  // The daemon used to pull in a disabled unit. The daemon now starts later, so muster has to start that unit.
+  // A disabled unit gets `start: true`. The cluster daemon's drop-in would pull it in only when the daemon starts,
+  // which is after muster's wait.
   const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
-  // The drop-in still makes systemd wait for a start that takes longer.
+  // A short timeout is enough. If the unit takes longer, the administrator's drop-in still makes the cluster daemon
+  // wait for it.
   const limit = briefLimit(evidence);
   return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, reason };
 }
@@ -102,14 +104,21 @@ function words(command: string): string[] {
 }
 
 const docker = 'docker.service';
-/** libvirt has one daemon for everything, or one for each driver. They exit when idle, so muster must not wait. */
+/**
+ * The drivers for which libvirt may run separate daemons, such as virtqemud. libvirt's daemons exit when idle, so
+ * muster must not wait for them.
+ */
 const drivers = ['qemu', 'xen', 'lxc', 'storage', 'network', 'nodedev', 'nwfilter', 'secret', 'proxy'];
 const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.service`)];
 
-/** Finds the daemons that resource agents talk to. Without them a resource cannot stop, and the node is then fenced. */
+/**
+ * Finds the daemons that resource agents use, such as docker and libvirt, so that they stop after pacemaker. Without
+ * its daemon a resource cannot stop, and the node is then fenced.
+ */
 export function daemonPart(evidence: NodeEvidence): Part {
   const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
-  // The agent SAPStartSrv stops its unit, and that stop would wait for pacemaker's own.
+  // The resource agent SAPStartSrv stops its SAP unit itself. If that unit were ordered to stop after pacemaker, the
+  // two would wait for each other.
   const ofStartSrv = resources.filter(({ agent }) => agent.endsWith(':SAPStartSrv')).flatMap(sapUnitsOf);
   const isResource = (unit: string) =>
     evidence.provided.some(({ units }) => units.includes(unit)) ||
@@ -147,7 +156,7 @@ function daemonsOf({ agent }: Resource): readonly string[] {
 function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
   if (!/^ocf:.*:SAP(Instance|StartSrv|Database|Hana\w*)$/.test(agent)) return [];
   const value = (name: string): string => parameters.get(name) ?? '';
-  // NW1_ASCS00_host is instance 00 of the system NW1.
+  // The InstanceName NW1_ASCS00_host means instance 00 of the SAP system NW1, whose unit is SAPNW1_00.service.
   const named = ['InstanceName', 'ERS_InstanceName'].map(name => value(name).replace(/_[^_]*(\d\d)_.*/, '_$1'));
   const instances = [...named, `${value('SID').toUpperCase()}_${value('InstanceNumber')}`];
   const units = instances.filter(instance => /^\w+_\d\d$/.test(instance)).map(instance => `SAP${instance}.service`);
