@@ -1,6 +1,6 @@
 /**
- * Handles the jobs that the boot has queued behind muster-gate.service. muster lets them through when the prerequisites
- * are met, and parks them if the wait takes longer.
+ * At boot, systemd queues the start jobs of the cluster's units behind muster-gate.service. muster lets them run once
+ * the prerequisites are met. If the wait is long, muster parks them: it cancels the jobs and starts those units later.
  */
 import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../boot/behind-the-gate.ts';
 import { readParked, type ParkedUnit, type Role } from '../boot/parked-list.ts';
@@ -15,63 +15,84 @@ import { shortList } from '../lib/text.ts';
 import { isUp, startersOf, SystemdError } from '../systemd/systemd.ts';
 import { isBoot, isGateShut, isRestarted, stackOf, Wakeup, type RunContext } from './context.ts';
 
-/** Most prerequisites come within this time, and the boot then keeps all its jobs. */
+/**
+ * muster leaves the cluster's start jobs in systemd's queue for this long before it cancels them to let the boot
+ * continue. Most prerequisites are met sooner.
+ */
 const parkAfter: Milliseconds = 3000;
 const checkEvery: Milliseconds = 500;
 
-/** The boot's jobs behind the gate. The queue does nothing in a dry run, or on a node without the gate. */
+/**
+ * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
+ * that unit.
+ */
 export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
-  /** The site's units that were queued behind the gate or parked in this run. */
+  /**
+   * The administrator's own units whose start job waited behind muster-gate.service, or was postponed by muster, in
+   * this run.
+   */
   readonly #seen = new Map<string, Role>();
-  /** The latest change of the queue. Each change waits for the one before. */
+  /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #latest: Promise<unknown> = Promise.resolve();
   #isStarting = false;
   #cannotStartAnyway = false;
   #hasStoppedStack = false;
-  /** True if parked units may have become due. */
+  /** True if muster must check again whether it should now start a unit whose start it has postponed. */
   #mustReview = true;
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** Looks after the gate until the run is over. Call this once the state of the gate is known. */
+  /**
+   * Begins to watch the jobs behind muster-gate.service until the run is over. Call this once the state of that unit is
+   * known.
+   */
   begin(): void {
     if (!this.#isInUse) return;
     this.#context.unitStates.onChange(gateUnit, () => this.#changes.poke());
     this.#inTurn(async () => this.#remember(await readParked(this.#context.ports))).catch(() => undefined);
-    // This loop ends only by the order to stop, or with the run.
+    // The background loop rejects only when muster is told to stop or the run ends, so its error is ignored.
     this.#tend().catch(() => undefined);
   }
 
-  /** Returns the units whose jobs wait for the gate. They are not ahead of the cluster, whatever their order says. */
+  /**
+   * Returns the units whose jobs wait for muster-gate.service. muster must not wait for them, even if they are ordered
+   * before the cluster.
+   */
   async unitsHeldBack(): Promise<ReadonlySet<string>> {
     const { ports } = this.#context;
     return new Set(isGateShut(this.#context) ? (await jobsBehindTheGate(ports.systemd)).keys() : []);
   }
 
-  /** A wait for prerequisites begins, perhaps with other ones than before. */
+  /**
+   * Call this when a wait for prerequisites begins. The wait may need a unit whose start muster has postponed, so
+   * muster checks those again.
+   */
   startWaiting(): void {
     this.#isStarting = false;
     this.#review();
   }
 
-  /** The wait before another attempt of corosync is over, so nothing may park the jobs of that attempt. */
+  /** Call this before another attempt to start corosync, so that muster does not cancel the jobs of that attempt. */
   startAgain(): void {
     this.#isStarting = true;
     this.#changes.poke();
   }
 
-  /** muster has stopped the stack for another attempt, and systemd has stopped the units that need it. */
+  /**
+   * Records that muster has stopped corosync and pacemaker for a retry. systemd has stopped the units that require them
+   * too, so muster starts those again later.
+   */
   noteStoppedStack(): void {
     this.#hasStoppedStack = true;
   }
 
   /**
-   * Set this to true while corosync would fail without muster too. systemd would then start the units that do not
-   * need it, such as the web interface of the node. So muster must not keep them parked.
+   * Set this to true while corosync would fail even without muster. muster then starts the postponed units that do not
+   * need corosync, such as a web interface, as systemd would.
    */
   set cannotStartAnyway(cannot: boolean) {
     if (cannot && !this.#cannotStartAnyway) this.#review();
@@ -79,8 +100,9 @@ export class BootQueue {
   }
 
   /**
-   * Opens the gate for the start. With `daemonsFirst`, their jobs stay and muster's request merges with them. Services
-   * that have to wait for their turn are parked. The caller must request the daemons without awaiting anything else.
+   * Releases the start jobs that wait behind muster-gate.service, but postpones services whose turn comes later. With
+   * `daemonsFirst`, the jobs of corosync and pacemaker stay queued and merge with muster's request. The caller must
+   * then request those daemons without awaiting anything else.
    */
   async letThrough(daemonsFirst: boolean): Promise<void> {
     this.#isStarting = true;
@@ -102,13 +124,17 @@ export class BootQueue {
       await park(queued.filter(mustWait), ports);
       stop.signal.throwIfAborted();
       const opening = openGate(ports);
-      // systemd's answer could come after the start of corosync, which would then look like somebody else's.
+      // With `daemonsFirst`, do not await systemd's answer. corosync could start before it arrives, and muster would
+      // think that somebody else had started corosync.
       if (daemonsFirst) opening.catch(() => undefined);
       else await opening;
     });
   }
 
-  /** Parks all jobs behind the gate at once, because this run starts no cluster. */
+  /**
+   * Postpones all start jobs behind muster-gate.service at once, so that the boot continues although this run starts no
+   * cluster.
+   */
   async parkNow(): Promise<void> {
     if (!this.#isInUse || stackOf(this.#context) !== 'down') return;
     await this.#inTurn(async () => {
@@ -117,19 +143,21 @@ export class BootQueue {
     });
   }
 
-  /** Starts all parked units, because all services have had their turn. */
+  /** Starts all units whose start muster has postponed. Call this after the last service of muster.yaml has started. */
   async finish(): Promise<void> {
     const { ports, unitStates } = this.#context;
-    // A run by hand may have another file, which does not start the cluster.
+    // A manual `muster up` may use another file that starts no cluster. The postponed units must then continue to wait.
     const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
 
     await this.#inTurn(async () => {
       await unpark(() => true, ports);
-      // A failed attempt of a daemon has failed the jobs of the units that need it. They have never been tried.
+      // If a start of corosync or pacemaker failed, systemd dropped the jobs of the units that require it. Start those
+      // units now.
       for (const [unit, role] of this.#seen) {
         const facts = await ports.systemd.unit(unit);
-        // systemd forgets the run of a unit that nothing pulls in, so that one might run twice.
+        // systemd forgets that a unit has run if no other unit pulls it in. Leave such a unit out, because it might run
+        // twice.
         const isUntried = facts.conditionAt === 0 && startersOf(facts).length > 0;
         const wasTakenDown = this.#hasStoppedStack && role === 'needs' && !isUp(facts);
         if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
@@ -154,8 +182,8 @@ export class BootQueue {
   }
 
   /**
-   * Checks the gate for the whole run, because it may shut again at any time, for example at `systemctl isolate
-   * multi-user.target`.
+   * Watches muster-gate.service for the whole run, because jobs may queue behind it again at any time, for example at
+   * `systemctl isolate multi-user.target`.
    */
   async #tend(): Promise<never> {
     const { ports, stop, finished } = this.#context;
@@ -175,7 +203,10 @@ export class BootQueue {
     }
   }
 
-  /** Returns when the jobs are to be parked, unless another job comes ahead of the daemons by then. */
+  /**
+   * Checks the jobs behind muster-gate.service once. Returns the time at which muster will postpone them, or undefined
+   * if no such time is set.
+   */
   async #tendOnce(parkAt: Milliseconds | undefined): Promise<Milliseconds | undefined> {
     const { clock } = this.#context.ports;
     if (!isGateShut(this.#context)) {
@@ -184,7 +215,8 @@ export class BootQueue {
     }
 
     if (this.#isStarting) {
-      // A run that has begun to start the cluster has a gate only if that has shut again.
+      // muster is already starting the cluster, so muster-gate.service has got a new job since. Release the jobs behind
+      // it again.
       if (this.#context.progress.handled.size > 0) await this.letThrough(true);
       return undefined;
     }
@@ -198,8 +230,8 @@ export class BootQueue {
   }
 
   /**
-   * True if a job outside the gate is ahead of the daemons. That job would delay the boot without muster too. After the
-   * first deadline, the boot continues nevertheless.
+   * True if corosync or pacemaker waits for a job that does not itself wait for muster-gate.service. That job would
+   * delay the boot without muster too. Always false once systemd has restarted muster, so that the boot continues.
    */
   async #hasJobsAhead(): Promise<boolean> {
     if (isRestarted(this.#context)) return false;
@@ -230,7 +262,8 @@ export class BootQueue {
     const { config, ports } = this.#context;
     const awaited = this.#awaitedUnits();
     const found = await unitsBehindTheGate(graph, config.services, ports.systemd);
-    // A later service may wait for a prerequisite's unit, so that unit cannot wait for the later services.
+    // A service may wait for the unit of a prerequisite. That unit must not wait for the last services in turn, or
+    // neither would start.
     const queued = found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
     this.#remember(queued.filter(({ comesWithDaemon }) => !comesWithDaemon));
     return queued;

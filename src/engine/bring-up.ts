@@ -1,8 +1,7 @@
 /**
- * Brings the stack up: waits for the prerequisites, starts the services, and tries again where that can do no harm.
- *
- * By default the stack has one attempt, and a stack that does not become ready is left running. With `stack.attempts`,
- * muster stops it and begins again. With `stack.onFailure: stop`, muster also stops it after the last attempt.
+ * Waits for the prerequisites and starts the services. The "stack" is corosync, pacemaker and the services before them.
+ * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
+ * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
 import { gateUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
@@ -21,10 +20,16 @@ import { rollBack } from './stop-in-order.ts';
 import { heedStops } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
-/** The stack is the file's services up to the last of these daemons. pcsd and later services are no part of it. */
+/**
+ * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
+ * later services.
+ */
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
-/** Tries until the stack is ready or the file's `attempts` are used up. Never stops a stack that it found running. */
+/**
+ * Starts the cluster, and retries until it works or `stack.attempts` is used up. Never stops a cluster that was already
+ * running.
+ */
 export async function bringUp(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { config, stop } = context;
   const hopeless = await untilAborted(preflight(context), stop.signal);
@@ -46,14 +51,15 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     const count = describeAttempt(number, attempts);
     const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, count, note, objection) });
     if (isLast) {
-      // The diagnosis must see the stack before muster stops it.
+      // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
       void inquiry.diagnose(ending);
       if (onFailure === 'leave') return giveUp();
     }
 
     const { stuck, stopped } = await rollBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    // Another start would reset a node with an abandoned lockspace. Only at boot is that better than to stay down.
+    // If DLM has left a lockspace in the kernel, another start of the cluster would reboot the node. muster accepts
+    // that only at boot.
     const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
@@ -62,7 +68,10 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
   }
 }
 
-/** True if a service of the stack has failed, and this run has requested every part of the stack that is up. */
+/**
+ * True if pacemaker or a service before it has failed, and this run has requested all of those that are up. Only then
+ * may muster stop them.
+ */
 function hasOwnStackFailed(context: RunContext, stack: readonly string[], { outcome, culprit = '' }: Ending): boolean {
   const { dryRun, progress, unitStates } = context;
   if (dryRun || outcome !== 'failed' || !stack.includes(culprit)) return false;
@@ -81,7 +90,7 @@ interface Retry {
   readonly hasStoppedStack: boolean;
 }
 
-/** Reports the next attempt of the stack, and forgets the services that have to start again. */
+/** Reports that muster starts the cluster again, and clears its records of the services that need a new start. */
 function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void {
   const { config, unitStates, progress, emit } = context;
   if (retry.hasStoppedStack) queue.noteStoppedStack();
@@ -93,12 +102,15 @@ function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void
   }
 }
 
-/** Reads the services once, in parallel. Returns a reason to start nothing at all, which no waiting can change. */
+/**
+ * Reads the units of all services from systemd, in parallel. Returns the run's result if waiting is pointless, for
+ * example because corosync is masked.
+ */
 async function preflight(context: RunContext): Promise<Ending | undefined> {
   const { config, ports, unitStates, progress } = context;
   const units = unitsOf(config);
-  // Announce the starts first. Otherwise systemd loads and drops an inactive unit with each question about it, which
-  // takes 10 ms and signals from all ordered units. It would also forget that pacemaker ended with exit status 100.
+  // Keep the units loaded in systemd before reading them. Otherwise systemd loads and unloads an inactive unit for each
+  // query, which costs 10 ms and many D-Bus signals. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
   const [read] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
@@ -110,7 +122,8 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
 
   const later = behindTheCluster(config.services).map(({ unit }) => unit);
   for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
-    // If the command line cannot be read, systemd still checks the condition at the start.
+    // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
+    // the unit.
     const condition = await unmetKernelCondition({ conditions }, ports.files).catch(() => undefined);
     const failure = condition && whyKeptByKernel(condition);
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
@@ -118,20 +131,20 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
   return undefined;
 }
 
-/** Returns why another attempt of the stack is pointless, or undefined if it may help. */
+/** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */
 async function objectionToRetry({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
   if (hopeless) return 'not started again: another attempt would not help';
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';
 }
 
-/** Makes one attempt of the stack: waits for the prerequisites, then starts the services in order. */
+/** Makes one attempt to start the cluster: waits for the prerequisites, then starts the services in order. */
 async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { ports, progress, stop } = context;
   const waits = new Waits(context, queue);
   try {
     const stack = stackOf(context);
-    // The cluster is up, so the search for findings cannot delay its start.
+    // The cluster is already up, so checking the node's set-up for problems now delays no start.
     if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
     if (stack !== 'down') return await continueAtOnce(context, waits, stack);
 
@@ -159,7 +172,10 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
   }
 }
 
-/** A prerequisite that counts as met without a proof has a hint on how to get one. This reports those hints. */
+/**
+ * Warns of each prerequisite that counts as met although muster could not verify it. The warning says how to make it
+ * verifiable.
+ */
 function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
   for (const { name } of context.config.prerequisites) {
     const { status, reason, hint } = watchlist.observationOf(name);
@@ -197,10 +213,10 @@ async function continueAtOnce(context: RunContext, waits: Waits, stack: StackSta
   return degradedWithout(context, ending, unmet);
 }
 
-/** A cluster that works without a prerequisite is degraded. */
+/** Changes a good outcome to `degraded` if the cluster runs although some prerequisites are not met. */
 function degradedWithout({ config }: RunContext, ending: Ending, unmet: readonly string[]): Ending {
   const kinds = new Map(config.prerequisites.map(({ name, spec }) => [name, spec.kind]));
-  // A running corosync has read a valid configuration, whatever became of the file.
+  // Ignore a failed check of corosync.conf, because a running corosync has already read a valid configuration.
   const missing = unmet.filter(name => kinds.get(name) !== 'corosync-config');
   if (missing.length === 0 || !endsWell(ending)) return ending;
   const reason = clauses(ending.reason, listing('missing:', missing));

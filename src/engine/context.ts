@@ -1,4 +1,7 @@
-/** The parts of a run share this context: its request, its progress, its orders and the states of units. */
+/**
+ * Defines what all steps of one `muster up` share: its settings, its progress, commands from the administrator, and the
+ * states of systemd units.
+ */
 import { gateUnit } from '../boot/units.ts';
 import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
 import { corosync, managerOf } from '../cluster/units.ts';
@@ -14,7 +17,10 @@ import type { Probes } from './probes.ts';
 
 /** The settings that the caller of a run chooses. */
 export interface RunSettings {
-  /** The run replaces this if it reads the file again before the gate. The services and the stack stay the same. */
+  /**
+   * The content of muster.yaml. A reload during the wait for prerequisites replaces it, but cannot change `services` or
+   * `stack`.
+   */
   config: Config;
   readonly ports: Ports;
   readonly examiner: Examiner;
@@ -24,7 +30,7 @@ export interface RunSettings {
   readonly lastOwnStop?: Milliseconds;
   /** True if the run starts a corosync that is down below an active pacemaker. */
   readonly recover?: boolean;
-  /** Decides whether this node may rejoin by itself after it went down. A user's own systemd manager has none. */
+  /** Decides whether this node may rejoin the cluster by itself after a crash. It is unset under `systemd --user`. */
   readonly guard?: RejoinGuard | undefined;
   /**
    * Finds problems in the node's set-up, without delaying the start. `known` holds the services that the run has read.
@@ -32,11 +38,14 @@ export interface RunSettings {
   readonly findings?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
 }
 
-/** Examines the cluster when a run ends. It changes only the words of the result, so the caller hands it in. */
+/**
+ * Explains at the end of a run why the cluster does not work. It affects only the messages, never the outcome, so the
+ * caller supplies it.
+ */
 export interface Examiner {
-  /** Finds out why the stack did not come up. Rejects only on abort. */
+  /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
   diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
-  /** Finds what keeps the running services from their work. Never rejects. */
+  /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
   findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
 }
 
@@ -52,7 +61,7 @@ export interface RunContext extends RunSettings {
   readonly progress: Progress;
   /** The wall-clock time at which the run began. */
   readonly beganAt: Date;
-  /** Aborts when the run is over, and ends every watch. */
+  /** Aborts when the run is over, which ends all monitoring of units and prerequisites. */
   readonly finished: AbortSignal;
 }
 
@@ -60,9 +69,14 @@ export interface RunContext extends RunSettings {
 export class Progress {
   /** The units of the services, as systemd described them before the wait. */
   readonly facts = new Map<string, UnitFacts>();
-  /** The time at which the pause after a crash ends, or 0 if there is no pause. */
+  /**
+   * After a crash, `rejoin: pause` delays the start of the cluster until this time. It is 0 if there is no such delay.
+   */
   pausedUntil: Milliseconds = 0;
-  /** Prerequisites that are skipped for the whole run. `by` is unset if a dry run skips what a real run would start. */
+  /**
+   * Prerequisites that are skipped for the whole run. `by` names the user who skipped one, and is unset if a dry run
+   * did so itself.
+   */
   readonly leftOut = new Map<string, { readonly reason: string; readonly by?: string }>();
   /** Units that were requested or found active. The end of the run reports all others as skipped. */
   readonly handled = new Set<string>();
@@ -77,12 +91,18 @@ export class Progress {
   /** The number of times that this run has requested each unit. */
   readonly attempts = new Map<string, number>();
 
-  /** True until the run requests a service. After that, an administrator has to find out why the cluster is down. */
+  /**
+   * True until the run asks systemd to start a service. Until then, a boot may safely retry by itself, without an
+   * administrator.
+   */
   get isUntouched(): boolean {
     return this.attempts.size === 0;
   }
 
-  /** Forgets a unit before the next attempt of the stack. Its count of attempts continues. */
+  /**
+   * Clears what is recorded about a unit before muster retries the start of the cluster. Only the unit's count of
+   * attempts stays.
+   */
   forget(unit: string): void {
     for (const units of [this.handled, this.requested, this.started, this.stopped, this.ready]) units.delete(unit);
   }
@@ -94,12 +114,18 @@ export const unitsOf = ({ services }: Config): string[] => services.map(({ unit 
 /** True for a real run at boot. systemd restarts such a run if it was late or could not continue. */
 export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
-/** True for a later attempt of a boot. Such a run delays nothing else, so it waits longer than the first one. */
+/**
+ * True if systemd has restarted muster.service in this boot. The boot has continued by then, so this run may wait
+ * longer than the first one.
+ */
 export const isRestarted = (run: RunSettings): boolean => isBoot(run) && run.identity.attempt !== undefined;
 
 type Emit = (body: RunEventBody) => void;
 
-/** Stamps events with the time since the run began. A sink that throws is dropped, so it never fails the run. */
+/**
+ * Returns a function that stamps each event with the time since the run began, and passes it to all listeners. A
+ * listener that throws is dropped, so it never fails the run.
+ */
 export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
   const beganAt = clock.now();
   const live = new Set(sinks);
@@ -119,13 +145,16 @@ export function warn({ emit }: RunContext, code: FindingCode, message: string, r
   emit({ type: 'finding', finding: { code, severity: 'warning', message, remedy } });
 }
 
-/** The order to stop, from a signal or a shutdown. It takes effect at once. The first cause wins. */
+/**
+ * Tells all steps of a run to stop at once, after SIGINT, SIGTERM or the start of a shutdown. Only the first cause is
+ * recorded.
+ */
 export class Stop {
   readonly #controller = new AbortController();
   readonly #shutdown = new AbortController();
-  /** Aborts with the order, with a {@link Stopped} as its reason. */
+  /** Aborts when the run is told to stop, with a {@link Stopped} error as its reason. */
   readonly signal = this.#controller.signal;
-  /** Aborts only when the system goes down. Use it for work that no other order may leave half done. */
+  /** Aborts only when the system goes down. Use it for work that SIGINT or SIGTERM must not leave half done. */
   readonly shutdown = this.#shutdown.signal;
   readonly #onRequest: (cause: StopCause) => void;
   #cause: StopCause | undefined;
@@ -164,13 +193,13 @@ export class Stopped extends Error {
   }
 }
 
-/** An order that an administrator gives to a waiting run. */
+/** A command that an administrator sends to a waiting `muster up`: skip a prerequisite, or reload muster.yaml. */
 export type Order =
   /** The run continues without a prerequisite. `by` names the user who gave the order. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
   /**
-   * The file was read again, and is valid. With `mayRestart`, a boot begins a new attempt if this one cannot apply a
-   * change.
+   * muster.yaml was reloaded and is valid. With `mayRestart`, muster exits and systemd restarts it if the current run
+   * cannot apply a change.
    */
   | { readonly is: 'reload'; readonly config: Config; readonly mayRestart?: boolean }
   /** The file was read again, and is invalid. The run only reports that. */
@@ -178,9 +207,12 @@ export type Order =
 
 const tooLate = { reason: 'it comes too late for this run, and counts from the next one on', problems: [] };
 
-/** Passes orders to a waiting run. A late order is refused, and never kept for a later wait. */
+/**
+ * Passes skip and reload commands to a waiting run. A command that arrives after the wait is refused, and never kept
+ * for a later wait.
+ */
 export class Orders {
-  /** The orders that the run has not obeyed yet, oldest first. */
+  /** The skip and reload commands that the run has not carried out yet, oldest first. */
   readonly queue: Order[] = [];
   readonly #run: Pick<RunContext, 'wakeup' | 'emit' | 'finished'>;
   #accepted: readonly Order['is'][] = ['skip', 'reload'];
@@ -199,7 +231,10 @@ export class Orders {
     }
   }
 
-  /** Accepts only these kinds of order from now on. All others are refused, including those in the queue. */
+  /**
+   * Accepts only these kinds of command from now on. Commands of another kind are refused, even if they are already
+   * queued.
+   */
   accept(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
     for (const order of this.queue.splice(0)) this.give(order);
@@ -269,7 +304,8 @@ export function stackOf(context: RunContext): StackState {
   const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? unitStates.get(unit) : undefined);
   const manager = stateOf(managerOf(config));
   if (isUp(manager)) return 'running';
-  // A signal reports a job without its type, and the job may be a stop. So it counts only when the unit changes.
+  // systemd's D-Bus signals omit the type of a job, so pacemaker's job may be a stop. A job of unknown type counts as a
+  // start only once the unit is activating.
   const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
   if (isQueued || (manager?.job && manager.activeState === 'activating')) return 'starting';
   return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';

@@ -1,8 +1,11 @@
-/** Decides what a run waits for. Only a pure function of the latest observations can say that all are met at once. */
+/**
+ * Decides from the latest check results whether the wait for prerequisites is over. The functions are pure, so they
+ * judge all prerequisites at the same instant.
+ */
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
-/** The known state of one prerequisite at a moment. Times are on the engine's clock. */
+/** The known state of one prerequisite at a moment. Times come from `ports.clock`, and are no wall-clock times. */
 export interface PrerequisiteSnapshot {
   readonly name: string;
   readonly required: boolean;
@@ -17,15 +20,17 @@ export interface PrerequisiteSnapshot {
   /** The time since which the prerequisite has been met without a break. */
   readonly metSince: Milliseconds | undefined;
   /**
-   * The time at which the prerequisite was first met. If that was within its timeout, only the deadline counts from
-   * then on, even after a loss.
+   * The time at which the prerequisite was first met. If that was within its `timeout`, only the run's deadline applies
+   * when it becomes unmet again.
    */
   readonly firstMetAt: Milliseconds | undefined;
   /** False if nothing waits for the prerequisite at this moment. */
   readonly awaited?: boolean;
   /** True if the run has skipped the prerequisite. */
   readonly leftOut?: boolean;
-  /** True if the prerequisite is optional, and the peers might fence this node if it waited longer. */
+  /**
+   * True if muster gives up this optional prerequisite, because the peers might fence this node if it waited longer.
+   */
   readonly isCutShort?: boolean;
 }
 
@@ -42,8 +47,8 @@ export type Unmet = { readonly is: 'broken' | 'late'; readonly names: readonly s
 
 export interface WaitDecision {
   /**
-   * The verdict is `holds` if all required prerequisites are met, and no optional one is open. At `wakeAt`, time alone
-   * changes the verdict.
+   * `holds` means that all required prerequisites are met, and muster waits for no optional one. With `waiting`, decide
+   * again at `wakeAt`, when a time limit ends.
    */
   readonly verdict: { readonly is: 'holds' } | { readonly is: 'waiting'; readonly wakeAt: Milliseconds } | Unmet;
   readonly statuses: WaitStatuses;
@@ -57,9 +62,8 @@ export const isGivenUp = (is?: WaitStatus['is']): boolean => is === 'broken' || 
 export const isUnmet = (verdict: WaitDecision['verdict']): verdict is Unmet => isGivenUp(verdict.is);
 
 /**
- * Decides whether the wait is over. Prerequisites that are not awaited have no deadline and decide nothing. With
- * `onUnmet: first`, the first required one that is broken or late decides. With `all`, the run waits for the others
- * first.
+ * Decides whether the wait is over. Only prerequisites that muster currently waits for count. With `onUnmet: first`,
+ * one required prerequisite that is broken or late ends the wait. With `all`, muster first waits for the others.
  */
 export function decideWait(
   all: readonly PrerequisiteSnapshot[],
@@ -92,7 +96,10 @@ export function decideWait(
   return { verdict: { is: 'waiting', wakeAt }, statuses };
 }
 
-/** Blames broken prerequisites before late ones. One that never got its turn is blamed only if no other is. */
+/**
+ * Picks the prerequisites to blame for a failed wait: broken ones, or else late ones. One that was never checked
+ * because of its `after` is blamed last.
+ */
 function culpritsOf(
   lost: readonly PrerequisiteSnapshot[],
   broken: readonly PrerequisiteSnapshot[],
@@ -104,21 +111,21 @@ function culpritsOf(
 }
 
 /**
- * Returns the awaited prerequisites and all that they come after, directly or not. Once a prerequisite is watched, its
- * `after` is irrelevant.
+ * Returns the prerequisites that muster waits for, and those in their `after` lists, recursively. An `after` list stops
+ * counting once the checks of its prerequisite have begun.
  */
 function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
   const unwatched = all.filter(({ watchedAt, leftOut }) => watchedAt === undefined && !leftOut);
   const earlierOf = new Map(unwatched.map(({ name, after }) => [name, after]));
   const names = new Set(all.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
-  // The loop also visits names that are added meanwhile.
+  // Iterating a Set also visits entries added in the loop, so this follows `after` lists to any depth.
   for (const name of names) for (const earlier of earlierOf.get(name) ?? []) names.add(earlier);
   return names;
 }
 
 /**
- * Returns the names that can never get their turn: the lost ones, and every pending one that follows them, directly or
- * not.
+ * Returns the required prerequisites that are broken or late, and all that can never be checked because they come
+ * `after` those.
  */
 function withoutTurn(
   all: readonly PrerequisiteSnapshot[],
@@ -136,7 +143,10 @@ function withoutTurn(
   return stuck;
 }
 
-/** True if a prerequisite no longer delays those after it: it holds, is left out, or is optional and given up. */
+/**
+ * True if a prerequisite no longer delays those that list it in `after`. It is then met, skipped, or optional and
+ * broken or late.
+ */
 export function isSettled(
   one: Pick<PrerequisiteSnapshot, 'required'> | undefined,
   status: WaitStatus | undefined,

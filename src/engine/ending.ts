@@ -16,47 +16,57 @@ import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { isBoot, unitsOf, type RunContext } from './context.ts';
 import type { Finding, Outcome } from './event.ts';
 
-/** `reason` is one sentence, the fact first. `advice` is what to do next, or empty. */
+/**
+ * The result of one `muster up`. `reason` says in one sentence what happened. `advice` says what to do next, or is
+ * empty.
+ */
 export interface Ending {
   readonly outcome: Outcome;
   readonly reason: string;
   readonly advice: string;
-  /** The prerequisite or unit that decided, if there is one. */
+  /** The prerequisite or unit that caused this outcome, if there is one. */
   readonly culprit?: string;
   /**
-   * True if systemd did not answer, so the run has decided nothing. `culprit` cannot show that, because a prerequisite
-   * may have any name.
+   * True if the run ended because systemd did not answer. `culprit: 'systemd'` cannot show that, because a prerequisite
+   * may have that name too.
    */
   readonly lostSystemd?: true;
-  /** The reason as a code, where the diagnosis depends on it. */
+  /** A machine-readable code for `reason`. It is set where the diagnosis of the failure needs it. */
   readonly reasonCode?: ReasonCode | undefined;
   /** True if another start cannot help. */
   readonly hopeless?: boolean;
   /** A note that comes before the advice if the cluster works nevertheless. */
   readonly clusterNote?: string;
   /**
-   * The command that follows the advice. It is unset if the node recovers by itself, or if the advice names the
-   * command.
+   * The command to run after following the advice, such as `muster up`. It is unset if the node recovers by itself, or
+   * if the advice names it.
    */
   readonly rerunCommand?: string | undefined;
-  /** The last step of the advice of a held run, for places that have no room for more. */
+  /**
+   * The last step of the advice for a node that is kept out of the cluster, such as `then: muster release`. Short
+   * displays show only this.
+   */
   readonly step?: string | undefined;
   /**
-   * True if a prerequisite ended the run before any start. A boot then exits with 124, even if the prerequisite is
-   * broken.
+   * True if a prerequisite ended the run before any service was started. At boot muster then exits with 124, so systemd
+   * restarts it even for a broken prerequisite.
    */
   readonly retriesAtBoot?: boolean;
-  /** The prerequisites that the next attempt of a boot will wait for again. */
+  /**
+   * The unmet prerequisites that the advice offers for `muster skip`, because muster waits for them again after its
+   * restart.
+   */
   readonly skippable?: readonly string[];
   /**
-   * The problems that keep the running cluster from its work. The outcome stays, because this node has done its part.
+   * Problems that keep the running cluster from working. They do not change the outcome, because this node's services
+   * have started correctly.
    */
   readonly obstacles?: readonly Obstacle[];
 }
 
 /**
- * The outcome `broken` comes from wait.ts (a prerequisite, or a masked or missing service) and job.ts (a refused
- * start).
+ * The exit status of each outcome. `broken` means that waiting cannot help, because a prerequisite is broken or a
+ * service is masked or missing.
  */
 const exitCodes = {
   ready: exitStatus.success,
@@ -76,7 +86,10 @@ export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined):
   return interruptedBy === 'SIGINT' ? exitStatus.sigint : exitStatus.sigterm;
 }
 
-/** True if systemd restarts the run: always after a deadline, and also if an administrator may repair the cause. */
+/**
+ * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if a
+ * prerequisite failed before any start.
+ */
 export function willRestart(context: RunContext, { outcome, retriesAtBoot = false }: Ending): boolean {
   return isBoot(context) && (outcome === 'late' || retriesAtBoot);
 }
@@ -102,19 +115,21 @@ export interface FailedService {
 }
 
 /**
- * This command restarts a stack whose pacemaker is left running, because `muster up` alone would not touch it. corosync
- * stops too, because it would vote alone meanwhile, and reads most of its settings only at its start.
+ * The command that muster advises if pacemaker still runs after a failure, because `muster up` leaves running services
+ * alone. It stops corosync too, which would otherwise vote without pacemaker, and which reads most settings only at its
+ * start.
  */
 export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
 
 /**
- * The end of a run waits this long for an inquiry. Each single check has less time, so one that hangs costs no other.
+ * At its end, a run waits this long for the set-up checks or the diagnosis of a failure. Each single check has less
+ * time, so one that hangs does not lose the others' results.
  */
 const limit: Milliseconds = 5000;
 
 /**
- * Gathers the findings and the diagnosis beside the start. Each begins at its first call, never rejects, and changes no
- * outcome.
+ * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
+ * and does not change the outcome.
  */
 export class Inquiry {
   readonly #context: RunContext;
@@ -126,7 +141,8 @@ export class Inquiry {
   }
 
   /**
-   * Reports the findings, and asks systemd about some 25 units. So call it only once the wait has begun, or at the end.
+   * Checks the node's set-up and reports its problems. That queries systemd about some 25 units, so call it only after
+   * the wait for prerequisites has begun.
    */
   findings(known: ReadonlyMap<string, UnitFacts> = new Map()): Promise<readonly Finding[]> {
     return (this.#findings ??= reportFindings(this.#context, known));
@@ -147,7 +163,10 @@ async function reportFindings(context: RunContext, known: ReadonlyMap<string, Un
   return found;
 }
 
-/** Reports the cause with its evidence, if the run ends because of the stack. */
+/**
+ * Finds and reports why a service or the check of corosync.conf has failed. Returns better advice if the cause is
+ * known.
+ */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
   const { config, ports, examiner, unitStates } = context;
   const culprit = stackCulprit(context, ending);
@@ -163,15 +182,16 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   if (!found.repair) return {};
 
   const { remedy: advice, rerun } = found.repair;
-  // Quorum returns by itself, but nothing starts a service that the run gave up.
+  // The cause needs no new start, as with a lack of quorum. But advise `muster up` if a required service is down,
+  // because nothing else starts it.
   const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
   return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
 }
 
 /**
- * Returns the part of the stack that ended the run, or an empty string if systemd itself failed. Returns undefined if
- * there is nothing to diagnose. A prerequisite such as a missing disk explains itself, and so does a held run.
+ * Returns what to diagnose: the failed service, `corosync-config`, or an empty string if systemd itself failed. Returns
+ * undefined if the reason is already clear, as with a missing disk or a node that is kept out.
  */
 function stackCulprit(
   { config, dryRun }: RunContext,

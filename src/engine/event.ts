@@ -1,6 +1,6 @@
 /**
- * These events are everything that can happen in a run. Report, live view and journal all fold these events, so they
- * agree.
+ * Defines every event of a `muster up`. The report, the live view and the journal are all built from these events, so
+ * they agree.
  */
 import type { Diagnosis } from '../cluster/evidence.ts';
 import type { ObservationStatus } from '../kinds/condition.ts';
@@ -11,15 +11,20 @@ export type Trigger = 'boot' | 'manual' | 'rehearsal';
 
 export type Outcome = 'ready' | 'degraded' | 'held' | 'failed' | 'broken' | 'late' | 'interrupted';
 
-/** A report from the disk may have codes of another version: `Finding<string>`. */
+/**
+ * A problem of the node or of muster.yaml. Use `Finding<string>` for saved reports, because another version of muster
+ * may have written other codes.
+ */
 export interface Finding<Code extends string = FindingCode> {
   readonly code: Code;
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
-  /** The prerequisite that this makes impossible to meet. */
+  /** The prerequisite that can never be met because of this problem. */
   readonly prerequisite?: string | undefined;
-  /** The effect on the running cluster. Only obstacles have one. */
+  /**
+   * How the problem affects the running cluster. It is set only for problems that keep a started cluster from working.
+   */
   readonly effect?: string | undefined;
 }
 
@@ -37,7 +42,7 @@ export interface AnnouncedPrerequisite {
   readonly name: string;
   readonly kind: string;
   readonly description?: string;
-  /** The kind and its main setting in one line. */
+  /** The prerequisite's kind (such as `tcp`) and its main setting (such as the address), in one line. */
   readonly text: string;
   readonly required: boolean;
   readonly timeout: Milliseconds | undefined;
@@ -46,7 +51,9 @@ export interface AnnouncedPrerequisite {
   readonly requiredBy: readonly string[];
 }
 
-/** A run that systemd has restarted, because the earlier runs of muster.service were late or crashed. */
+/**
+ * Describes a restart of muster.service by systemd, after earlier runs in this boot missed their deadline or crashed.
+ */
 export interface Attempt {
   /** The number of this run, counted from 1. */
   readonly number: number;
@@ -56,7 +63,7 @@ export interface Attempt {
   readonly last: string;
 }
 
-/** The reason why a service was not requested. */
+/** The reason why muster did not ask systemd to start a service. */
 export type SkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' | 'dry-run';
 
 export type RunEvent = { readonly at: Milliseconds } & RunEventBody;
@@ -72,7 +79,7 @@ export interface Identity {
   readonly trigger: Trigger;
   readonly pid: number;
   readonly version: string;
-  /** The attempt of a run that systemd has restarted. A first run has none. */
+  /** Set if systemd has restarted muster.service in this boot. The first run has none. */
   readonly attempt?: Attempt;
 }
 
@@ -109,23 +116,35 @@ interface Events {
   'config-reloaded': RunPlan & Record<'added' | 'changed' | 'removed', readonly string[]>;
   /** The file was read again but does not apply, because of its `problems`. The run keeps its settings. */
   'config-kept': { reason: string; problems: readonly string[] };
-  /** Jobs are queued ahead of the cluster's units. The event comes again when the list changes. */
+  /**
+   * systemd has queued jobs that must end before the cluster's units can start. The event comes again when the list
+   * changes.
+   */
   'gate-blocked': { jobs: readonly string[] };
   /** The node has crashed, so the start and the deadline wait for the rest of `rejoin: pause`. */
   'stack-paused': { delay: Milliseconds };
-  /** All prerequisites are met. The start waits for a random part of `stagger`, and then checks them again. */
+  /**
+   * All prerequisites are met. muster now waits a random time of up to `stack.stagger`, so that nodes do not start
+   * together.
+   */
   'stack-staggered': { delay: Milliseconds };
-  /** All prerequisites are met at the same moment, and nothing is queued ahead. */
+  /**
+   * All prerequisites are met at the same moment, and no systemd job is queued ahead of the cluster, so the start may
+   * begin.
+   */
   'gate-passed': object;
   /** The service runs, but this run did not start it. */
   'service-found-active': { unit: string; limit?: Milliseconds };
   'service-requested': AttemptOf;
-  /** The job has left the queue. The start timeout runs from here. */
+  /** systemd has begun to run the service's start job. The start timeout counts from here. */
   'service-starting': AttemptOf;
-  /** `jobResult` is systemd's, or `refused`, `start-timeout` or `queue-timeout`. */
+  /**
+   * An attempt to start a service has ended. `jobResult` is systemd's job result, or muster's `refused`,
+   * `start-timeout` or `queue-timeout`.
+   */
   'service-attempt-ended': AttemptOf & { jobResult: string; active: boolean; detail: string; log: readonly string[] };
   'service-retry': AttemptOf & { delay: Milliseconds };
-  /** Only these prerequisites delay the service's next start. The event comes again when the list changes. */
+  /** A service cannot start until the listed prerequisites are met. The event comes again when the list changes. */
   'service-waiting': { unit: string; prerequisites: readonly string[] };
   /** The service has become active. `limit` is the time that it has to become ready. */
   'service-active': { unit: string; limit?: Milliseconds };
@@ -139,23 +158,24 @@ interface Events {
   'service-skipped': { unit: string; cause: SkipCause; detail: string };
   /** The cluster did not become ready and was stopped. All services that are down start again. */
   'stack-retry': { attempt: number; of: number; reason: string };
-  /** All services are ready, and have to stay so. */
+  /** All services are ready. They must stay ready for `duration` (`stack.settle`) before the run succeeds. */
   'stack-settling': { duration: Milliseconds };
   'cluster-observed': { cluster: ClusterView };
   /** The run stops or leaves a corosync that would vote without pacemaker. */
   'lone-corosync': { state: 'stopping' | 'stopped' | 'left'; detail: string };
-  /** The run ends because of the stack, and muster has found this cause and evidence. */
+  /** A service or corosync.conf has made the run fail, and muster has found this cause and evidence. */
   diagnosis: { diagnosis: Diagnosis };
   /**
-   * This node may not join. The event comes at once, because pcsd may be slow to start. `step` is the end of a long
-   * advice.
+   * muster keeps this node out of the cluster. The event comes before the end of the run, because starting pcsd may
+   * take long. `step` is the last step of the advice.
    */
   'run-held': Verdict;
   /**
-   * The run got SIGINT or SIGTERM, or a shutdown began. `deferred` is always false, because each takes effect at once.
+   * The run got SIGINT or SIGTERM, or a shutdown began. `deferred` is always false, because muster never postpones the
+   * stop.
    */
   'stop-requested': { cause: StopCause; deferred: boolean };
-  /** `heldBy` is the unit whose state held the node. */
+  /** The run is over. If muster kept the node out of the cluster, `heldBy` names the unit that caused that. */
   'run-ended': Verdict & { outcome: Outcome; exitCode: number; heldBy?: string };
 }
 
@@ -164,7 +184,10 @@ export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 /** Takes the engine's events. A sink must not throw. If it does, the run drops it and continues. */
 export type EventSink = (event: RunEvent) => void;
 
-/** Returns the remedy for a prerequisite that can never be met. The prerequisite's own hint would lead in a circle. */
+/**
+ * Returns the remedy if a mistake in the set-up means that the named prerequisite can never be met. The prerequisite's
+ * usual hint would not fix that mistake.
+ */
 export function wayOut(findings: readonly Finding<string>[], name: string | undefined): string | undefined {
   const isCertain = ({ code, severity }: Finding<string>) => severity === 'error' || code === 'not-a-pattern';
   const found = findings.find(one => name !== undefined && one.prerequisite === name && isCertain(one));

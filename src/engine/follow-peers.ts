@@ -13,15 +13,22 @@ import type { Ports } from '../ports.ts';
 import { askPeerCorosync, type PeerCorosync } from '../services/peer-corosync.ts';
 import { unitsOf, type RunContext } from './context.ts';
 
-/** Linux refuses one datagram a second, and drops the others in silence. */
+/**
+ * The pause between two UDP probes of a peer's corosync port. Linux sends only one "port unreachable" a second, and
+ * silence would look like a running corosync.
+ */
 const pause: Milliseconds = 1500;
 /**
- * This time is enough to see a prerequisite that is met already. A running peer takes as long to show, by its silence.
+ * Optional prerequisites get at least this long, which is enough for one check. A probe needs as long to conclude that
+ * a peer's corosync may be running.
  */
 const oneCheck: Milliseconds = 1000;
 
 export class PeerFollower {
-  /** True once the optional prerequisites have had all the time that is safe. */
+  /**
+   * True once muster must stop waiting for optional prerequisites, because running peers might otherwise fence this
+   * node.
+   */
   mustStart = false;
   readonly #context: RunContext;
   #watch: AbortController | undefined;
@@ -30,7 +37,7 @@ export class PeerFollower {
     this.#context = context;
   }
 
-  /** Asks the peers only while an optional prerequisite delays the start. */
+  /** Probes whether corosync runs on the other nodes, but only while an optional prerequisite delays the start. */
   watchIf(isOptionalOpen: boolean): void {
     const { config, ports, finished, wakeup } = this.#context;
     if (!isOptionalOpen) {
@@ -51,8 +58,8 @@ export class PeerFollower {
 }
 
 /**
- * Resolves to true when the start is due. Resolves to false at once if no peer would ever fence this node for being
- * late.
+ * Resolves to true when this node must start to avoid being fenced. Resolves to false at once if the cluster never
+ * fences a node for being late.
  */
 async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<boolean> {
   const { clock, files } = ports;
@@ -61,14 +68,15 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
   const cib = await readCib(files).catch(() => undefined);
   if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
 
-  // A peer may have started at any time since muster last knew that none ran. Before that, it may be about to fence.
+  // The safe delay counts from when muster last saw that no peer ran corosync. Until muster has seen that, a peer may
+  // be about to fence this node.
   let startBy = began + oneCheck;
   for (;;) {
     const askedAt = clock.now();
     const answers = await askPeers(conf, ports, signal);
     if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
-    // One peer is enough: it may have waited out dc-deadtime alone, and then fences as soon as another brings the
-    // quorum.
+    // One running peer is a danger. It may have waited out pacemaker's dc-deadtime alone, and then fences absent nodes
+    // as soon as it gets quorum.
     const left = answers.includes('may-run') ? startBy - clock.now() : Infinity;
     await clock.sleep(Math.max(0, Math.min(pause, left)), signal);
     if (left <= pause) return true;
@@ -77,7 +85,8 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
 
 async function askPeers(conf: string, ports: Ports, signal: AbortSignal): Promise<PeerCorosync[]> {
   const nodes = clusterNodes(conf);
-  // With multicast, corosync 2 needs no list of nodes, so there is nobody to ask.
+  // With multicast, corosync.conf of corosync 2 may list no nodes. muster cannot probe any peer then, so it assumes
+  // that one runs.
   if (nodes.length === 0) return ['may-run'];
 
   const own = await nodeByHostname(nodes, ports);

@@ -13,23 +13,29 @@ import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 
 /**
- * corosync and pacemaker pull these targets in. muster starts them early, so that their jobs are not queued at the
- * gate.
+ * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
+ * not delay the cluster afterwards.
  */
 const pulledIn = ['network-online.target', agentDepsTarget];
 
-/** If corosync were requested while a job is queued ahead of pacemaker, it would vote alone until that job ends. */
+/**
+ * Tracks the systemd jobs that pacemaker would have to wait for. muster starts corosync only after they end, because
+ * corosync would vote without pacemaker meanwhile.
+ */
 export interface Gate {
-  /** Returns the queued jobs ahead, such as `time-sync.target/start`. Without any, the gate is open. */
+  /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
   blockers(): string[];
   /**
-   * Gives up the jobs of skipped units, at the deadline those of optional ones too. Returns true if that opened the
-   * gate.
+   * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. Returns
+   * true if the cluster no longer waits for them.
    */
   giveUp(isDeadline: boolean): Promise<boolean>;
 }
 
-/** Follows all that the services up to pacemaker (or pacemaker_remote) need or come after, and starts their targets. */
+/**
+ * Watches the jobs of all units that pacemaker and the services before it require or are ordered after. Also starts
+ * targets that they pull in, such as network-online.target.
+ */
 export async function watchJobsAhead(context: RunContext, queue: BootQueue): Promise<Gate> {
   const { unitStates, config, progress, ports } = context;
   const services = unitsOf(config);
@@ -38,15 +44,17 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const facts = upToLast.flatMap(unit => progress.facts.get(unit) ?? []);
 
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
-  // pacemaker waits for sbd, and sbd for the iSCSI login.
+  // Include the units that sbd is ordered after, such as the iSCSI login, because pacemaker waits for sbd.
   const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
   const after = [...facts, ...ofSbd].flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
-  // While one of these is still stopping, systemd would refuse pacemaker, and corosync would be up already.
+  // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
+  // meanwhile, and corosync would run alone.
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
 
   const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
-  // systemd answers a request before it reports the job, so a requested unit counts as queued until the job ends.
+  // systemd answers a start request before it signals the new job. So muster itself remembers each requested target
+  // until its job ends.
   const starting = new Set<string>();
   const targets = pulledIn.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
@@ -62,7 +70,8 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
     ],
     async giveUp(isDeadline) {
       const spare = notNeeded(context, isDeadline);
-      // If a service is ordered after the unit by itself, systemd would still hold that service back.
+      // Keep waiting for a unit that a service names directly in After=, because systemd would delay that service
+      // anyway.
       for (const unit of after) spare.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
@@ -104,7 +113,10 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
   return true;
 }
 
-/** A signal reports a job without its type, so a unit that is deactivating counts too. */
+/**
+ * True if systemd is stopping the unit. D-Bus signals omit the type of a job, so any job of a `deactivating` unit
+ * counts.
+ */
 function isBeingStopped(state: UnitState | undefined): boolean {
   return state?.job !== undefined && (state.job.type === 'stop' || state.activeState === 'deactivating');
 }
@@ -128,10 +140,13 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
   }
 }
 
-/** systemd gets only this time to answer, because the run must also end while the bus is away. */
+/** systemd gets only this long to say what its queued jobs wait for, because the run must end even if D-Bus is down. */
 const answerWithin: Milliseconds = 1000;
 
-/** Returns the ending of a wait that only systemd has held up. */
+/**
+ * Returns the result of a run whose prerequisites were met, but whose deadline passed while systemd jobs were queued
+ * ahead of the cluster.
+ */
 export async function blockedEnding(
   { config, unitStates, ports, stop }: RunContext,
   blockers: string[],
@@ -154,10 +169,15 @@ export async function blockedEnding(
   };
 }
 
-/** The `heldBy` of a disabled cluster. Programs read it from reports, so it stays although the unit is gone. */
+/**
+ * The unit name that reports give in `heldBy` after `pcs cluster disable`. No such unit exists, but other programs rely
+ * on this value.
+ */
 export const heldByDisable = earlierStartsTarget;
 
-/** Only a boot respects `pcs cluster disable`. An administrator may still start the cluster by hand. */
+/**
+ * Returns the outcome `held` at boot if `pcs cluster disable` was run. A manual `muster up` still starts the cluster.
+ */
 export async function heldAsDisabled(context: RunContext): Promise<Ending | undefined> {
   const { config, ports } = context;
   if (!isBoot(context) || !(await isClusterDisabled(config, ports))) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads the records of the rejoin guard, and decides what they mean for this boot. rejoin.ts and `muster release` use
- * it.
+ * The rejoin guard can keep a node out of the cluster after a crash. This file reads its records in
+ * /var/lib/muster/guard, and decides whether the node may join.
  */
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
@@ -13,13 +13,13 @@ import type { Clock, Files } from '../ports.ts';
 export const guardUnit = 'muster-guard.service';
 export const guardFolder = '/var/lib/muster/guard';
 
-// Only units/muster-guard writes the two marks. Their names carry the meaning, because a full disk still takes a new
-// name, and no crash leaves half of one.
+// Only the script units/muster-guard writes the marker files `running` and `clean`. The state is in the file name,
+// because a rename works on a full disk and is atomic.
 /** This mark exists while the cluster runs and after a crash. It contains the id of the run. */
 const runningMark = 'running';
-/** This mark exists after an orderly stop. If both exist, `running` counts. */
+/** This marker file exists after an orderly stop of the cluster. If the file `running` exists too, that one counts. */
 const cleanMark = 'clean';
-/** Only muster writes this file. */
+/** The file in which muster counts crashes and notes releases. muster-guard.service never writes it. */
 const recordName = 'record.json';
 
 export const guardFiles = [runningMark, `${runningMark}.new`, `${runningMark}.earlier`, cleanMark, recordName] as const;
@@ -33,26 +33,41 @@ export interface GuardOptions {
   readonly rejoin: Rejoin;
 }
 
-/** The fields of the decision are unset if they are unknown. */
+/**
+ * Says whether this node may rejoin the cluster. Fields are unset if muster could not or did not read the crash
+ * records.
+ */
 export interface GuardAnswer extends Partial<RejoinDecision> {
-  /** Describes a problem of the guard that does not stop the run. */
+  /** A problem with the crash records, such as a damaged file, for a warning to the administrator. */
   readonly trouble: string | undefined;
 }
 
 export interface RejoinGuard {
-  /** Decides without changing anything. Call it only while the cluster and the guard unit are stopped. Never throws. */
+  /**
+   * Decides whether this node may rejoin, and writes nothing. Call it only while the cluster and muster-guard.service
+   * are stopped. Never throws.
+   */
   look(): Promise<GuardAnswer>;
-  /** Decides, and records on disk that a run is waiting. Never throws. */
+  /**
+   * Decides whether this node may rejoin, and records on disk that muster is waiting to start the cluster. Never
+   * throws.
+   */
   enter(): Promise<GuardAnswer>;
-  /** Records that the run has ended, so that a later reset does not count as one of a waiting node. Never throws. */
+  /**
+   * Records that muster no longer waits, so that a later reboot is not counted as a crash during the wait. Never
+   * throws.
+   */
   leave(): Promise<void>;
-  /** True if the guard unit has recorded that the cluster runs. Throws if that cannot be read. */
+  /** True if muster-guard.service has recorded that the cluster runs. Throws if that cannot be read. */
   isMarked(): Promise<boolean>;
   /** Releases a held node. Throws if that cannot be recorded. */
   release(once: boolean): Promise<void>;
 }
 
-/** True if the settings depend on how the node went down. Otherwise muster does not use the guard's files. */
+/**
+ * True if a `rejoin` setting in muster.yaml depends on whether the node has crashed. Otherwise muster ignores the crash
+ * records.
+ */
 export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejoin): boolean {
   return afterUncleanShutdown === 'hold' || maxUncleanBoots !== undefined || pause > 0;
 }
@@ -92,7 +107,10 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
 
 export const seeDisk = `df ${guardFolder}; findmnt -T ${guardFolder}`;
 
-/** With `hold`, an unknown state counts as a crash. */
+/**
+ * Decides for a node whose crash records are unreadable. With `afterUncleanShutdown: hold` it stays out of the cluster,
+ * and otherwise it may join.
+ */
 export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advice: string, step: string): GuardAnswer {
   if (afterUncleanShutdown !== 'hold') return { held: undefined, trouble };
   const reason = `${trouble}, so muster cannot tell whether this node crashed (rejoin: afterUncleanShutdown: hold)`;
@@ -102,7 +120,7 @@ export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advic
 type Stored = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
 
 async function read(files: GuardOptions['files']): Promise<Stored> {
-  // Below a plain file, every mark would seem to be absent.
+  // Fail if the folder is really a plain file, because the marker files would seem absent and hide a crash.
   for (const path of [dirname(guardFolder), guardFolder])
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
 
@@ -113,23 +131,24 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
   const end = markOf(running, clean);
   const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
-  // On a full disk the file has no id of the run, so use its time instead.
+  // The marker file normally holds an id of the cluster's start. On a full disk it is empty, so its modification time
+  // serves as the id.
   const run = (running ?? clean ?? '').trim() || (at ?? '');
   return { lastRun: end && { run, end, at }, record: record ?? emptyGuardRecord, damaged: record === undefined };
 }
 
-/** Returns the mark that counts, given the contents of both files. */
+/** Returns `running` if that marker file exists, or else `clean` if that one exists, or else undefined. */
 function markOf(running: string | undefined, clean: string | undefined): LastRun['end'] | undefined {
   if (running !== undefined) return runningMark;
   return clean === undefined ? undefined : cleanMark;
 }
 
-/** The last known run of the cluster. */
+/** The last period in which the cluster ran on this node, as muster-guard.service has recorded it. */
 export interface LastRun {
   readonly run: string;
-  /** The end is `running` if the cluster was not stopped in order. */
+  /** `clean` after an orderly stop of the cluster, and `running` if it crashed or still runs. */
   readonly end: 'running' | 'clean';
-  /** The wall-clock time of the record. It is only shown, and decides nothing. */
+  /** The modification time of the marker file. It appears in messages, and decides nothing. */
   readonly at: string | undefined;
 }
 
@@ -149,7 +168,7 @@ export interface RejoinDecision {
   readonly held: { readonly reason: string; readonly advice: string; readonly step: string } | undefined;
   /** True if the node has crashed since the cluster was last stopped in order. */
   readonly hasCrashed: boolean;
-  /** The new record. If the node may join, it notes that a run is waiting. */
+  /** The new content of record.json. If the node may join, it notes that muster is waiting in this boot. */
   readonly record: GuardRecord;
 }
 
@@ -158,7 +177,10 @@ const thenRelease = 'then: muster release';
 /** The record keeps this many crashes. That is enough, because `maxUncleanBoots` is at most 100. */
 const mostRemembered = 101;
 
-/** Decides if this node may join, while the cluster and the guard unit are stopped. Only `within` uses a clock. */
+/**
+ * Decides whether this node may join the cluster, given its recorded crashes. Only the setting `rejoin.within` depends
+ * on the clock.
+ */
 export function decideRejoin(facts: GuardFacts): RejoinDecision {
   const { rejoin, lastRun, record, bootId, now } = facts;
   const { maxUncleanBoots: most, within = Infinity } = rejoin;
@@ -176,8 +198,8 @@ export function decideRejoin(facts: GuardFacts): RejoinDecision {
 }
 
 /**
- * Returns the record after `muster release`. It names the run, so it never covers a later crash. `once` keeps the
- * count.
+ * Returns the content of record.json after `muster release`. The release applies only to the last crash, never to a
+ * later one. With `once`, the count of crashes stays.
  */
 export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rejoin'>, once: boolean): GuardRecord {
   const run = lastRun?.run ?? null;
@@ -185,11 +207,14 @@ export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rej
   return { ...record, unclean: [], tooMany: false, released: run, once: null };
 }
 
-/** Adds what happened since the last decision. Each crashed run and each reset of a waiting node counts once. */
+/**
+ * Adds a new crash to the record: the cluster was not stopped in order, or the node was reset while muster waited. Each
+ * crash counts once.
+ */
 function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const isNew = lastRun !== undefined && (record.seen?.run !== lastRun.run || record.seen.end !== lastRun.end);
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
-  // After an orderly stop there is no loop, and earlier resets do not matter.
+  // An orderly stop shows that the node is not being fenced repeatedly, so clear the list of crashes.
   if (isNew && lastRun.end === 'clean') return { ...record, seen, unclean: [], tooMany: false };
 
   const wasResetWhileWaiting = record.waiting !== null && record.waiting !== bootId;
@@ -233,15 +258,15 @@ const run = z.nullable(z.string());
 /** muster remembers these facts between boots, in one file that is always replaced as a whole. */
 const schema = z.looseObject({
   schema: z.literal('muster.guard/1'),
-  /** The state of the guard unit at the last decision. */
+  /** The marker file that muster saw at its last check. It keeps muster from counting the same crash twice. */
   seen: z.nullable(z.looseObject({ run: z.string(), end: z.enum(['running', 'clean']) })),
   /** Crashes since the last orderly stop or release, oldest first, with the time when each was found. */
   unclean: z.array(z.looseObject({ at: z.string(), what: z.enum(['stack', 'waiting']) })),
   /** The boot in which a run of muster is in progress, or null if there is none. */
   waiting: z.nullable(z.string()),
-  /** True if there were too many crashes, and the node was not released since. */
+  /** True if there were more crashes than `rejoin.maxUncleanBoots`, and the node was not released since. */
   tooMany: z.boolean(),
-  /** The crashed run that was released. */
+  /** The id, from the marker file, of the crash that `muster release` has cleared. */
   released: run,
   /** The release by `muster release --once`. It counts until the cluster starts or this boot ends. */
   once: z.nullable(z.looseObject({ run, boot: z.string() })),

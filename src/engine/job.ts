@@ -11,8 +11,8 @@ import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../system
 import { isInactive, Wakeup, type RunContext } from './context.ts';
 
 /**
- * This is the only place that requests a start. Nothing may come between the check for an order to stop and the
- * request. Throws `Stopped` synchronously.
+ * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `Stopped` synchronously. Await
+ * nothing between that check and the request.
  */
 export function requestStart({ stop, ports }: RunContext, unit: string): Promise<JobRequest> {
   stop.signal.throwIfAborted();
@@ -20,7 +20,7 @@ export function requestStart({ stop, ports }: RunContext, unit: string): Promise
 }
 
 export interface StartFailure {
-  /** Another attempt may help only with `failed`. */
+  /** `failed` means that another attempt may help, and `hopeless` that it cannot. */
   readonly is: 'failed' | 'hopeless';
   readonly detail: string;
   /**
@@ -35,7 +35,7 @@ export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'fai
   return { is: 'hopeless', outcome, detail };
 }
 
-/** After these causes, every further start would end the same way. */
+/** If a start fails for one of these reasons, muster does not retry, because the result would be the same. */
 const final: DownCode[] = ['start-cancelled', 'nocluster', 'condition-unmet', 'exec-condition', 'ended-for-good'];
 
 /**
@@ -54,8 +54,8 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
 }
 
 /**
- * A refusal is hopeless, because systemd would refuse another request too. A masked or missing unit is `broken` (exit
- * status 4).
+ * Describes a start that systemd has refused. muster does not retry it, because systemd would refuse again. A masked or
+ * missing unit gives the outcome `broken` (exit status 4).
  */
 export function judgeRefusal(unit: string, refusal: Refusal): StartFailure {
   const { code, fact } = whyRefused(unit, refusal);
@@ -72,13 +72,16 @@ export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd):
 /** After a job has been queued for this time, the report says what it waits for. */
 const queueNotice: Milliseconds = 1000;
 /**
- * A cancellation gets only this time. systemd may be unreachable, and an order to stop does not wait for it to come
- * back.
+ * muster waits only this long for systemd to cancel a job, because an unreachable systemd must not keep muster from
+ * stopping.
  */
 const cancelLimit: Milliseconds = 2000;
-/** muster checks this often whether systemd still answers. Few daemons take longer than this to start. */
+/**
+ * While a start job runs, muster checks this often whether systemd still answers. Few daemons take longer than this to
+ * start.
+ */
 const askEvery: Milliseconds = 10_000;
-/** muster adds this to the unit's own TimeoutStartSec=, so that systemd's verdict comes first. */
+/** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
 const startGrace: Milliseconds = 10_000;
 const startTimeoutWithoutLimit: Milliseconds = 300_000;
 
@@ -89,12 +92,15 @@ export interface Starting {
   queueTime: Milliseconds;
 }
 
-/** With a `timeout`, the result is `start-timeout` or `queue-timeout`. Another request would not hurry such a job. */
+/**
+ * The end of a start job. `timeout` is set if muster gave up on a job that was still queued or running. A retry would
+ * not speed that job up.
+ */
 export type JobOutcome = JobEnd & { readonly timeout?: StartFailure };
 
 /**
- * Waits for a start job of ours. The start timeout counts from when the job runs. A job that uses up its time in the
- * queue stays there, and the next run joins it. An order to stop cancels a queued job, but not a running one.
+ * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
+ * job that is queued too long stays there for the next run. If muster is told to stop, it cancels only a queued job.
  */
 export async function awaitJob(context: RunContext, start: Starting, job: Job): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
@@ -104,7 +110,7 @@ export async function awaitJob(context: RunContext, start: Starting, job: Job): 
   const waited = clock.now() - began;
   start.queueTime -= waited;
 
-  // Ask systemd, because the job may have left the queue while the bus was away.
+  // Query the unit's state again, because its job may have begun to run while D-Bus was down.
   const now = queued === timedOut ? await systemd.details(unit) : undefined;
   if (now?.job?.id === job.id && isInactive(now)) {
     const detail = `its start job is still queued after ${formatDuration(waited)}${await describeQueue(context, job)}, and stays queued`;
@@ -117,7 +123,8 @@ export async function awaitJob(context: RunContext, start: Starting, job: Job): 
   for (let left = limit; left > 0; left -= askEvery) {
     const soon = await within(job.ended, Math.min(left, askEvery), clock, context.stop.signal);
     if (soon !== timedOut) return soon;
-    // This rejects if systemd cannot be reached. Nothing would report the end of the job then.
+    // Query systemd only to fail if it is unreachable. Otherwise muster would wait for a signal about the job that
+    // never comes.
     const meanwhile = await untilAborted(Promise.race([job.ended, systemd.list([unit])]), context.stop.signal);
     if ('result' in meanwhile) return meanwhile;
   }
@@ -148,22 +155,24 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
     const inFront = waitsInFront.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;
 
-    // An sbd in front of this unit sleeps first (SBD_DELAY_START). If it has a limit, systemd knows when it is late.
+    // This unit waits for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the wait to sbd's own
+    // TimeoutStartSec=, if that is finite.
     const { activeState, service } = await ports.systemd.details(inFront);
     const longer = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGrace - limit : 0;
     return longer > 0 && Number.isFinite(longer) ? await within(left, longer, ports.clock, stop.signal) : timedOut;
   } catch (error) {
-    // The run is stopped. pacemaker stays requested, because corosync is up and must not be left alone.
+    // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
+    // run without pacemaker.
     if (unit !== pacemaker) await cancelQueued(context, unit, job);
     throw error;
   }
 }
 
-/** Cancels a queued start after an order to stop. If that fails, the run still stops for the same reason. */
+/** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */
 async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
   const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(() => false);
   if (cancelled !== true) return;
-  // pacemaker's job is in the same transaction, and has ended with that of corosync.
+  // One request has queued both daemons, so cancelling corosync's job has ended pacemaker's job too.
   if (unit === corosync) progress.requested.delete(pacemaker);
 
   // The job may have left the queue meanwhile. A unit whose start is cancelled half-way continues to start.
@@ -192,7 +201,7 @@ export async function stopInTheWay(context: RunContext, refused: Refusal): Promi
   return job?.type === 'stop' ? job.unit : undefined;
 }
 
-/** Waits until the unit has no job. Returns false if it still has one at `by`. */
+/** Waits until the unit has no systemd job. Returns false if it still has one at the time `by`. */
 export async function hasStopped(
   context: RunContext,
   unit: string,
@@ -205,7 +214,7 @@ export async function hasStopped(
   context.unitStates.onChange(unit, () => changes.poke(), listening.signal);
   context.unitStates.follow([unit]).catch(() => undefined);
 
-  // Ask systemd, because the signal that reports the job may come after the refusal.
+  // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
   while ((await systemd.list([unit]))[0]?.job) {
     if (clock.now() >= by) return false;
     await changes.next(clock, by, signal);
@@ -213,29 +222,39 @@ export async function hasStopped(
   return true;
 }
 
-/** Stops the run as soon as the system begins to go down. A run by hand gets its SIGTERM only at the very end. */
+/**
+ * Stops the run as soon as a shutdown begins. A manual `muster up` would get its SIGTERM only at the end of the
+ * shutdown.
+ */
 export function stopAtShutdown({ unitStates, stop }: RunContext): void {
   unitStates.onChange('shutdown.target', ({ activeState, job }) => {
-    // The stop of an inactive unit is never queued, so this job is a start.
-    // Do not ask systemd, because the bus may be gone before it answers.
+    // A job on the inactive shutdown.target can only be a start, so a shutdown has begun. Do not ask systemd to confirm
+    // that, because D-Bus may be gone before it answers.
     if (activeState === 'inactive' && job) stop.request('shutdown');
   });
   unitStates.follow(['shutdown.target']).catch(() => undefined);
 }
 
-/** A run that gets an order to stop waits this long to learn whether the system goes down. */
+/** muster waits this long for systemd to say whether the system is shutting down. */
 const answerLimit: Milliseconds = 250;
 
-/** Asks whether the system goes down, because at a shutdown systemd's SIGTERM comes before its signal on the bus. */
+/**
+ * Asks systemd whether the system is shutting down, and stops the run if so. At a shutdown, SIGTERM arrives before the
+ * D-Bus signal that would explain it.
+ */
 export async function noticeShutdown({ ports, stop, finished }: RunContext): Promise<void> {
   const state = await within(ports.systemd.systemState(), answerLimit, ports.clock, finished).catch(() => undefined);
-  // In the last stage the bus is gone, and process 1 is systemd-shutdown, which sends SIGTERM to all that is left.
+  // Late in a shutdown, D-Bus is gone and systemd cannot answer. Process 1 is then named systemd-shutdown, so check
+  // that name too.
   const firstProcess = () => ports.files.read('/proc/1/comm').catch(() => undefined);
   const goesDown = state === 'stopping' || (await firstProcess())?.startsWith('systemd-shutdow');
   if (goesDown && !finished.aborted) stop.request('shutdown');
 }
 
-/** At a shutdown systemd cancels and refuses every start. That is an order to stop, and no failure of the unit. */
+/**
+ * Throws `Stopped` if the system is shutting down. systemd then cancels or refuses every start, which must not count as
+ * a failure of the unit.
+ */
 export async function throwAtShutdown(context: RunContext): Promise<void> {
   await noticeShutdown(context);
   context.stop.signal.throwIfAborted();

@@ -7,23 +7,26 @@ import { isUp, type Job, type JobEnd, type JobRequest } from '../systemd/systemd
 import { stackOf, unitsOf, type RunContext } from './context.ts';
 import { dependenciesDown, requestStart } from './job.ts';
 
-/** pacemaker may take this long to end with its corosync, or to stop without one. */
+/**
+ * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
+ * pacemaker to stop.
+ */
 const settles: Milliseconds = 30_000;
 
 /**
- * Starts corosync through one request for pacemaker, as systemd itself does. So both come up or neither does, even if
- * muster is killed meanwhile. A second request for corosync would start it alone where systemd refuses pacemaker, and
+ * Starts both daemons by requesting only pacemaker, which requires corosync. So both come up or neither does, even if
+ * muster is killed meanwhile. A separate request would start corosync alone if systemd refuses pacemaker.
  * `Wants=pacemaker` on corosync would start a pacemaker that somebody has stopped.
  */
 export class JointStart {
   /** True if both daemons were already starting, so their start is somebody else's or that of an earlier run. */
   joined = false;
   readonly #context: RunContext;
-  /** The start job of pacemaker, which is kept until pacemaker's turn comes. */
+  /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
   #job: Job | undefined;
   /**
-   * True if the quorum device was down at the request. An enabled one has a job of its own in a boot, and is then up
-   * before its turn.
+   * True if corosync-qdevice was down when muster requested pacemaker. At boot systemd may then start it along with
+   * corosync, and that counts as muster's start.
    */
   #bringsDevice = false;
 
@@ -32,8 +35,9 @@ export class JointStart {
   }
 
   /**
-   * True if one request can start both daemons. It cannot if a service of the site stands between them, or if their
-   * unit files do not tie them together. Nor can it if systemd may skip corosync and still start pacemaker.
+   * True if a request for pacemaker is enough to start corosync too. pacemaker must require and follow corosync, with
+   * no other service between them in muster.yaml. corosync must also have no Condition…= that could make systemd skip
+   * it.
    */
   static isPossible({ config, progress, unitStates }: RunContext): boolean {
     const [own, other] = [progress.facts.get(corosync), progress.facts.get(pacemaker)];
@@ -42,14 +46,18 @@ export class JointStart {
 
     const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
     const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
-    // With `nocluster` on the kernel command line, the run does not get this far.
+    // corosync's condition `!nocluster` is harmless here, because muster has ended the run earlier if the kernel
+    // command line has `nocluster`.
     const isNeverSkipped = own.conditions.every(
       ({ type, parameter, negated }) => type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated,
     );
     return areAdjacent && isTied && isNeverSkipped;
   }
 
-  /** The services in the order of their start. pacemaker does not wait for the quorum device, so it moves up. */
+  /**
+   * The services in the order of their start. pacemaker comes directly after corosync, because it does not wait for
+   * corosync-qdevice.
+   */
   get order(): readonly Service[] {
     const { config } = this.#context;
     const own = config.services.filter(({ unit }) => unit === pacemaker);
@@ -58,7 +66,7 @@ export class JointStart {
       .toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...own);
   }
 
-  /** Requests both, and resolves with the job of corosync. */
+  /** Asks systemd to start pacemaker, which pulls in corosync. Resolves with corosync's start job. */
   async request(): Promise<JobRequest> {
     const { progress, unitStates, ports } = this.#context;
     this.#bringsDevice = !isUp(unitStates.get(qdevice));
@@ -80,12 +88,15 @@ export class JointStart {
     return { job: { ...job, ended } };
   }
 
-  /** True if the start of the unit came with that of corosync. If it is up, this run has started it. */
+  /**
+   * True if the unit is pacemaker or corosync-qdevice, and was started along with corosync. Such a unit does not count
+   * as found running.
+   */
   holds(unit: string): boolean {
     return (unit === pacemaker && this.#job !== undefined) || (unit === qdevice && this.#bringsDevice);
   }
 
-  /** Hands out pacemaker's job, once. */
+  /** Returns pacemaker's start job at the first call, and undefined after that. */
   take(): Job | undefined {
     const job = this.#job;
     this.#job = undefined;
@@ -93,8 +104,8 @@ export class JointStart {
   }
 
   /**
-   * corosync did not come up, so pacemaker must not run. systemd fails both jobs together, but it starts pacemaker if
-   * corosync was only skipped. Resolves with a note for the report in that case.
+   * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
+   * skipped corosync. muster then stops pacemaker, and returns a note for the report.
    */
   async withoutCorosync(below: Job, { result }: JobEnd): Promise<string | undefined> {
     const { progress, ports, finished } = this.#context;
@@ -102,7 +113,8 @@ export class JointStart {
     progress.requested.delete(pacemaker);
     if (job === undefined) return undefined;
 
-    // muster has given up, but systemd still waits for corosync.
+    // muster's start timeout has passed, but systemd still waits for corosync. Cancel corosync's job, so that pacemaker
+    // does not start later.
     if (result === 'start-timeout') await ports.systemd.cancel(below.id);
     const ended = await within(job.ended, settles, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
@@ -114,7 +126,10 @@ export class JointStart {
     return `${pacemaker}, which systemd had started without it, was stopped`;
   }
 
-  /** If the run ends before pacemaker's turn, pacemaker still follows corosync, and the report has to say so. */
+  /**
+   * Reports pacemaker as requested if the run ends while muster still handles corosync, because systemd will start
+   * pacemaker anyway.
+   */
   leave(): void {
     const { progress, emit } = this.#context;
     if (!this.take() || !progress.requested.has(pacemaker)) return;
@@ -123,7 +138,10 @@ export class JointStart {
   }
 }
 
-/** If corosync or its sbd exits at once, the job may end before muster asks for it. The units still show why. */
+/**
+ * Infers the result of corosync's start job from the states of the units. muster misses the real result if corosync or
+ * sbd exits at once.
+ */
 async function missedResult(context: RunContext, end: JobEnd): Promise<string> {
   if (end.unit.activeState === 'failed') return 'failed';
   const down = isUp(end.unit) ? [] : await dependenciesDown(context, end);

@@ -1,4 +1,7 @@
-/** A run asks other programs than systemd through these probes. A rehearsal answers from its scenario instead. */
+/**
+ * Defines the checks through which a run queries programs other than systemd, such as crm_mon. A simulated run replaces
+ * them with scripted answers.
+ */
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import type { Condition, Polling } from '../kinds/condition.ts';
@@ -17,9 +20,9 @@ export interface Probes {
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
   waitsForAll(signal: AbortSignal): Promise<boolean>;
   /**
-   * Returns a reason not to stop the stack. This is stricter than `down`, because even resources that pacemaker would
-   * stop by itself are an objection. A pacemaker whose controller hangs can end `inactive` without an orderly stop, and
-   * its peers then call the node unclean.
+   * Returns a reason not to stop corosync and pacemaker for a retry. Unlike with `muster down`, any running resource
+   * except a fence device is a reason. A hanging pacemaker may exit without an orderly stop, and its peers then call
+   * the node unclean.
    */
   objectionToStop(signal: AbortSignal): Promise<string | undefined>;
   /** Takes this node out of standby. Returns undefined if it was not in standby. */
@@ -45,8 +48,8 @@ export function probesOf(ports: Ports): Probes {
 }
 
 /**
- * Returns the check of a service's readiness. The file's `ready:` comes first, then muster's own check. Otherwise an
- * active unit counts as ready.
+ * Returns the check that shows whether a service works: its `ready:` in muster.yaml, or else muster's built-in check.
+ * Without either, an active unit counts as ready.
  */
 export function readinessFor({ probes, config }: { probes: Probes; config: Config }, service: Service): Readiness {
   if (service.ready) {
@@ -73,7 +76,10 @@ const mostChecks = 20;
 type StandbyResult =
   { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
 
-/** Deletes both the permanent and the transient attribute, and checks whether that helped. */
+/**
+ * Takes this node out of standby by deleting pacemaker's permanent and transient `standby` attributes. Then confirms
+ * the result with crm_mon.
+ */
 async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<StandbyResult | undefined> {
   const node = await askNodeName(ports, signal);
   if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };

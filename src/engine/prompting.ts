@@ -1,4 +1,7 @@
-/** Helps a prerequisite to become met: starts the units of `start: true`, and repeats the actions of a kind. */
+/**
+ * Helps a prerequisite to become met. It starts units that have `start: true`, and repeats the helping actions that
+ * some kinds of prerequisite define.
+ */
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -8,24 +11,28 @@ import { hasStopped, judgeJobEnd, judgeRefusal, requestStart, stopInTheWay } fro
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
 export interface Prompted {
-  /** Takes the reason why a start has failed, at once or later. */
+  /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
   readonly note: (text: string) => void;
-  /** False while the run waits for no prerequisite. A new job could then only delay the cluster. */
+  /**
+   * False while muster waits for no prerequisite. muster then repeats no start or action, because a new systemd job
+   * could only delay the cluster.
+   */
   readonly isAwaited: () => boolean;
   /** Aborts when the prerequisite is no longer watched. */
   readonly signal: AbortSignal;
 }
 
 /**
- * With these pauses, systemd's default start limit is not reached, and storage that works is used within half a minute.
+ * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
+ * start limit, yet recovered storage is used within half a minute.
  */
 const firstPause: Milliseconds = 2000;
 const longestPause: Milliseconds = 10_000;
 const betweenActions: Milliseconds = 5000;
 
 /**
- * Repeats the action until the signal aborts. A prerequisite that is met may stand for more, such as a LUN that is
- * still missing.
+ * Repeats a prerequisite's helping action until the signal aborts. It continues after the prerequisite is met, because
+ * something else, such as a LUN, may still be missing.
  */
 export async function repeatAction(
   { ports }: RunContext,
@@ -66,7 +73,8 @@ async function startAfterFailures(
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
     const ended = job?.ended.catch(() => undefined);
     const end = ended && (await untilAborted(ended, signal));
-    // Somebody has stopped the unit, which leaves a oneshot failed.
+    // The start job was cancelled, so somebody has stopped the unit. Do not start it again, although a oneshot unit now
+    // shows as failed.
     if (end?.result === 'canceled') return;
     // A unit whose device did not come is inactive, so only the result of its job shows the failure.
     if (end?.result !== 'dependency' && end?.result !== 'timeout') await untilFailed(context, toStart.unit, signal);
@@ -87,7 +95,10 @@ async function untilFailed({ unitStates }: RunContext, unit: string, signal: Abo
   await untilAborted(failure.promise, signal);
 }
 
-/** Requests one start, and returns undefined if no job was made. Waits if the bus is away. */
+/**
+ * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
+ * down.
+ */
 async function startOnce(
   context: RunContext,
   { unit, look }: UnitToStart,
@@ -98,7 +109,8 @@ async function startOnce(
     let isSent = false;
     try {
       const { status } = await look(signal);
-      // A dry run stops here if a start cannot help, for example with a masked unit.
+      // Start nothing if the prerequisite is met. A dry run also returns here if a start cannot help, for example with
+      // a masked unit.
       if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
 
       const cluster = await clusterServiceIn(context, unit);
@@ -111,7 +123,8 @@ async function startOnce(
     } catch (error) {
       if (signal.aborted || error instanceof Stopped) return undefined;
       if (!(error instanceof SystemdError)) throw error;
-      // Repeat questions, and a request that never reached systemd. Any other request may have been carried out.
+      // After a temporary D-Bus error, repeat a query. Repeat a start request only if it never reached systemd, because
+      // it may have been carried out.
       if (isSent ? error.code === 'bus-silent' : error.mayPass) continue;
       note(`muster could not start ${unit}: ${error.message}`);
     }
@@ -142,7 +155,7 @@ async function startUnit(context: RunContext, unit: string, { note, signal }: Pr
   return request.job;
 }
 
-/** No unit pulls in this many others. The limit only prevents an endless loop. */
+/** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const mostUnits = 500;
 
 /** Returns the first service of the cluster that a start of `unit` would start too. */

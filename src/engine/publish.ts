@@ -1,4 +1,7 @@
-/** Publishes the run to all nodes, as transient attributes in pacemaker. Nothing here can fail or hold up a run. */
+/**
+ * Publishes the result of `muster up` to all nodes, as transient node attributes in pacemaker. A failure to publish
+ * never fails the run.
+ */
 import { attributes } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
@@ -10,7 +13,10 @@ import { warn, type RunContext } from './context.ts';
 import type { Outcome, RunEvent } from './event.ts';
 import { apply, initialState } from './state.ts';
 
-/** attrd answers about 1.2 s after the start of pacemaker, and resources are placed once a DC is elected. */
+/**
+ * The pause between two tries of attrd_updater. It is short because the attributes should be set before pacemaker
+ * places resources. pacemaker accepts them about 1.2 s after its start.
+ */
 const interval: Milliseconds = 250;
 const patienceAtStart: Milliseconds = 60_000;
 const patienceAtEnd: Milliseconds = 5000;
@@ -54,7 +60,8 @@ export class Publisher {
   }
 
   /**
-   * Tries until all attributes are written, unless the tool cannot run at all. Resolves with the reason of a failure.
+   * Tries until all node attributes are written, unless attrd_updater cannot be run at all. Resolves with the reason of
+   * a failure.
    */
   async #publish(outcome: Published, patience: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
     using trying = scope(signal, this.#finished);
@@ -74,11 +81,12 @@ export class Publisher {
   /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
-    // Ignore prerequisites of later services. A resource may provide them, and the attribute would keep it away.
+    // Only prerequisites of corosync mark the node as degraded. A cluster resource may provide those of later services,
+    // and a degraded node might never get that resource.
     const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
     const values = {
-      // This attribute keeps resources away, so it is written first.
+      // Location rules use the degraded attribute to keep resources off this node, so it is written first.
       [attributes.degraded]: lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0)) ? '1' : '0',
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
@@ -86,7 +94,7 @@ export class Publisher {
     };
 
     for (const [name, value] of Object.entries(values)) {
-      // An empty list is no attribute at all.
+      // If no prerequisite is unmet, delete the attribute that lists them instead of writing an empty value.
       const change = value === '' ? ['--delete'] : ['--update', value];
       const result = await this.#ports.commands.run(['attrd_updater', '--name', name, ...change], { timeout, signal });
       if (result.exitCode !== 0) return result;

@@ -13,11 +13,14 @@ import type { Finding } from './event.ts';
 import { probesOf, readinessFor, unmetOf } from './probes.ts';
 
 /**
- * A service gets this long to work. That exceeds dc-deadtime's 20 s, so a pacemaker that waits for its first election
- * does not count as broken.
+ * `muster up --recover` gives an active service this long to pass its check. That exceeds pacemaker's default
+ * dc-deadtime of 20 s, so waiting for the first election is no failure.
  */
 export const patience: Milliseconds = 30_000;
-/** The election of a DC gets this time after dc-deadtime. */
+/**
+ * After dc-deadtime has passed, pacemaker gets this long to elect its coordinating node (DC) before muster considers it
+ * broken.
+ */
 const afterDeadtime: Milliseconds = 10_000;
 
 /** A service that is active and does not work. */
@@ -37,7 +40,10 @@ export interface Diagnosed {
   readonly corosyncIsMissing: boolean;
 }
 
-/** Checks all services at the same time. One good check is enough for a service. Quorum is never required. */
+/**
+ * Returns the active services that pass no readiness check within 30 s. All are checked in parallel, and a lack of
+ * quorum does not count.
+ */
 export async function findTroubles(config: Config, ports: Ports, signal: AbortSignal): Promise<Diagnosed> {
   const units = config.services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
@@ -67,7 +73,10 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
   return { troubles: (await Promise.all(config.services.map(troublesOf))).flat(), corosyncIsMissing };
 }
 
-/** The first node elects itself only after dc-deadtime. A restart of pacemaker would begin that wait again. */
+/**
+ * True if pacemaker is still within dc-deadtime, waiting for peers before it elects itself coordinator (DC). A restart
+ * would only begin that wait again.
+ */
 async function waitsForPeers({ reasonCode }: Observation, { systemd, files, clock }: Ports): Promise<boolean> {
   if (reasonCode !== 'no-dc') return false;
   const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(() => undefined), systemd.unit(pacemaker)]);
@@ -76,7 +85,8 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
 }
 
 /**
- * Returns the units to stop, in start order. A part of the stack takes all that depends on it along. pcsd stops alone.
+ * Returns the units that `--recover` must stop, in start order: each broken service, and all services after a broken
+ * required one. pcsd is stopped only if it is broken itself.
  */
 export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(trouble => trouble.unit === unit);
@@ -86,7 +96,10 @@ export function toRestart({ services }: Config, troubles: readonly Trouble[]): s
   return services.filter((service, index) => isBroken(service) || goesAlong(service, index)).map(({ unit }) => unit);
 }
 
-/** Returns the reasons not to stop these units. A corosync that does not work has no votes that the rest could lose. */
+/**
+ * Returns the reasons why stopping these units would harm the cluster. Quorum is no reason if corosync is broken,
+ * because its vote is already lost.
+ */
 export async function objectionsToRestart(
   units: readonly string[],
   troubles: readonly Trouble[],
@@ -99,7 +112,8 @@ export async function objectionsToRestart(
 }
 
 /**
- * Returns the unmet prerequisites that a stopped stack would wait for before its restart, except those in `without`.
+ * Returns the unmet prerequisites that would block the start of the cluster after `--recover` has stopped it. Ignores
+ * those named in `without`.
  */
 export function unmetNow(
   config: Config,
@@ -122,7 +136,10 @@ export async function goOn(unit: string, { commands }: Ports, signal: AbortSigna
   return exitCode === 0 ? undefined : stderr.trim() || 'systemctl kill failed';
 }
 
-/** This time applies if corosync does not report its own. With the defaults of a cluster of two, it is 6.6 s. */
+/**
+ * The assumed time that corosync needs to rebuild its membership, if it does not report its token and consensus
+ * timeouts. A default two-node cluster needs 6.6 s.
+ */
 const usualRingTime: Milliseconds = 10_000;
 
 /**
@@ -148,7 +165,7 @@ export function describeTrouble({ unit, reason, stalled }: Trouble): string {
   return `${unit} is active, but ${how}: ${reason}`;
 }
 
-/** Returns a finding that records what was done before the run began. */
+/** Returns a note for the report that lists what `muster up --recover` has resumed or stopped before the run. */
 export function recovered(steps: readonly string[]): Finding {
   const remedy = 'to find out why: journalctl -b -u corosync -u pacemaker -u pcsd';
   return { code: 'recovered', severity: 'note', message: `before this run, --recover ${steps.join('; ')}`, remedy };

@@ -1,4 +1,7 @@
-/** A run asks the rejoin guard before the wait, checks it once corosync is up, and leaves it at the end. */
+/**
+ * Connects a run to the rejoin guard, which can keep a crashed node out of the cluster. The run asks whether the node
+ * may join, and later checks that muster-guard.service would notice the next crash.
+ */
 import { ownStopNote } from '../boot/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
@@ -12,16 +15,24 @@ import { guardFolder, guardUnit, inDoubt, seeDisk, usesGuard, type RejoinGuard }
 import { requestStart } from './job.ts';
 import { isDown } from './stop-in-order.ts';
 
-/** The guard's unit may take this long to record how the stack was stopped. The time exceeds its own time limit. */
+/**
+ * muster waits this long for muster-guard.service to record a start or stop of the cluster. That exceeds the unit's own
+ * timeout.
+ */
 const guardSettles: Milliseconds = 35_000;
-/** Somebody else's corosync may take this long to start or stop, because its unit has 90 s. */
+/**
+ * muster waits this long for a start or stop of corosync that somebody else has requested. It matches the 90 s timeout
+ * of corosync.service.
+ */
 const corosyncSettles: Milliseconds = 90_000;
-/** The guard's folder gets this long to answer, so that a hanging disk does not block the boot. */
+/**
+ * muster waits only this long for file access in /var/lib/muster/guard, so that a hanging disk does not block the boot.
+ */
 const diskLimit: Milliseconds = 20_000;
 
 /**
- * Returns an ending if this node may not rejoin by itself. Returns undefined if it may, or if somebody else has started
- * the stack.
+ * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
+ * somebody else has started the cluster.
  */
 export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
   const { guard, ports, dryRun, stop } = context;
@@ -41,7 +52,8 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
     warn(context, 'guard-failed', message, remedy);
   }
 
-  // In doubt muster pauses, because a fenced node that is back too soon stays down.
+  // Apply `rejoin: pause` even if it is unknown whether the node crashed, because a fenced node that is back too soon
+  // stays down.
   if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
   const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
   if (delay > 0) {
@@ -52,9 +64,8 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
 }
 
 /**
- * Waits until the guard's unit is inactive or the stack is up. That unit follows corosync, so it gets more time while
- * corosync is on its way. Returns false if somebody's start of corosync takes longer, because the mark is then no sign
- * of a crash.
+ * Waits until muster-guard.service is inactive or the cluster is up, because only then does its marker file `running`
+ * prove a crash. Returns false if somebody else's start of corosync is still in progress at the time limit.
  */
 async function comesToRest(context: RunContext): Promise<boolean> {
   const { unitStates, wakeup, ports, stop } = context;
@@ -70,7 +81,9 @@ async function comesToRest(context: RunContext): Promise<boolean> {
   }
 }
 
-/** Returns the age of process 1, because the clock of a container counts from the boot of its host. */
+/**
+ * Returns the time since boot as the age of process 1, because a container's uptime counts from the boot of its host.
+ */
 async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   const read = (path: string) => files.read(path).catch(() => undefined);
   const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
@@ -78,31 +91,33 @@ async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   const started = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]) * 10;
   const now = Number.parseFloat(uptime) * 1000;
   if (Number.isNaN(now)) return clock.now();
-  // lxcfs already shows the uptime of the container.
+  // If process 1 seems to have started in the future, lxcfs already gives the container's own uptime, so use that.
   return started <= now ? now - started : now;
 }
 
 /**
- * Records that the run has ended, and also works if the guard was never entered. The time is limited, because the
- * outcome is already decided.
+ * Records on disk that muster no longer waits, so that a later reboot does not count as a crash. A hanging disk delays
+ * the end of the run by at most 20 s.
  */
 export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
   if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, finished);
 }
 
 /**
- * corosync may run without the guard's mark, if the unit could not write it or was installed after the start. This
- * starts the unit once more, and reports if the next crash would go unnoticed.
+ * Checks that muster-guard.service has recorded the running cluster, and starts that unit if it is down. It may have
+ * failed, or been installed later. Warns if the next crash would go unnoticed.
  */
 export async function watchOver(context: RunContext): Promise<void> {
   const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
 
-  // The guard has not stopped if the next start came first. A later stop of this cluster is an orderly one.
+  // Remove the note that muster itself stopped the cluster, which remains if a new start overtook that stop. The next
+  // stop must count as an orderly one.
   if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
 
   const unit = await ports.systemd.unit(guardUnit);
-  // Unless corosync wants the unit, systemd would stop it again at once. The finding `guard-missing` reports that.
+  // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
+  // message `guard-missing` reports that case.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
   const reason = isUp(unit) ? await checkMark(context, guard) : await startGuard(context);
   if (reason === undefined) return;
@@ -113,7 +128,7 @@ export async function watchOver(context: RunContext): Promise<void> {
   emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
 }
 
-/** Returns what is wrong with the guard's mark, or undefined if the mark is there. */
+/** Returns undefined if muster-guard.service has written its marker file `running`. Otherwise describes the problem. */
 async function checkMark({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
   const reading = guard.isMarked().then(
     isMarked => (isMarked ? undefined : `its record in ${guardFolder} is missing`),
@@ -123,7 +138,7 @@ async function checkMark({ ports, stop }: RunContext, guard: RejoinGuard): Promi
   return problem === timedOut ? `${guardFolder} does not answer` : problem;
 }
 
-/** Starts the guard's unit. Returns the reason if that failed. */
+/** Starts muster-guard.service. Returns the reason if that failed. */
 async function startGuard(context: RunContext): Promise<string | undefined> {
   const request = await requestStart(context, guardUnit);
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;

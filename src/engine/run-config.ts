@@ -8,14 +8,17 @@ import type { RunPlan } from './event.ts';
 import { sameContent, type Watchlist } from './watchlist.ts';
 
 /**
- * Returns the changed keys that a run cannot apply. When the run began, it asked systemd about the services and their
- * order.
+ * Returns which of the keys `services` and `stack` differ in a reloaded muster.yaml. A run cannot apply those, because
+ * it read the services from systemd when it began.
  */
 export function changedFixedKeys(before: Config, now: Config): string[] {
   return (['services', 'stack'] as const).filter(key => !sameContent(before[key], now[key]));
 }
 
-/** Applies a file that was read again, as a whole or not at all, because nobody intends half of a file. */
+/**
+ * Applies a reloaded muster.yaml to the waiting run, entirely or not at all, because half of an edit is never what the
+ * administrator meant.
+ */
 export function reload(context: RunContext, watchlist: Watchlist, config: Config): void {
   const { config: before, emit, progress } = context;
   const keys = changedFixedKeys(before, config);
@@ -57,12 +60,15 @@ export function describePlan(config: Config): RunPlan {
   return { sources: config.sources, deadline: config.deadline, prerequisites };
 }
 
-/** On a busy node, a check may take longer than a short deadline. Without this minimum, the node would never start. */
+/**
+ * The minimum deadline after systemd has restarted muster. On a busy node a check may outlast a short deadline, and the
+ * node would then never start.
+ */
 const leastDeadline: Milliseconds = 600_000;
 
 /**
- * A restarted run drops what only keeps the boot short: timeouts of required prerequisites, and a short deadline.
- * Only the deadline ends such an attempt.
+ * If systemd has restarted muster, this drops the timeouts of corosync's required prerequisites and raises a short
+ * deadline. Those limits only keep the boot short, and it has continued by then.
  */
 export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
   if (!isRestarted(run)) return config;

@@ -30,18 +30,24 @@ import { startEvenIfHeld } from './start-in-order.ts';
 import { stopLoneCorosync } from './stop-in-order.ts';
 
 export interface RunRequest extends RunSettings {
-  /** The probes to use. The default asks the real programs through the ports. */
+  /**
+   * Replaces the checks of prerequisites and services, for example in a simulation. By default they query the real
+   * programs.
+   */
   readonly probes?: Probes;
   readonly sinks: readonly EventSink[];
   /** The run calls this once it has begun, so that signal handlers can stop it or give it orders. */
   readonly onBegin?: (stop: Stop, orders: Orders) => void;
-  /** Prerequisites that the command line leaves out. */
+  /** The prerequisites that `--without` skips, and the user who ran the command. */
   readonly without?: { readonly names: readonly string[]; readonly by: string };
 }
 
 export type RunResult = Ending & { readonly exitCode: number };
 
-/** Runs to its end. Never rejects for anything that systemd, the network or a command does: that is an outcome. */
+/**
+ * Carries out one `muster up`. A failure of systemd, the network or a command becomes the returned outcome, and never a
+ * rejection.
+ */
 export async function run(request: RunRequest): Promise<RunResult> {
   const finished = new AbortController();
   const publisher =
@@ -115,7 +121,8 @@ function skipCauseOf({ dryRun }: RunContext, { outcome }: Ending): SkipCause {
 }
 
 /**
- * Stops a lone corosync and starts pcsd if the run does not end well. The diagnosis runs meanwhile, and delays neither.
+ * After an unsuccessful run, stops a corosync that runs without pacemaker, and starts pcsd. The diagnosis of the
+ * failure runs in parallel.
  */
 async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, ending: Ending): Promise<Ending> {
   const { outcome, reason, step } = ending;
@@ -126,7 +133,8 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   await stopLoneCorosync(context).catch(expected);
   if (outcome === 'interrupted') return interruptedEnding(context);
 
-  // Without systemd, muster has decided nothing, and the jobs of the boot must stay for the fallback.
+  // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
+  // muster.
   if (!ending.lostSystemd) await queue.parkNow().catch(expected);
   await startEvenIfHeld(context).catch(expected);
 
@@ -136,7 +144,10 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, rerunCommand: undefined };
 }
 
-/** Returns all steps that lead from this ending to a running cluster. */
+/**
+ * Returns the complete advice for the administrator, including the command to run afterwards or a note that muster
+ * retries by itself.
+ */
 function wholeAdvice(context: RunContext, ending: Ending): string {
   const { clusterNote, advice, rerunCommand, skippable = [] } = ending;
   if (willRestart(context, ending))
@@ -144,7 +155,10 @@ function wholeAdvice(context: RunContext, ending: Ending): string {
   return clauses(clusterNote, advice, rerunCommand === undefined || context.dryRun ? '' : `then: ${rerunCommand}`);
 }
 
-/** Once the outcome is decided, neither an order to stop nor an unreachable systemd changes how the run ends. */
+/**
+ * Swallows the errors for a stop request and an unreachable systemd, because they must not change an outcome that is
+ * already decided. Throws all others.
+ */
 function expected(error: unknown): void {
   if (!(error instanceof Stopped) && !(error instanceof SystemdError)) throw error;
 }
@@ -158,8 +172,8 @@ async function endingOf(context: RunContext, error: unknown): Promise<Ending> {
 
   if (!(error instanceof SystemdError)) throw error;
   const advice = 'check whether D-Bus and systemd answer: systemctl is-system-running';
-  // A daemon-reload with a hanging generator blocks systemd for half a minute. At boot only a late run is restarted,
-  // and the next run finds out what became of the requests.
+  // systemd may be blocked only briefly, as by a daemon-reload with a hanging generator. The outcome `late` then makes
+  // systemd restart muster at boot, and the next run checks what has started.
   const outcome = error.mayPass ? 'late' : 'failed';
   return { outcome, culprit: 'systemd', lostSystemd: true, reason: error.message, advice };
 }

@@ -8,8 +8,9 @@ import type { UnitDetails, UnitState } from '../systemd/systemd.ts';
 import type { RunContext } from './context.ts';
 
 /**
- * Returns why only an administrator can help. Returns undefined in all other cases, because a disk or a watchdog may
- * still come. Each further start would let corosync vote without pacemaker once more.
+ * Returns the reason if sbd has failed in a way that only an administrator can fix. muster then stops retrying, because
+ * each retry lets corosync vote without pacemaker. Returns undefined otherwise, because a disk or a watchdog may still
+ * appear.
  */
 export async function whySbdCannotStart(
   context: RunContext,

@@ -68,7 +68,7 @@ class StartResults {
   readonly #waits: Waits;
   /** The optional services that did not start. */
   readonly #lacking: FailedService[] = [];
-  /** The ending for the first required service after the cluster that is masked or missing. */
+  /** The failure to report for the first required service after pacemaker that is masked or missing. */
   #unusable: Ending | undefined;
 
   constructor(context: RunContext, waits: Waits) {
@@ -76,7 +76,10 @@ class StartResults {
     this.#waits = waits;
   }
 
-  /** Returns an ending if no later service may start. `notLoaded` is set if the unit is masked or missing. */
+  /**
+   * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
+   * the unit is masked or missing.
+   */
   add(service: Service, result: StartResult, notLoaded: Ending | undefined): Ending | undefined {
     switch (result.is) {
       case 'active':
@@ -106,12 +109,13 @@ class StartResults {
     return failure.ending;
   }
 
-  /** Combines the results of the starts with those of the verification. */
+  /** Returns the run's result, based on which services have started and which have passed their readiness checks. */
   ending(startFailure: Ending | undefined, { failed, obstacles }: VerificationResult): Ending {
     const context = this.#context;
     const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
 
-    // A service that went down comes first, because it kept later ones from starting.
+    // Report a service that started but does not work in preference to a failed start, because it kept later services
+    // from starting.
     const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
     if (failure) return besideTheCluster(context, failure);
     return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
@@ -125,15 +129,18 @@ function comesFirst({ config, unitStates }: RunContext, unit: string): boolean {
 }
 
 /**
- * True if at most the last daemon has to start. That is so on a remote node, without pacemaker, or if the cluster runs
- * already.
+ * True if everything before the last cluster daemon is up, so that systemd may start that daemon at once. That applies
+ * to a remote node, a node without pacemaker, or a running cluster.
  */
 function isOneDaemonLeft(context: RunContext): boolean {
   const daemons = unitsOf(context.config).filter(unit => clusterDaemons.includes(unit));
   return daemons.length > 0 && comesFirst(context, daemons.at(-1) ?? '');
 }
 
-/** Starts and verifies the services that are needed even if the run fails, because pcsd manages the node. */
+/**
+ * Starts and checks the services that must run even if the cluster does not. One is pcsd, through which an
+ * administrator manages the node.
+ */
 export async function startEvenIfHeld(context: RunContext): Promise<void> {
   const { config, progress, emit, probes, stop } = context;
   if (context.dryRun) return;
@@ -170,8 +177,8 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
 }
 
 /**
- * Returns an ending if a required service below a running pacemaker is down. Somebody else runs that cluster, so muster
- * starts nothing.
+ * Returns a failure if pacemaker was already running but a required service before it, such as corosync, is down.
+ * muster starts nothing in such a cluster.
  */
 async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
   const { config, unitStates, emit, progress } = context;
@@ -221,13 +228,16 @@ export function namesLeftOut({ config, progress }: RunContext): string[] {
   return config.prerequisites.map(({ name }) => name).filter(name => progress.leftOut.has(name));
 }
 
-/** Adds that the cluster works despite the failure, or that pacemaker has to be stopped before another run. */
+/**
+ * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
+ * an earlier one failed, it says to stop pacemaker first.
+ */
 function besideTheCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
   const manager = managerOf(config);
   const [culpritAt, managerAt] = [unitsOf(config).indexOf(ending.culprit ?? ''), unitsOf(config).indexOf(manager)];
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
   if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };
-  // A service that is only late may still start.
+  // Do not advise stopping the cluster for a service that is only late, because it may still start.
   return culpritAt < managerAt && ending.outcome !== 'late' ? { ...ending, rerunCommand: stopFirst } : ending;
 }

@@ -26,12 +26,12 @@ import { hasFallen, withOwnWords } from './verify.ts';
 import type { Waits } from './wait.ts';
 
 /**
- * A job may be queued at least this long, however short the deadline is. It also waits for what its unit pulls in, as
- * pcsd does for pcsd-ruby.
+ * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
+ * for a dependency, as pcsd does for pcsd-ruby.
  */
 const leastQueueTime: Milliseconds = 30_000;
 
-/** The result is `finished` for a oneshot that has done its work and is inactive. */
+/** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
 
 export type StartResult = Started | { readonly is: 'failed'; readonly failure: FailedService };
@@ -48,13 +48,15 @@ class AttemptFailed extends Error {
 /** The start of one service, with all its attempts. */
 export class Start {
   readonly service: Service;
-  /** The number of the current attempt. The count continues from earlier attempts of the stack. */
+  /**
+   * The number of the current attempt to start this service. The count continues when muster retries the whole cluster.
+   */
   attempt: number;
   queueTime: Milliseconds;
   readonly #context: RunContext;
   readonly #waits: Waits | undefined;
   readonly #joint: JointStart | undefined;
-  /** The ending of the run if the prerequisites did not allow another request. */
+  /** The run's result if an unmet prerequisite has prevented another attempt to start corosync. */
   #unmet: Ending | undefined;
 
   constructor(context: RunContext, service: Service, waits?: Waits, joint?: JointStart) {
@@ -74,12 +76,13 @@ export class Start {
     const { unitStates, ports, emit, stop, progress } = this.#context;
     const { unit, attempts, readyTimeout } = this.service;
 
-    // The service has been up since an earlier attempt of the stack.
+    // This run has started the service before it retried the cluster, and the service is still up.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
     if (isUp(unitStates.get(unit)) && !this.#joint?.holds(unit)) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
       progress.handled.add(unit);
-      // The service is somebody else's now, even if an earlier attempt of the stack had started it.
+      // Somebody else has started the service, so forget muster's earlier attempts. muster must not stop it as if it
+      // were its own.
       progress.attempts.delete(unit);
       return { is: 'active' };
     }
@@ -89,7 +92,7 @@ export class Start {
       return await pRetry(attemptNumber => this.#tryOnce(earlierAttempts + attemptNumber), {
         retries: attempts - 1,
         signal: stop.signal,
-        // This turns off p-retry's own pause. `#pause` says why.
+        // Turn off p-retry's own pause between attempts, because `#pause` sleeps on muster's replaceable clock instead.
         minTimeout: 0,
         onFailedAttempt: failed => this.#pause(failed),
         shouldRetry: async () => {
@@ -99,7 +102,8 @@ export class Start {
         },
       });
     } catch (error) {
-      // The request may have reached systemd, and nothing will report what came of it.
+      // The connection to systemd has failed, possibly after the start request arrived. So report that the service may
+      // have started.
       if (error instanceof SystemdError && !stop.signal.aborted)
         emit({ type: 'service-failed', unit, detail: `it may have started; ${error.message}`, log: [] });
       if (!(error instanceof AttemptFailed)) throw error;
@@ -110,10 +114,8 @@ export class Start {
   }
 
   /**
-   * Pauses between two attempts. p-retry counts the attempts and decides when to give up, but cannot do the backoff. It
-   * sleeps every delay that it computes on the global `setTimeout`, which the engine's virtual clock does not drive.
-   * Its jitter also lengthens a pause by `Math.random`, whereas `backoff` shortens it by the random source of the
-   * ports.
+   * Sleeps between two attempts to start a service. p-retry's own backoff uses `setTimeout` and `Math.random`, which a
+   * simulation cannot control. Its jitter also lengthens a pause, whereas muster's `backoff` setting shortens it.
    */
   async #pause({ error, attemptNumber, retriesLeft }: RetryContext): Promise<void> {
     const { ports, emit, stop } = this.#context;
@@ -130,7 +132,10 @@ export class Start {
     return this.#unmet?.reason;
   }
 
-  /** If corosync went down, a start of pacemaker would pull it in again without any check. */
+  /**
+   * True if corosync has gone down before this later service starts. muster then must not retry, because systemd would
+   * start corosync again without checking the prerequisites.
+   */
   #pullsCorosyncUp(): boolean {
     const { unitStates, progress } = this.#context;
     const { unit, evenIfHeld } = this.service;
@@ -153,15 +158,16 @@ export class Start {
     if (verdict.is === 'active') return this.#succeed(end, both);
 
     if (hasFallen(end.unit)) progress.requested.delete(unit);
-    // A queued job stays in the queue, and so does pacemaker's behind it.
+    // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
+    // corosync, keep pacemaker from running.
     const besides = end.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(job, end);
     const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
 
     const failed = down.find(({ activeState }) => activeState === 'failed');
-    // The log of a unit that lacks another one shows nothing wrong.
+    // If a dependency has failed, show the log of that dependency, because the service's own log shows nothing wrong.
     const source = failed ? await ports.systemd.details(failed.id) : end.unit;
     const invocation = { ...invocationOf(source, context.identity.bootId), since };
-    // A start that systemd skipped has no invocation, and so no log of its own.
+    // If systemd skipped the start because of an unmet Condition…=, no process ran, so there is no log to read.
     const log = source.conditionResult ? await lastLog(ports, invocation, context.finished) : [];
 
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
@@ -171,7 +177,7 @@ export class Start {
     return this.#fail(end.result, sbdReason ? hopeless(detail) : { ...verdict, detail }, log);
   }
 
-  /** Reports that the attempt has made the unit active, and records whose start it was. */
+  /** Reports that the unit has become active, and records whether muster or somebody else has started it. */
   #succeed(end: JobEnd, both: JointStart | undefined): Started {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
@@ -181,7 +187,8 @@ export class Start {
 
     if (both?.joined) progress.attempts.delete(unit);
     else progress.started.add(unit);
-    // A restarted run joins the request of an earlier run, so that start is still muster's own.
+    // If the start was already under way, it is somebody else's. But after a restart of muster.service it comes from
+    // muster's earlier run.
     if (both?.joined && !isRestarted(this.#context)) progress.requested.delete(unit);
     return { is: isUp(end.unit) ? 'active' : 'finished' };
   }
@@ -219,8 +226,8 @@ export class Start {
   }
 
   /**
-   * Waits for the stop that caused the refusal, which counts as time in the queue. Returns undefined if muster may ask
-   * again.
+   * Waits for another unit's stop job that made systemd refuse this start. Returns undefined if muster may request the
+   * start again, and otherwise the failure.
    */
   async #outlastStop(refusal: Refusal): Promise<StartFailure | undefined> {
     const { ports, emit, progress, stop } = this.#context;
@@ -257,7 +264,10 @@ export class Start {
   }
 }
 
-/** Returns the pause after an attempt. It grows by the factor up to the maximum. Jitter takes off up to half of it. */
+/**
+ * Returns the pause before the next attempt to start a service. Each pause is `backoff.factor` times longer, up to
+ * `backoff.max`. Jitter randomly takes off up to half.
+ */
 export function backoffDelay(backoff: Backoff, attempt: number, random: () => number): Milliseconds {
   const delay = Math.min(backoff.max, backoff.initial * backoff.factor ** (attempt - 1));
   return Math.round(backoff.jitter ? delay * (0.5 + random() / 2) : delay);

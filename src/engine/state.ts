@@ -9,7 +9,10 @@ import { withHint, type Observation, type ObservationStatus } from '../kinds/con
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ClusterView, EventOf, Finding, AnnouncedPrerequisite, RunEvent } from './event.ts';
 
-/** Immutable rows with fixed names, in a fixed order. Changing one of n rows copies about 2 * sqrt(n) references. */
+/**
+ * An immutable, ordered map from the names of prerequisites or services to their states. Replacing one of n rows copies
+ * only about 2 * sqrt(n) references.
+ */
 interface Table<Row> {
   readonly size: number;
   get(name: string): Row | undefined;
@@ -18,7 +21,9 @@ interface Table<Row> {
   rows(): Row[];
 }
 
-/** Builds a table. If two rows have the same name, the later one counts. */
+/**
+ * Builds an immutable, ordered map from pairs of name and row. If two rows have the same name, the later one counts.
+ */
 export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): Table<Row> {
   const unique = new Map(rows);
   const width = Math.ceil(Math.sqrt(unique.size));
@@ -45,18 +50,18 @@ export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): T
 export interface RunState {
   /** The first event of the run. It is unset until the run has started. */
   readonly run?: EventOf<'run-started'> | undefined;
-  /** The time of the last event. All times are on the clock of the events. */
+  /** The time of the last event. All times in this state are milliseconds since the run began. */
   readonly at: Milliseconds;
   readonly prerequisites: Table<PrerequisiteState>;
   readonly services: Table<ServiceState>;
-  /** Jobs that are queued ahead of the cluster's units, while they keep the gate shut. */
+  /** The systemd jobs that must end before muster starts the cluster. */
   readonly gateBlockedBy: readonly string[];
-  /** The time at which the latest retry of the stack began. The deadline starts again then. */
+  /** The time at which muster last began to retry the start of the cluster. The deadline counts from then. */
   readonly retriedAt?: Milliseconds;
   readonly gatePassedAt?: Milliseconds | undefined;
   /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
-  /** The time at which the delay of `stagger` ends. */
+  /** The time at which the random delay before the start (`stack.stagger`) ends. */
   readonly staggeredUntil?: Milliseconds | undefined;
   /** The time until which all services have to stay ready. */
   readonly settlesAt?: Milliseconds | undefined;
@@ -69,7 +74,7 @@ export interface RunState {
   readonly diagnosis?: Diagnosis;
   readonly loneCorosync?: EventOf<'lone-corosync'>;
   readonly held?: EventOf<'run-held'>;
-  /** The first order to stop. Later ones change nothing. */
+  /** The first SIGINT, SIGTERM or shutdown that the run received. Later ones change nothing. */
   readonly stop?: EventOf<'stop-requested'>;
   readonly end?: EventOf<'run-ended'> | undefined;
   /** A linked list of the events, newest first, so that appending takes constant time. */
@@ -80,19 +85,25 @@ const none = table<never>([]);
 
 export const initialState: RunState = { at: 0, prerequisites: none, services: none, gateBlockedBy: [], findings: [] };
 
-/** The journal, the live view and the state file each fold the same event in turn, so the first result is reused. */
+/**
+ * Caches the last result of `apply`, because the journal, the live view and the state file each apply the same event in
+ * turn.
+ */
 let latest: { readonly state: RunState; readonly event: RunEvent; readonly next: RunState } | undefined;
 
 export function apply(state: RunState, event: RunEvent): RunState {
   if (latest?.state === state && latest.event === event) return latest.next;
-  // A signal may still arrive after the end.
+  // An event for SIGINT or SIGTERM may arrive after the run has ended, and must not change its result.
   const changes = state.end ? {} : runChanges(state, event);
   const next = { ...state, at: event.at, lastEvent: { event, earlier: state.lastEvent }, ...changes };
   latest = { state, event, next };
   return next;
 }
 
-/** Returns all events in their order. Throttled observations are left out, because a run may wait for hours. */
+/**
+ * Returns the run's events, oldest first. Frequent check results of a prerequisite are thinned out, because a run may
+ * wait for hours.
+ */
 export function eventsOf(state: RunState): RunEvent[] {
   const events: RunEvent[] = [];
   for (let link = state.lastEvent; link; link = link.earlier) events.push(link.event);
@@ -112,7 +123,8 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
     const row = state.services.get(event.unit);
     if (!row) return {};
     const services = state.services.with(row.unit, changed(row, serviceChanges(row, event), at));
-    // pcsd is started even if the gate was never passed, and the wait is over then, too.
+    // A request for any service ends the wait for prerequisites, because muster starts pcsd even if they were never
+    // met.
     return event.type === 'service-requested' ? { services, waitEndedAt } : { services };
   }
 
@@ -146,7 +158,7 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
     case 'lone-corosync': {
       const row = state.services.get(corosync);
       if (event.state !== 'stopped' || !row) return { loneCorosync: event };
-      // The event that began the stop has the reason.
+      // Take the reason for stopping corosync from the earlier `stopping` event, because the `stopped` event has none.
       const detail = `stopped: ${(state.loneCorosync ?? event).detail}`;
       const stopped = changed(row, { status: 'stopped', detail }, at);
       return { loneCorosync: event, services: state.services.with(corosync, stopped) };
@@ -176,7 +188,8 @@ function withPrerequisite(state: RunState, event: PrerequisiteEvent): Partial<Ru
   const prerequisites = state.prerequisites.with(event.name, next);
   if (event.type !== 'prerequisite-observed')
     return { prerequisites, waitBeganAt: state.waitBeganAt ?? next.watchedAt };
-  // If a loss is throttled, the list keeps the events `lost` and `met`, but not the observations that led to them.
+  // If a prerequisite flaps too often, the event list keeps its `lost` and `met` events, but drops the check results
+  // behind them.
   const isSuppressed = (isToldByAnother(row, event.status) ? next.losses : next.told).untold > 0;
   return isSuppressed ? { prerequisites, lastEvent: state.lastEvent } : { prerequisites };
 }
@@ -195,8 +208,8 @@ function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config
 }
 
 /**
- * Resets the state for another attempt of the stack. Services that are down keep only their attempts. Running ones such
- * as pcsd stay unchanged.
+ * Resets the state when muster retries the start of the cluster. Services that are down keep only their earlier
+ * attempts. Running ones such as pcsd stay unchanged.
  */
 function retried(state: RunState, at: Milliseconds): Partial<RunState> {
   const services = state.services.rows().map(row => {
@@ -219,18 +232,18 @@ export interface PrerequisiteState {
   /** The time of the last change of `status`. */
   readonly since: Milliseconds;
   readonly watchedAt?: Milliseconds;
-  /** The time at which the prerequisite was last met. A loss does not clear this. */
+  /** The time at which the prerequisite was last met. It stays set if the prerequisite becomes unmet again. */
   readonly metAt?: Milliseconds;
   readonly lost: number;
   readonly losses: Throttle & { readonly firstAt: Milliseconds };
   readonly observation?: Observation;
-  /** The limit that has passed, if the prerequisite is late. */
+  /** Why the prerequisite is late: its own timeout, the run's deadline, or the risk that peers fence this node. */
   readonly limit?: 'timeout' | 'deadline' | 'peers' | undefined;
   readonly skipReason: string;
   readonly told: Throttle;
 }
 
-/** Throttles what may repeat endlessly: new reasons why a prerequisite is unmet, and the losses of one that flaps. */
+/** Limits how often muster reports a prerequisite that flaps, or whose reason for being unmet keeps changing. */
 interface Throttle {
   readonly count: number;
   readonly lastAt: Milliseconds;
@@ -238,7 +251,10 @@ interface Throttle {
   readonly untold: number;
 }
 
-/** This many changes are reported as they come. After that, there is a growing pause between two reports. */
+/**
+ * muster reports this many changes of a prerequisite immediately. After that, it leaves a growing pause between two
+ * reports.
+ */
 export const toldAtOnce = 5;
 const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
@@ -249,7 +265,7 @@ function plannedPrerequisite(planned: AnnouncedPrerequisite, at: Milliseconds): 
 }
 
 function prerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): Partial<PrerequisiteState> {
-  // A hint stays as long as its reason does.
+  // Keep the advice (`hint`) of the previous check for as long as the prerequisite's reason is unchanged.
   const hintFor = (reason: string) => withHint(row.observation?.reason === reason ? row.observation.hint : undefined);
   const observed = (status: ObservationStatus, reason: string) => ({ status, reason, ...hintFor(reason) });
   switch (event.type) {
@@ -274,7 +290,10 @@ function prerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): 
   }
 }
 
-/** True if the next event (met, broken or lost) reports this observation anyway. */
+/**
+ * True if this check result needs no message of its own, because a `met`, `broken` or `lost` event follows and says the
+ * same.
+ */
 export function isToldByAnother(row: PrerequisiteState, status: ObservationStatus): boolean {
   return status === 'met' || status === 'broken' || row.status === 'met';
 }
@@ -290,8 +309,8 @@ export type ServiceEvent = EventOf<`service-${string}`>;
 type OnItsWay = 'pending' | 'requested' | 'starting' | 'ended' | 'retrying';
 
 /**
- * systemd says that a service is `active`, and the daemon itself that it is `ready`. It is `stopping` and `stopped` if
- * this run takes its start back.
+ * `active` means that systemd has started the service, and `ready` that it has passed its check. `stopping` and
+ * `stopped` mean that this run stops a service that it has started.
  */
 export type ServiceStatus = OnItsWay | 'active' | 'ready' | 'failed' | 'skipped' | 'stopping' | 'stopped';
 
@@ -364,7 +383,7 @@ function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<Service
     case 'service-attempt-ended': {
       const { jobResult, active, detail, log } = event;
       const attempts = withAttempt(event.attempt, { endedAt: at, jobResult, active, detail, log });
-      // systemd may report the state before the job.
+      // A service may be reported as active before its start job ends, so do not set it back to `starting`.
       const ifActive = row.status === 'active' ? 'active' : 'starting';
       return { status: active ? ifActive : 'ended', detail, waitsFor: [], attempts };
     }

@@ -1,4 +1,7 @@
-/** Stops services in reverse order, as `down` and a run that takes back its own start do. */
+/**
+ * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
+ * start.
+ */
 import { ownStopNote } from '../boot/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
@@ -12,7 +15,10 @@ import { usesGuard } from './guard.ts';
 
 export interface StoppedService {
   readonly unit: string;
-  /** The result is `not asked` if an earlier service did not stop. */
+  /**
+   * `not asked` means that muster left this service running, because the one before it in the stop sequence did not
+   * stop.
+   */
   readonly result: 'stopped' | 'was down' | 'failed' | 'not asked';
   readonly tookMs: Milliseconds | null;
   /** The reason why the service did not stop, or what was odd about its stop. Otherwise it is empty. */
@@ -22,13 +28,13 @@ export interface StoppedService {
 export type StopStep =
   /** `limit` is the unit's own TimeoutStopSec=, or Infinity. */
   | { readonly is: 'stopping'; readonly unit: string; readonly limit: Milliseconds }
-  /** `reason` names the resources of the cluster that it still waits for. */
+  /** pacemaker is still stopping, and `reason` names the cluster resources that it waits for. */
   | { readonly is: 'waiting'; readonly unit: string; readonly reason: string }
   | ({ readonly is: 'ended' } & StoppedService);
 
 type ReportStep = (step: StopStep) => void;
 
-/** muster adds this to the unit's own TimeoutStopSec=, so that systemd's verdict comes first. */
+/** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
 const grace: Milliseconds = 5000;
 const checkEvery: Milliseconds = 2000;
 
@@ -67,7 +73,7 @@ async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: A
   const { systemd, clock } = ports;
   signal.throwIfAborted();
   const before = await systemd.details(unit);
-  // A queued start would bring it up again unnoticed. systemd refuses the stop then, and says so.
+  // Skip the stop only if the unit is down and has no job, because a queued start would bring it up again unnoticed.
   if (isDown(before)) {
     const left = await leftOf(before, ports);
     if (left !== undefined) return failedStop(unit, left);
@@ -141,19 +147,20 @@ async function reportResources(unit: string, ports: Ports, report: ReportStep, s
   }
 }
 
-/** Stops the stack that this run has started. `stuck` says why some of it still runs. */
+/** Stops the cluster services that this run has started, unless that is unsafe. If some still run, `stuck` says why. */
 export async function rollBack(context: RunContext, stack: string[]): Promise<{ stuck?: string; stopped?: true }> {
   const { config, ports, probes, stop } = context;
   if ((await ports.systemd.list(stack)).every(isDown)) return {};
 
-  // Without pacemaker, corosync votes alone, and that has to end in any case.
+  // If pacemaker is down, skip the safety checks, because corosync must not keep voting without pacemaker.
   const isAlone = (await ports.systemd.list([managerOf(config)])).every(isDown);
   const objection = isAlone ? undefined : await probes.objectionToStop(stop.signal);
   if (objection !== undefined) return { stuck: objection };
 
   const report: ReportStep = step => emitStopStep(context, step);
   await noteOwnStop(context);
-  // Ending half-way would leave corosync without pacemaker. So only a shutdown, which stops both, may interrupt this.
+  // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
+  // would be left without pacemaker.
   const failed = (await stopInOrder(stack, ports, report, stop.shutdown)).find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
 }
@@ -178,16 +185,17 @@ function emitStopStep({ emit, progress }: RunContext, step: StopStep): void {
 }
 
 /**
- * A node without pacemaker must not vote. So this stops the corosync of this run if pacemaker is down and never worked.
- * One that has worked may have left resources running, and the peers may fence a node that leaves then. A corosync that
- * was found running is left alone, and so is everything during a shutdown.
+ * Stops the corosync that this run has started if pacemaker is down, because such a node must not vote. Does nothing if
+ * pacemaker has worked before, because resources may still run and peers might fence the node. Also does nothing during
+ * a shutdown.
  */
 export async function stopLoneCorosync(context: RunContext): Promise<void> {
   const { config, progress, ports, emit, stop } = context;
   const inOrder = unitsOf(config).includes(pacemaker);
   if (!inOrder || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown) return;
 
-  // Ask systemd, because the signal about a pacemaker that was just requested may still be on its way.
+  // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
+  // arrived yet.
   const [own, other] = await askWhenSettled(context);
   if (!own || !mayVote(own) || (other && mayRun(other))) return;
 
@@ -205,7 +213,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
   await noteOwnStop(context);
 
-  // An unfinished start of ours would conflict with the stop.
+  // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
   const request = await ports.systemd.stop(corosync);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
@@ -216,8 +224,8 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
 }
 
 /**
- * Notes that muster itself stops the stack, so that the guard keeps the record of an earlier crash. A full /run must
- * not leave corosync voting.
+ * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
+ * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
 async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> {
   if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(() => undefined);
@@ -227,8 +235,8 @@ async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> 
 const restartSettles: Milliseconds = 5000;
 
 /**
- * Returns the states of corosync and pacemaker after a restart has settled. Does not wait after an order to stop, or
- * for a start that is only queued.
+ * Returns the states of corosync and pacemaker, after waiting up to 5 s for systemd to restart a failed pacemaker. Does
+ * not wait if muster was told to stop, or if the start is only queued.
  */
 async function askWhenSettled({
   ports,

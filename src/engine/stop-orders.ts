@@ -1,6 +1,6 @@
 /**
- * Detects `pcs cluster stop` while a boot waits. Nothing runs yet, so the only sign is that a target stops which is
- * part of corosync.
+ * Detects `pcs cluster stop` while muster waits at boot. No daemon runs yet, so muster watches muster-waiting.target,
+ * which systemd stops along with corosync (PartOf=).
  */
 import { fallbackUnit, waitingTarget } from '../boot/units.ts';
 import { corosync } from '../cluster/units.ts';
@@ -10,7 +10,10 @@ import { isBoot, isRestarted, unitsOf, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
 
-/** Returns an ending once an administrator has stopped the cluster. */
+/**
+ * Returns the outcome `held` once an administrator has stopped the cluster during muster's wait, and undefined until
+ * then.
+ */
 export type HeldByStop = () => Ending | undefined;
 
 const held: Ending = {
@@ -19,10 +22,16 @@ const held: Ending = {
   advice: 'to start it: muster up',
 };
 
-/** An upgrade may take this long, because apt unpacks all packages before it runs their scripts. */
+/**
+ * A stop of corosync within this time after its unit file changed may belong to a package upgrade. apt unpacks all
+ * packages before it runs their scripts.
+ */
 const longestUpgrade: Milliseconds = 30 * 60_000;
 
-/** Listens for stops until the next request for corosync. Resolves when it knows of those that came before this run. */
+/**
+ * Watches for `pcs cluster stop` until muster next requests corosync. Resolves once it has also checked for a stop
+ * before this run began.
+ */
 export async function heedStops(context: RunContext): Promise<HeldByStop> {
   const { config, ports, unitStates, wakeup, progress } = context;
   if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
@@ -32,7 +41,8 @@ export async function heedStops(context: RunContext): Promise<HeldByStop> {
   let isHeld = false;
 
   const handleStop = async (): Promise<void> => {
-    // One upgrade may stop corosync several times, so the target has to be active again.
+    // A package upgrade may stop corosync several times. Start muster-waiting.target again, because muster sees a stop
+    // of corosync only when that target stops.
     if (await mayBeUpgrade(context, await atFirst)) {
       await ports.systemd.start(waitingTarget);
       return;
@@ -41,7 +51,8 @@ export async function heedStops(context: RunContext): Promise<HeldByStop> {
     wakeup.poke();
   };
   const handleStopIfStillDown = async (): Promise<void> => {
-    // Ask systemd, because `systemctl restart corosync` stops the target too, and starts it again.
+    // Check that corosync and muster-waiting.target are still down, because `systemctl restart corosync` also stops
+    // that target for a moment.
     const states = await ports.systemd.list([waitingTarget, corosync]);
     if (states.every(isDown)) await handleStop();
   };
@@ -58,33 +69,39 @@ export async function heedStops(context: RunContext): Promise<HeldByStop> {
   });
 
   if (progress.isUntouched && (await hasMissedStop(context, wasUpAtFirst))) await handleStop();
-  // muster itself has stopped the target if it has stopped corosync, in an earlier attempt or in a run by hand.
+  // muster-waiting.target, which stops along with corosync, is also down after muster's own stop of corosync. Start it
+  // again to notice the next stop.
   else if (!wasUp) await ports.systemd.start(waitingTarget);
   return () => (isHeld ? held : undefined);
 }
 
-/** True if the stop came while no run listened: before muster began, or between two attempts of muster.service. */
+/**
+ * True if somebody stopped the cluster while muster was not running: before it began, or between two restarts of
+ * muster.service.
+ */
 async function hasMissedStop(context: RunContext, isTargetUp: boolean): Promise<boolean> {
   const { ports, lastOwnStop = 0 } = context;
-  // Every start of muster.service starts the target. If a person has asked for that start, it overrules an earlier
-  // stop.
+  // Starting muster.service also starts muster-waiting.target, whose stop is the sign of `pcs cluster stop`. Unless
+  // that start was an automatic restart, it overrules an earlier stop.
   if (isTargetUp && !isRestarted(context)) return false;
   const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
   if (target.activeExitAt <= lastOwnStop) return false;
-  // The fallback ends after an order to stop, so a newer one shows that somebody has started muster since.
+  // muster's fallback unit ends when the cluster is stopped. If it became active after that stop, somebody has started
+  // muster again, and the stop no longer counts.
   return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
 }
 
 /**
- * An upgrade of corosync on Debian stops it too, but that has replaced the unit's file. A stop that muster cannot
- * distinguish from an upgrade must not keep the node down.
+ * True if a package upgrade, which replaces corosync's unit file, may have stopped corosync. In doubt it is true,
+ * because an upgrade must not keep the node down.
  */
 async function mayBeUpgrade(context: RunContext, atFirst: number | undefined): Promise<boolean> {
   const { clock, systemd } = context.ports;
   const changedAt = await unitFileChangedAt(context);
   if (changedAt === undefined || changedAt !== atFirst) return true;
 
-  // The file may have come during an earlier attempt of muster.service.
+  // The upgrade may have replaced corosync's unit file before systemd restarted muster.service, so check the file's age
+  // too.
   const [target, fallback] = await Promise.all([systemd.unit(waitingTarget), systemd.unit(fallbackUnit)]);
   const age = clock.wallTime().getTime() - changedAt;
   const unpackedAt = clock.now() - age;

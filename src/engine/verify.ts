@@ -31,7 +31,10 @@ import { readinessFor } from './probes.ts';
 /** The reason why a service does not work. */
 type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
 
-/** A check is `abandoned` if a service that it depends on has failed. */
+/**
+ * The result of a service's readiness check. It is `abandoned` if muster gave up because a service that it needs has
+ * failed.
+ */
 type CheckResult = { readonly is: 'ready' | 'abandoned' } | { readonly is: 'failed'; readonly failure: FailedService };
 
 export interface VerificationResult {
@@ -40,9 +43,12 @@ export interface VerificationResult {
 }
 
 interface ServiceCheck extends Service {
-  /** The time at which `readyTimeout` ends. A service that is proved again has only the rest of its `readyTimeout`. */
+  /**
+   * The time at which the service's `readyTimeout` ends. It is not extended if the service restarts and is checked
+   * again.
+   */
   readonly giveUpAt: Milliseconds;
-  /** The result of the latest proof. It is unset until the first proof ends. */
+  /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
   result?: CheckResult;
   /** True if the service went down since it was last ready. */
   wentDown?: boolean;
@@ -52,8 +58,8 @@ const isReady = ({ result }: ServiceCheck): boolean => result?.is === 'ready';
 const failsTheRun = (check: ServiceCheck): boolean => check.required && check.result !== undefined && !isReady(check);
 
 /**
- * The check after `settle` may take this long. A single check may fall into the election of another DC, which takes
- * some seconds.
+ * After `stack.settle`, a service gets this long to pass its check again. One check may fail while pacemaker elects a
+ * new coordinator (DC), which takes some seconds.
  */
 const electionTime: Milliseconds = 10_000;
 const unknown = {
@@ -70,7 +76,7 @@ export class Verification {
   readonly #abandoned: AbortSignal;
   readonly #checks: ServiceCheck[] = [];
   readonly #proofs: Promise<void>[] = [];
-  /** Aborts with the reason why pacemaker cannot join above this corosync, however long it waits. */
+  /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
   #corosyncSeenAt: Milliseconds = -Infinity;
   #view: ReadinessLook['view'];
@@ -86,7 +92,7 @@ export class Verification {
   begin(service: Service): void {
     const check = { ...service, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
     const proof = this.#prove(check);
-    // `finish` passes the error on.
+    // Avoid an unhandled rejection here. `finish` awaits the same promise, and throws its error.
     proof.catch(() => undefined);
     this.#checks.push(check);
     this.#proofs.push(proof);
@@ -98,14 +104,17 @@ export class Verification {
     return this.#checks.some(failsTheRun) || falls.some(Boolean);
   }
 
-  /** Waits for all results. Ready services must stay ready for `settle`. */
+  /**
+   * Waits until every service is ready or has failed. The ready ones must then keep working for the duration `settle`.
+   */
   async finish(settle: Milliseconds): Promise<VerificationResult> {
     const { unitStates, examiner, ports, stop, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#proofs);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
 
-    // The search for obstacles may take seconds, so it comes before the last check of the services.
+    // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
+    // that their result is fresh.
     const running = {
       units: checks.filter(isReady).map(({ unit }) => unit),
       view: settle === 0 ? this.#view : undefined,
@@ -114,12 +123,13 @@ export class Verification {
     const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
     await this.#reportQuorum();
 
-    // A service that systemd restarts (Restart=) must not end the run as ready without a new proof.
+    // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.
     const restarts = (check: ServiceCheck) =>
       isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit));
     while (checks.some(restarts)) await Promise.all(checks.filter(restarts).map(check => this.#prove(check)));
 
-    // systemd's state at the end has the last word. Go in order, so that the first to go down is reported first.
+    // A ready service still fails if systemd now shows it as down. Check in start order, so that the cause is reported
+    // before its effects.
     const failed: FailedService[] = [];
     for (const check of checks) {
       const fall = isReady(check) ? await this.#fallOf(check) : undefined;
@@ -137,7 +147,8 @@ export class Verification {
 
     const reason = messageOf(lost.reason);
     if (isReady(check)) return { detail: `it was ready, but ${reason}` };
-    // The start of pacemaker may have brought corosync back, and then no other failure is reported.
+    // Starting pacemaker may have restarted the failed corosync, so that no service seems to have failed. Report
+    // pacemaker as failed then.
     if (check.result?.is === 'abandoned' && earlier.length === 0) return { detail: reason };
     return undefined;
   }
@@ -187,7 +198,8 @@ export class Verification {
       if (look) {
         const { status, reason, reasonCode } = look;
         this.#remember(unit, look);
-        // A node usually gets its quorum before it sees a DC. muster must not report the DC with an outdated quorum.
+        // When pacemaker reports a new coordinator (DC), read the quorum again. Quorum usually comes first, so the
+        // stored value is probably outdated.
         if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#reportQuorum();
         this.#reportCluster(look.cluster);
 
@@ -198,7 +210,8 @@ export class Verification {
         }
 
         if (status !== last?.status || reason !== last.reason) emit({ type: 'service-observed', unit, status, reason });
-        // Another start cannot help if muster's own check failed. It may help with a `ready:` of the file.
+        // If muster's built-in check says that the service can never work, a retry is pointless. With the
+        // administrator's own `ready:` check, a retry may help.
         if (status === 'broken')
           return { detail: `it cannot become ready: ${reason}`, reasonCode, hopeless: !check.ready };
         last = look;
@@ -216,13 +229,16 @@ export class Verification {
     return describeTimeout(check, unitStates.get(unit), last);
   }
 
-  /** Keeps what the end of the verification needs from a check, so that it does not have to ask again. */
+  /**
+   * Stores when corosync was last checked and what crm_mon showed, so that the end of the run need not query them
+   * again.
+   */
   #remember(unit: string, { view }: ReadinessLook): void {
     if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
     if (unit === pacemaker) this.#view = view;
   }
 
-  /** Resolves like `work`, or with false as soon as the unit is seen down. */
+  /** Resolves with the result of `work`, or with false as soon as the unit goes down. */
   async #untilFall<T>(unit: string, signal: AbortSignal, work: (until: AbortSignal) => Promise<T>): Promise<T | false> {
     signal.throwIfAborted();
     using listening = scope();
@@ -281,15 +297,15 @@ export class Verification {
   }
 
   /**
-   * Checks the quorum again and reports a change. A node is a member before it is quorate, and may lose its peers while
-   * it settles.
+   * Reads corosync's quorum again and reports a change. A node may gain or lose quorum after corosync has passed its
+   * readiness check.
    */
   async #reportQuorum(): Promise<void> {
     const { unitStates, emit, stop, ports } = this.#context;
     const own = this.#checks.find(({ unit }) => unit === corosync);
     if (!own || !isReady(own) || hasFallen(unitStates.get(corosync))) return;
     const readiness = readinessFor(this.#context, own);
-    // If everything was up already, corosync was checked a moment ago.
+    // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
     const { status, reason, cluster } = await readiness.look(stop.signal);
     if (this.#reportCluster(cluster) && status === 'met')
@@ -348,8 +364,8 @@ export function hasFallen(state: UnitState | undefined): boolean {
 }
 
 /**
- * Describes why a unit went down. That is hopeless if pacemaker said so, or after an orderly stop, which only somebody
- * else can have requested.
+ * Describes why a unit went down. A retry counts as hopeless if pacemaker's exit status forbids a restart, or if
+ * somebody else has stopped the unit.
  */
 export function describeFall(unit: UnitDetails): Failure {
   const { code, fact } = whyServiceDown(unit);
@@ -361,9 +377,9 @@ export function describeFall(unit: UnitDetails): Failure {
 }
 
 /**
- * Obeys `standby: clear` if this run has started pacemaker, and returns true if the node has left standby. This comes
- * before the proof of later services, because they may need resources, and a node in standby gets none. A failure is
- * only a finding, because the node works and standby harms nobody. Takes a limited time, and rejects only on abort.
+ * With `standby: clear`, takes the node out of standby if this run has started pacemaker, and returns true on success.
+ * Later services may need resources, which a standby node does not get. A failure gives only a warning, because the
+ * node still works.
  */
 async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
   const { config, ports, probes, emit, progress } = context;

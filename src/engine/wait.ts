@@ -22,11 +22,11 @@ import type { HeldByStop } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { Watchlist } from './watchlist.ts';
 
-/** The result of a wait at the gate. */
+/** The result of the wait for everything that must come before corosync starts. */
 type WaitResult =
   /** All prerequisites are met, and no job is queued ahead of the cluster. */
   | { readonly is: 'open' }
-  /** Somebody else has started the stack meanwhile. */
+  /** Somebody else has started corosync or pacemaker during the wait. */
   | { readonly is: 'started-elsewhere'; readonly stack: Exclude<StackState, 'down'> }
   /** The run ends without a start. */
   | { readonly is: 'ended'; readonly ending: Ending };
@@ -34,21 +34,25 @@ type WaitResult =
 /** The file was read again, so the wait begins again. */
 type Reloaded = { readonly is: 'reloaded' };
 
-/** The prerequisites of one wait at the gate. */
+/** The prerequisites that muster waits for before it starts corosync. */
 interface GatePrerequisites {
   /** The names of all prerequisites that come before corosync. */
   readonly all: ReadonlySet<string>;
-  /** The names of those that this wait is for. */
+  /** The names of the prerequisites that this wait is for. A retry of corosync waits only for the required ones. */
   readonly awaited: ReadonlySet<string>;
   /**
-   * The awaited prerequisites in reverse order. In a chain the last one stays open longest, so a search ends at once.
+   * The awaited prerequisites in reverse order. In a chain of `after` the last one is met last, so a search for an
+   * unmet one ends at once.
    */
   readonly lastFirst: readonly Prerequisite[];
-  /** The optional ones of `lastFirst`. */
+  /** The awaited prerequisites that have `required: false`, in reverse order. */
   readonly optional: readonly Prerequisite[];
 }
 
-/** The waits of one attempt of the stack. They leave each decision about a prerequisite to decide-wait.ts. */
+/**
+ * Waits for prerequisites during one attempt to start the cluster: before corosync, before its retries, and before
+ * later services.
+ */
 export class Waits {
   readonly watchlist: Watchlist;
   readonly queue: BootQueue;
@@ -56,16 +60,19 @@ export class Waits {
   missing = new Set<string>();
   readonly #context: RunContext;
   readonly #peers: PeerFollower;
-  /** The gate, and the prerequisites that were missing when the run first passed it. It is unset before that. */
+  /**
+   * Set when the first wait before corosync has succeeded. It keeps the tracker of systemd's jobs and the prerequisites
+   * missing then, for a retry of corosync.
+   */
   #passed: { readonly gate: Gate; readonly missing: readonly string[] } | undefined;
   /**
-   * The time that earlier waits have used. The deadline is for all waits at the gate together, without the pause after
-   * a crash.
+   * The time already spent waiting before starts of corosync. All those waits share one deadline. The pause after a
+   * crash does not count.
    */
   #spent: Milliseconds = 0;
-  /** The names that the current wait has reported last. */
+  /** The unmet prerequisites that were last reported, so that the same list is not reported twice. */
   #reportedNames = '';
-  /** The jobs that the current wait has reported last. */
+  /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
   #reportedJobs = '';
 
   constructor(context: RunContext, queue: BootQueue) {
@@ -75,7 +82,10 @@ export class Waits {
     this.#peers = new PeerFollower(context);
   }
 
-  /** Waits until every required prerequisite is met at the same moment, and the gate is open. */
+  /**
+   * Waits until corosync may start: all required prerequisites are met at the same moment, and no systemd job is queued
+   * ahead of the cluster.
+   */
   async atTheGate(gate: Gate, heldByStop?: HeldByStop): Promise<WaitResult> {
     const { ports, orders, progress } = this.#context;
     const began = Math.max(ports.clock.now(), progress.pausedUntil);
@@ -94,7 +104,10 @@ export class Waits {
     }
   }
 
-  /** Another attempt of corosync has to pass the gate again. Returns an ending if it must not be made. */
+  /**
+   * Waits for the required prerequisites again before a retry of corosync. Returns the run's result if the retry must
+   * not happen.
+   */
   async beforeRetry(): Promise<Ending | undefined> {
     if (!this.#passed) return undefined;
     this.missing = new Set(this.#passed.missing);
@@ -105,7 +118,8 @@ export class Waits {
   }
 
   /**
-   * Waits for the prerequisites, the pause after a crash, the jobs ahead and `stagger`. Any change begins a new round.
+   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, and the random delay
+   * `stack.stagger`. After any change it checks all of them again.
    */
   async #untilOpen(gate: Gate, deadlineAt: Milliseconds, heldByStop?: HeldByStop): Promise<WaitResult | Reloaded> {
     const context = this.#context;
@@ -113,7 +127,7 @@ export class Waits {
     const isFirst = !this.#passed;
     const prerequisites = gatePrerequisites(config, isFirst);
     const { all, awaited } = prerequisites;
-    // Only the first wait is staggered.
+    // The random delay of `stack.stagger` applies only before the first start of corosync, and not before a retry.
     let startAt = isFirst ? undefined : 0;
     let wokenAt = ports.clock.now();
     this.#reportedJobs = '';
@@ -162,7 +176,8 @@ export class Waits {
   }
 
   /**
-   * Decides on the prerequisites, and passes what is still open to the peer follower, the boot queue and the report.
+   * Decides whether the prerequisites allow corosync to start. The unmet ones also determine whether muster probes its
+   * peers, starts postponed units or reports a wait.
    */
   #decideAtTheGate({ awaited, lastFirst, optional }: GatePrerequisites, deadlineAt: Milliseconds): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
@@ -197,7 +212,7 @@ export class Waits {
     const isFirst = !this.#passed;
     if (isFirst) this.#context.emit({ type: 'gate-passed' });
 
-    // After a retry, this reports what became of the optional prerequisites.
+    // A retry waits only for required prerequisites, so evaluate all of them now to report the optional ones too.
     const latest = isFirst ? statuses : this.watchlist.decide(deadlineAt, all, this.#peers).statuses;
     const missing = notHolding(all, latest);
     this.missing = new Set(missing);
@@ -206,8 +221,8 @@ export class Waits {
   }
 
   /**
-   * True if only muster's own test of corosync.conf is missing, which nobody has asked for. A ring address is often
-   * just late, so it gets one deadline.
+   * True if only muster's built-in check of corosync.conf fails, so corosync would fail without muster too. A missing
+   * ring address counts only after the first deadline, because it is often just late.
    */
   #cannotStartAnyway(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
     // An optional prerequisite that the run has given up, or one that is skipped, keeps nothing waiting.
@@ -231,7 +246,10 @@ export class Waits {
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 
-  /** Waits, with a new deadline, until all that the service requires is met. Returns an ending if it must not start. */
+  /**
+   * Waits, with a new deadline, for the prerequisites in the service's `requires`. Returns the run's result if the
+   * service must not start.
+   */
   async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
     if (!this.waitsFor(service)) return undefined;
 
@@ -246,7 +264,7 @@ export class Waits {
     try {
       for (;;) {
         this.#obeyOrders();
-        // Somebody else has started it.
+        // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
         if (isUp(unitStates.get(unit))) return undefined;
 
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
@@ -297,8 +315,8 @@ export class Waits {
   }
 
   /**
-   * Obeys the queued orders. Returns a result if the file was read again. The wait or the whole attempt has to begin
-   * again then.
+   * Carries out queued `muster skip` and reload commands. After a reload, returns a result that restarts the wait, or
+   * all of muster if `services` or `stack` changed.
    */
   #obeyOrders(): WaitResult | Reloaded | undefined {
     const { queue } = this.#context.orders;
@@ -318,8 +336,8 @@ export class Waits {
   }
 
   /**
-   * Returns those names that come from the file. A skip of muster's own test of corosync.conf would only let corosync
-   * fail.
+   * Returns those of the prerequisites that muster.yaml lists, to suggest them for `muster skip`. Skipping the built-in
+   * check of corosync.conf would only let corosync fail.
    */
   #ownOf(names: readonly string[]): string[] {
     return this.#context.config.prerequisites
@@ -335,8 +353,8 @@ export class Waits {
   }
 
   /**
-   * Returns the ending for prerequisites that are broken (exit status 4) or late (124). For a boot, see
-   * `retriesAtBoot`.
+   * Returns the run's result if prerequisites are broken (exit status 4) or late (124). At boot, `retriesAtBoot` can
+   * turn the 4 into 124.
    */
   #unmetEnding({ is, names }: Unmet, statuses: WaitStatuses): Ending {
     const [first = ''] = names;
@@ -400,8 +418,8 @@ export function unusableEnding(unit: string, state: UnitState | undefined): Endi
 }
 
 /**
- * Draws the delay of `stagger`. It comes after the prerequisites, because nodes that waited for the same thing would
- * start together.
+ * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited
+ * for the same thing would otherwise start together.
  */
 function stagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
   if (dryRun || config.stack.stagger === 0) return 0;

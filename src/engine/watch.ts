@@ -9,8 +9,8 @@ import { repeatAction, startPrerequisite } from './prompting.ts';
 
 export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
- * New details are reported at most this often. A met prerequisite may show a new offset or count at each check, and a
- * wait may last for hours.
+ * While a prerequisite stays met, muster reports changed details, such as a clock offset, at most this often. They may
+ * change at each check for hours.
  */
 const detailsEvery: Milliseconds = 60_000;
 
@@ -18,10 +18,13 @@ const detailsEvery: Milliseconds = 60_000;
 export class Watch {
   readonly name: string;
   readonly prerequisite: Prerequisite;
-  /** The latest observation. Unless it is met, its reason includes why a start of its units failed. */
+  /**
+   * The result of the prerequisite's latest check. If it is not met, the reason also says why muster could not start
+   * its units.
+   */
   observation = notYet;
   watchedAt: Milliseconds | undefined;
-  /** The status that was reported last. */
+  /** The prerequisite's status that muster reported last, so that it reports only changes. */
   reportedStatus: WaitStatus['is'] = 'pending';
   /** True if muster still watches the prerequisite, but reports nothing about it. */
   hushed = false;
@@ -40,11 +43,15 @@ export class Watch {
   #firstMetAt: Milliseconds | undefined;
   /** The last reason why the prerequisite was not met. */
   #lostBy = '';
-  /** The failure of an optional unit. muster starts the unit again, but nothing waits for that. */
+  /**
+   * The last failure of an optional prerequisite's unit. muster starts the unit again, but no longer delays the cluster
+   * for it.
+   */
   #failure: Observation | undefined;
 
   /**
-   * `onNews` is called whenever the prerequisite's status in the wait may have changed, unless only time has passed.
+   * `onNews` is called when a check or a skip may have changed the prerequisite's status. It is not called when a time
+   * limit passes.
    */
   constructor(context: RunContext, prerequisite: Prerequisite, onNews: (watch: Watch) => void) {
     this.#onNews = onNews;
@@ -52,7 +59,8 @@ export class Watch {
     this.prerequisite = prerequisite;
     this.#context = context;
     const { spec, polling, required } = prerequisite;
-    // An optional combination is given up when it is broken, so its failed part has to count as that.
+    // At boot, muster restarts a failed unit, so the failure does not count as `broken`. An optional prerequisite that
+    // combines several checks is an exception, so that muster gives it up.
     const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain });
   }
@@ -75,8 +83,8 @@ export class Watch {
   }
 
   /**
-   * Starts the prerequisite's units, if it has any, and watches it. `unproved` is an earlier prerequisite with
-   * `needsStart`.
+   * Starts the prerequisite's units, if it has any, and begins its checks. `unproved` names an entry of its `after`
+   * that a dry run has skipped.
    */
   begin(unproved: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
@@ -85,7 +93,8 @@ export class Watch {
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
     const { starts = [], actions = [] } = this.#condition;
     if (starts.length + actions.length === 0 && unproved === undefined) watch();
-    // Watch only once systemd has the job, because an earlier failure of the unit is no reason to give up.
+    // Begin the checks only after systemd has queued the start, so that an earlier failure of the unit does not count
+    // as `broken`.
     else this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
   }
 
@@ -117,7 +126,10 @@ export class Watch {
     this.#context.wakeup.poke();
   }
 
-  /** Further starts of an optional unit that has failed must not open the wait for it again. */
+  /**
+   * Keeps an optional prerequisite `broken` while muster restarts its failed unit, so that the cluster does not wait
+   * for it again.
+   */
   #unlessGivenUp(seen: Observation): Observation {
     if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
     if (seen.status === 'met') this.#failure = undefined;
@@ -129,7 +141,8 @@ export class Watch {
   #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
     const { ports, progress, wakeup } = this.#context;
     const seen = this.#unlessGivenUp(observed);
-    // Until it requests a service, a restarted run waits for what is broken, because an administrator may repair it.
+    // After systemd has restarted muster, a broken required prerequisite counts as merely unmet, because an
+    // administrator may repair it. That ends once a service is requested.
     const mayBeRepaired = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
     const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
@@ -146,7 +159,7 @@ export class Watch {
     }
     this.reportObservation();
 
-    // A new reason alone does not change the decision, and many polled prerequisites bring one all the time.
+    // Wake the waiting loop only if the status has changed. Many prerequisites give a new reason text at every check.
     if (!isNews) return;
     this.#onNews(this);
     wakeup.poke();
@@ -169,7 +182,8 @@ export class Watch {
     const { status, reason } = this.observation;
     this.reportedStatus = waitStatus.is;
 
-    // With `stable`, a lost prerequisite may be back already, but it must stay met for that time again.
+    // With `stable`, a prerequisite may be reported as lost although it is met again. Give the reason for the brief
+    // failure then.
     const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
     if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
     if (waitStatus.is === 'holds') emit({ type: 'prerequisite-met', name });
@@ -177,7 +191,10 @@ export class Watch {
     if (waitStatus.is === 'late') emit({ type: 'prerequisite-late', name, limit: waitStatus.limit });
   }
 
-  /** A check after `since` counts as fresh, because slow checks would otherwise repeat endlessly. */
+  /**
+   * True if a met prerequisite must be checked again just before a start. A check after the time `since` is recent
+   * enough, or slow checks would repeat endlessly.
+   */
   needsRefresh(since: Milliseconds): boolean {
     if (this.isLeftOut || this.observation.status !== 'met') return false;
     if (this.#condition.catchUp && this.#caughtUpAt < since) return true;
@@ -202,7 +219,7 @@ export class Watch {
   async lookOnce(turn: Promise<void>): Promise<void> {
     const { emit, stop } = this.#context;
     if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
-    // This includes a prerequisite whose watch has ended during its first check.
+    // Check the prerequisite now if it has no result yet, which includes a first check that was aborted.
     if (this.#seen.at === -Infinity) {
       await turn;
       this.#observe(await this.#condition.look(stop.signal));
@@ -220,7 +237,8 @@ export class Watch {
   }
 
   /**
-   * Ends the watches. All share one reason, because it is slow to construct an Error for each of a thousand watches.
+   * Stops checking these prerequisites. All share one abort reason, because constructing a thousand Error objects is
+   * slow.
    */
   static end(watches: Iterable<Watch>): void {
     const reason = new Error('nothing waits for it');

@@ -1,4 +1,7 @@
-/** Holds the watches of all prerequisites, begins each one in its turn, and decides on them together. */
+/**
+ * Monitors all prerequisites. It begins to check each one once those in its `after` are done, and decides whether the
+ * wait is over.
+ */
 import type { Prerequisite } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -15,15 +18,18 @@ import {
 } from './decide-wait.ts';
 import { notYet, Watch } from './watch.ts';
 
-/** A wait in which nothing required is lost. It goes on for as long as an awaited prerequisite is open. */
+/**
+ * The cached state of a wait in which no required prerequisite is broken or late. It lets muster update only the
+ * prerequisites that change.
+ */
 interface OpenWait {
   readonly awaited: ReadonlySet<string>;
   readonly deadlineAt: Milliseconds;
   readonly statuses: Map<string, WaitStatus>;
   readonly open: Set<string>;
-  /** The watches that come after each prerequisite, by the name of that prerequisite. */
+  /** For each prerequisite's name, the prerequisites that list it in their `after`. */
   readonly followers: ReadonlyMap<string, readonly { readonly watch: Watch }[]>;
-  /** The position of each watch in the file, because events keep that order. */
+  /** The position of each prerequisite in muster.yaml, so that events come in the order of the file. */
   readonly places: ReadonlyMap<Watch, number>;
 }
 
@@ -32,7 +38,7 @@ export class Watchlist {
   #watches: ReadonlyMap<string, Watch>;
   #isWaiting = false;
   #wait: OpenWait | undefined;
-  /** The watches whose status may have changed since the last decision. */
+  /** The prerequisites whose status may have changed since muster last decided whether the wait is over. */
   readonly #moving = new Set<Watch>();
 
   constructor(context: RunContext) {
@@ -40,7 +46,10 @@ export class Watchlist {
     this.#watches = new Map(context.config.prerequisites.map(each => [each.name, this.#watchOf(each)]));
   }
 
-  /** Begins the watches whose turn has come, decides on the `awaited` prerequisites, and reports what has changed. */
+  /**
+   * Decides whether the wait for the `awaited` prerequisites is over, and reports changes. Also begins to check
+   * prerequisites whose `after` entries are done.
+   */
   decide(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): WaitDecision {
     const wait = this.#wait;
     const isSameWait = wait?.awaited === awaited && wait.deadlineAt === deadlineAt;
@@ -64,7 +73,8 @@ export class Watchlist {
     if (this.#beginDue(all, decision.statuses).length > 0) {
       const before = decision.statuses;
       decision = decideNow();
-      // A time may have run out in between, and those that come after it have not had their turn.
+      // A timeout may have passed between the two evaluations. Mark the changed prerequisites, so that the next round
+      // begins to check those that come `after` them.
       for (const watch of all)
         if (before.get(watch.name)?.is !== decision.statuses.get(watch.name)?.is) this.#moving.add(watch);
     }
@@ -78,8 +88,8 @@ export class Watchlist {
   }
 
   /**
-   * Updates only what may have changed, because a chain of `after` wakes the run once for each of its links. Returns
-   * undefined if the wait may be over.
+   * Evaluates only the prerequisites that may have changed, because a long chain of `after` would otherwise evaluate
+   * all of them once per link. Returns undefined if the wait may be over.
    */
   #decideMoving({ awaited, deadlineAt, statuses, open, followers, places }: OpenWait): WaitDecision | undefined {
     const inOrder = (watches: readonly Watch[]) =>
@@ -110,7 +120,7 @@ export class Watchlist {
     return { verdict: { is: 'waiting', wakeAt: Math.min(deadlineAt, ...limits) }, statuses };
   }
 
-  /** Begins the watches whose turn has come, and returns them. */
+  /** Begins to check the prerequisites whose `after` entries are all done, and returns them. */
   #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
     const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
     const due = candidates.filter(
@@ -128,7 +138,7 @@ export class Watchlist {
     for (const watch of watches) {
       const status = statuses.get(watch.name);
       if (!watch.hushed && !watch.isOver) watch.reportStatus(status);
-      // Time alone may change this status.
+      // This status ends at a time limit, even without a new check result, so evaluate it again in the next round.
       if (status && 'until' in status) this.#moving.add(watch);
     }
   }
@@ -138,8 +148,8 @@ export class Watchlist {
   }
 
   /**
-   * Makes the last check before a start. It repeats observations that are older than their `freshFor`, and calls each
-   * `catchUp`, all in parallel. Returns true if it checked anything, and the caller must then decide again.
+   * Just before a start, checks the met prerequisites again whose results may be outdated, in parallel. Returns true if
+   * it checked any, and the caller must then decide again.
    */
   async refresh(since: Milliseconds, awaited: ReadonlySet<string>): Promise<boolean> {
     const again = this.#where(watch => awaited.has(watch.name) && watch.needsRefresh(since));
@@ -148,13 +158,13 @@ export class Watchlist {
   }
 
   /**
-   * Ends all watches but the `awaited` ones with one check, because the stack is up already. Returns the unmet
-   * prerequisites.
+   * For a cluster that is already up, stops monitoring all but the `awaited` prerequisites, and checks each of them
+   * once. Returns those that are unmet.
    */
   async lookOnce(awaited: ReadonlySet<string>): Promise<string[]> {
     const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
     Watch.end(others);
-    // The services go first, because their start must not wait and their verification takes longest.
+    // Delay these checks by one turn of the event loop, so that the services are started and verified first.
     const turn = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
     await Promise.all([turn, ...others.map(watch => watch.lookOnce(turn))]);
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
@@ -166,7 +176,9 @@ export class Watchlist {
     this.#wait = undefined;
   }
 
-  /** Ends all watches except those of `names`. A reported prerequisite that is still open counts as skipped. */
+  /**
+   * Stops checking all prerequisites except `names`. Reports as skipped those that were last shown as still waiting.
+   */
   keepOnly(names: ReadonlySet<string>): void {
     const others = this.#where(watch => !names.has(watch.name) && !watch.isOver);
     Watch.end(others);
@@ -183,7 +195,10 @@ export class Watchlist {
       watch.leaveOut({ reason: `muster skip was run by ${by}`, by });
   }
 
-  /** Applies a reloaded file. Unchanged prerequisites keep their watch and their times. The other watches end. */
+  /**
+   * Applies the prerequisites of a reloaded muster.yaml. Unchanged ones keep their check results and timers. The old
+   * checks of changed or removed ones end.
+   */
   replace(prerequisites: readonly Prerequisite[]): void {
     const watches = new Map<string, Watch>();
     for (const each of prerequisites) {
@@ -198,7 +213,7 @@ export class Watchlist {
     this.#wait = undefined;
   }
 
-  /** Ends all watches without reporting anything. */
+  /** Stops checking all prerequisites, without reporting anything. */
   abandon(): void {
     Watch.end(this.#watches.values());
   }
@@ -233,5 +248,8 @@ function openWait(
   };
 }
 
-/** Compares parts of two files. Both come from the same reader, so they are plain data with keys in the same order. */
+/**
+ * True if two parsed parts of muster.yaml are equal. Comparing their JSON is enough, because the parser always gives
+ * plain data with keys in the same order.
+ */
 export const sameContent = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
