@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { quickCib } from '../../harnesses/lab/cluster-files.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
-import { Lab } from '../../harnesses/lab/lab.ts';
+import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { deploy, serviceOf, upByHand } from '../lab/support/site.ts';
@@ -23,6 +24,8 @@ describe.each(suites)('three nodes of %s', suite => {
     lab = await Lab.create({ suite, nodes: 3 });
     [n1, n2, n3] = [lab.node('n1'), lab.node('n2'), lab.node('n3')];
     for (const node of lab.nodes) await deploy(node, { config, atBoot: false });
+    // On a busy machine, a node may need more than a second to meet its peers, and would elect itself meanwhile.
+    for (const node of [n2, n3]) await placeCib(node, quickCib.replace('value="1s"', 'value="20s"'));
     await Promise.all(lab.nodes.map(node => node.boot()));
     await Promise.all(lab.nodes.map(node => node.waitForBoot()));
   });

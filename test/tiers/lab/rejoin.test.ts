@@ -232,7 +232,10 @@ describe.runIf(isFull)('a soft-reboot', () => {
   });
 
   it('makes no crash before it undone: the node is held', async () => {
-    await node.execChecked(['sh', '-c', 'kill -KILL $(pidof corosync)']);
+    // A pacemaker that systemd has just restarted may not stop, and the soft-reboot would wait half an hour for it.
+    await node.write('/etc/systemd/system/pacemaker.service.d/no-restart.conf', '[Service]\nRestart=no\n');
+    await node.systemctl('daemon-reload');
+    await node.systemctl('kill', '--signal=KILL', 'corosync', 'pacemaker');
     await node.waitForUnit('muster-guard.service', 'inactive');
     expect((await afterSoftReboot(2)).outcome, await story(node)).toBe('held');
   });
