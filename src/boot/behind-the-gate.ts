@@ -114,7 +114,7 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
  * True if muster itself requests the start of this service. pcsd starts by itself, and corosync always pulls in
  * corosync-qdevice.
  */
-function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
+export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
   return !evenIfHeld && unit !== qdevice;
 }
 

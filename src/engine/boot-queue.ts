@@ -2,7 +2,13 @@
  * At boot, systemd queues the start jobs of the cluster's units behind muster-gate.service. muster lets them run once
  * the prerequisites are met. If the wait is long, muster parks them: it cancels the jobs and starts those units later.
  */
-import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../boot/behind-the-gate.ts';
+import {
+  isOwn,
+  jobsBehindTheGate,
+  unitsBehindTheGate,
+  type JobGraph,
+  type QueuedUnit,
+} from '../boot/behind-the-gate.ts';
 import { readParked, type ParkedUnit, type Role } from '../boot/parked-list.ts';
 import { leaveQueue, openGate, park, unpark } from '../boot/parking.ts';
 import { gateUnit } from '../boot/units.ts';
@@ -36,6 +42,8 @@ export class BootQueue {
   readonly #seen = new Map<string, Role>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #latest: Promise<unknown> = Promise.resolve();
+  /** The jobs that waited behind muster-gate.service at the latest check during the wait. */
+  #knownJobs: JobGraph | undefined;
   #isStarting = false;
   #cannotStartAnyway = false;
   #hasStoppedStack = false;
@@ -117,6 +125,7 @@ export class BootQueue {
 
     await this.#inTurn(async () => {
       if (unitStates.get(gateUnit)?.job === undefined) return;
+      if (daemonsFirst && this.#openAtOnce()) return;
       const graph = await jobsBehindTheGate(ports.systemd);
       if (graph.size === 0) return;
 
@@ -163,6 +172,22 @@ export class BootQueue {
         if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
       }
     });
+  }
+
+  /**
+   * Stops muster-gate.service without asking systemd first, and returns true, if no job can need postponing. That is so
+   * if muster starts only the cluster daemons. The questions would delay corosync, so they come afterwards.
+   */
+  #openAtOnce(): boolean {
+    const { config, ports } = this.#context;
+    const graph = this.#knownJobs;
+    const hasOthers = config.services.some(service => isOwn(service) && !clusterDaemons.includes(service.unit));
+    if (!graph?.size || hasOthers) return false;
+
+    this.#knownJobs = undefined;
+    openGate(ports).catch(() => undefined);
+    this.#inTurn(async () => void (await this.#readQueued(graph))).catch(() => undefined);
+    return true;
   }
 
   get #isInUse(): boolean {
@@ -237,11 +262,13 @@ export class BootQueue {
     if (isRestarted(this.#context)) return false;
     const { systemd } = this.#context.ports;
     const [graph, daemons] = await Promise.all([jobsBehindTheGate(systemd), systemd.list(clusterDaemons)]);
+    this.#knownJobs = graph;
     const ahead = await Promise.all(daemons.flatMap(({ job }) => (job ? [systemd.jobsBefore(job.id)] : [])));
     return ahead.flat().some(job => !graph.has(job.slice(0, job.lastIndexOf('/'))));
   }
 
   async #parkAll(): Promise<void> {
+    this.#knownJobs = undefined;
     const { ports, emit } = this.#context;
     const graph = await jobsBehindTheGate(ports.systemd);
     if (graph.size === 0) return;
