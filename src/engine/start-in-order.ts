@@ -36,7 +36,8 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
   using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
   const results = new StartResults(context, waits);
-  const verifyPrevious = () => results.unverified.splice(0).forEach(service => verification.begin(service));
+  const verifyPrevious = (nextStart?: Promise<unknown>) =>
+    results.unverified.splice(0).forEach(service => verification.begin(service, nextStart));
   let failure: Ending | undefined;
   try {
     for (const service of joint?.order ?? config.services) {
@@ -46,7 +47,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
       if (failure) break;
 
       const starting = new Start(context, service, waits, joint).run();
-      verifyPrevious();
+      verifyPrevious(starting);
       failure = results.add(service, await starting, notLoaded);
       if (failure) break;
     }

@@ -52,6 +52,8 @@ interface ServiceCheck extends Service {
   result?: CheckResult;
   /** True if the service went down since it was last ready. */
   wentDown?: boolean;
+  /** True while the start of the next service is under way. */
+  readonly isNextStarting: () => boolean;
 }
 
 const isReady = ({ result }: ServiceCheck): boolean => result?.is === 'ready';
@@ -62,6 +64,8 @@ const failsTheRun = (check: ServiceCheck): boolean => check.required && check.re
  * new coordinator (DC), which takes some seconds.
  */
 const electionTime: Milliseconds = 10_000;
+/** After muster has started pacemaker, its first check waits at most this long for the start of the next service. */
+const headStart: Milliseconds = 2000;
 const unknown = {
   quorate: undefined,
   waitForAll: undefined,
@@ -89,8 +93,12 @@ export class Verification {
   }
 
   /** Begins to verify a service, which must be active. */
-  begin(service: Service): void {
-    const check = { ...service, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
+  begin(service: Service, nextStart?: Promise<unknown>): void {
+    let isStarting = nextStart !== undefined;
+    void Promise.allSettled([nextStart]).then(() => (isStarting = false));
+    const isNextStarting = () => isStarting;
+
+    const check = { ...service, isNextStarting, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
     const proof = this.#prove(check);
     // Avoid an unhandled rejection here. `finish` awaits the same promise, and throws its error.
     proof.catch(() => undefined);
@@ -192,6 +200,7 @@ export class Verification {
     const { clock } = ports;
     const readiness = readinessFor(this.#context, check);
     let last: ReadinessLook | undefined;
+    if (unit === pacemaker && progress.started.has(unit)) await this.#letNextStart(check, readiness.every, signal);
 
     for (;;) {
       const look = await this.#untilFall(unit, signal, checking => readiness.look(checking));
@@ -227,6 +236,20 @@ export class Verification {
       else await clock.sleep(pause, signal);
     }
     return describeTimeout(check, unitStates.get(unit), last);
+  }
+
+  /**
+   * Leaves out the first checks of pacemaker while the next service, usually pcsd, starts. pacemaker needs seconds to
+   * come online, and crm_mon would only take the CPU from that start.
+   */
+  async #letNextStart(check: ServiceCheck, every: Milliseconds, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#context.ports;
+    const until = Math.min(clock.now() + headStart, check.giveUpAt);
+    const pause = (sleeping: AbortSignal) => clock.sleep(every, sleeping).then(() => true);
+
+    while (check.isNextStarting() && clock.now() + every <= until) {
+      if (!(await this.#untilFall(check.unit, signal, pause))) return;
+    }
   }
 
   /**

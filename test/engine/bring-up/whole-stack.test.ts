@@ -141,7 +141,7 @@ describe('it is not started again, and why is said', () => {
     left('while fencing is pending', { cluster: { toBeFenced: ['n2'] } }, /left as it is: fencing of n2 is pending/),
     left(
       'when what runs here cannot be known',
-      { cluster: { hangs: true }, comes: [...firstStart, '20.3s failed 1'] },
+      { cluster: { hangs: true }, comes: [...firstStart, '22.3s failed 1'] },
       /cannot find out what a stop would do/,
     ),
     left(

@@ -25,6 +25,19 @@ describe('ready is more than active', () => {
       tells: ['service-ready corosync 0.3s', 'service-ready pcsd 2s', 'service-ready pacemaker 21.3s'],
     },
     {
+      title: 'the first check of pacemaker waits 2 s at most for a pcsd that is starting',
+      daemons: { pcsd: { starts: [{ takes: 9000 }] } },
+      cluster: { joins: 0 },
+      comes: [...starts, '9.3s ready 0'],
+      tells: ['service-ready corosync 0.3s', 'service-ready pacemaker 2.3s'],
+    },
+    {
+      title: 'the first check of pacemaker does not wait if no service follows',
+      services: ['corosync.service', 'pacemaker.service'],
+      cluster: { joins: 0 },
+      comes: ['0s start corosync', '0.3s start pacemaker', '0.3s ready 0'],
+    },
+    {
       title: 'a lone node of two waits for its peer, and is ready',
       cluster: { quorate: false, waitForAll: true },
       comes: bringsUp('0s'),
@@ -83,14 +96,14 @@ describe('ready is more than active', () => {
       title: 'crm_mon gets no answer',
       service: { readyTimeout: 25_000 },
       cluster: { hangs: true },
-      comes: [...starts, '31.3s failed 1'],
+      comes: [...starts, '33.3s failed 1'],
       says: /crm_mon did not answer within 10s/,
     },
     {
       title: 'crm_mon gets no answer for a while',
       cluster: { hangs: true },
       happens: { '12s': ({ cluster }) => (cluster.hangs = false) },
-      comes: [...starts, '21.3s ready 0'],
+      comes: [...starts, '12.8s ready 0'],
     },
     {
       title: 'its own readyTimeout',
