@@ -62,9 +62,12 @@ export function obstacleWords(findings: Report['findings']): Readonly<Record<'ef
 function missingIn({ outcome, prerequisites, services, events }: Report): string {
   if (outcome !== 'degraded') return '';
   const onRequest = skippedOnRequest(events);
-  const names = prerequisites.flatMap(({ name, state, required }) => {
+  const names = prerequisites.flatMap(({ name, kind, state, seen, required }) => {
     if (onRequest.has(name)) return `${name} (skipped)`;
-    return state === 'met' || state === 'skipped' || required ? [] : `${name} (optional)`;
+    if (state === 'met' || state === 'skipped') return [];
+    if (!required) return `${name} (optional)`;
+    // A required prerequisite is missing if somebody has started the cluster without it.
+    return seen === null || kind === 'corosync-config' ? [] : `${name} (required)`;
   });
   return joinNames([...names, ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : unit))], 5);
 }

@@ -31,6 +31,11 @@ describe('the headline of a degraded run', () => {
     expect(headline(report)).toBe('DEGRADED after 23s on alpha: every service works; missing: nas (optional)');
   });
 
+  it('names a required prerequisite that somebody has started the cluster without', () => {
+    const prerequisites = report.prerequisites.map(one => ({ ...one, required: true }));
+    expect(headline({ ...report, prerequisites })).toMatch(/every service works; missing: nas \(required\)$/);
+  });
+
   it('names what was left out, and a service that is not required', () => {
     const events = report.events.map(event =>
       event.type === 'prerequisite-late'
