@@ -23,8 +23,10 @@ export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
  */
 export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
   await ports.files.write(loginMessagePath, `${fact}.\nTo see why: muster status\n`, 0o644).catch(() => undefined);
+  // The command comes first, because `systemctl status` cuts a line at the width of the terminal.
+  const line = `see: muster status (${fact})`;
   for (const unit of [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon)))
-    await logAbout(unit, `${fact}; see: muster status`, ports).catch(() => undefined);
+    await logAbout(unit, line, ports).catch(() => undefined);
 }
 
 /**

@@ -41,9 +41,10 @@ describe('a boot that waits is told of', () => {
   });
 
   it.each(['corosync', 'pacemaker'])('by systemctl status %s, which points to muster status', async daemon => {
-    const shown = async () => (await node.exec(['systemctl', 'status', '--no-pager', '--full', daemon])).stdout;
+    const narrow = ['env', 'COLUMNS=80', 'systemctl', 'status', '--no-pager', daemon];
+    const shown = async () => (await node.exec(narrow)).stdout;
     await poll('it names muster', 20_000, async () => (await shown()).includes('muster status'));
-    expect(await shown()).toMatch(/muster waits for its prerequisites .*; see: muster status$/m);
+    expect(await shown()).toMatch(/: see: muster status \(muster waits/);
   });
 
   it('by the login message', async () => {
