@@ -237,8 +237,11 @@ function notUpByState(state: UnitState): Observation | undefined {
   if (unusable) return unusable;
 
   // If systemd is about to restart the unit, muster fetches its full properties to report why it failed.
-  if (activeState === 'activating') return restartIsDue(state) ? undefined : unmet(`${name} is starting (${subState})`);
-  if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`);
+  if (activeState === 'activating' && restartIsDue(state)) return undefined;
+
+  const seeUnit = `see what it is doing: systemctl status ${shellQuote(name)}`;
+  if (activeState === 'activating') return unmet(`${name} is starting (${subState})`, seeUnit);
+  if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`, seeUnit);
   if (activeState === 'maintenance') return unmet(`${name} is ${stateOf(state)}`);
   if (!isDown(state) || !startIsQueued(state)) return undefined;
   return unmet(`${name} is ${activeState}, and its start is queued`, seeJobsBefore(name));

@@ -59,12 +59,14 @@ export const active: readonly Explanation[] = rows('active', [
     is: { activeState: 'activating', subState: 'start-pre', job: start },
     status: 'unmet',
     reason: `${name} is starting (start-pre)`,
+    hint: `see what it is doing: systemctl status ${name}`,
   },
   {
     title: 'stopping',
     is: { activeState: 'deactivating', subState: 'stop-sigterm' },
     status: 'unmet',
     reason: `${name} is stopping (stop-sigterm)`,
+    hint: `see what it is doing: systemctl status ${name}`,
   },
   {
     title: 'queued behind other jobs',
