@@ -10,6 +10,7 @@ import { Page, type Style, type Tone } from './layout.ts';
 export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
   const page = new Page(style);
   addNextBoot(page, nextBoot);
+  if (nextBoot.outcome === 'unknown') page.remedy('  to do:   ', 'watch the next reboot, and then read: muster report');
   return String(page);
 }
 
@@ -24,8 +25,10 @@ export function addBriefly(page: Page, nextBoot: NextBoot): void {
 export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   const { summary, reasons, unknown } = nextBoot;
   page.say('After a reboot ', summary, 'After a reboot', toneOfNextBoot(nextBoot));
+  // If the node starts, the reasons do not explain that. They say what would keep it down once muster is installed.
+  const label = nextBoot.outcome === 'starts' ? '  beware:  ' : '  why:     ';
   for (const { code, message, remedy } of reasons) {
-    page.say('  why:     ', `${message} [${code}]`);
+    page.say(label, `${message} [${code}]`);
     page.remedy('  to do:   ', remedy);
   }
   if (unknown.length > 0) page.say('  unknown: ', shortList(unknown, 3, '; '));
