@@ -59,7 +59,7 @@ describe('a login that failed at boot', () => {
 
   it('leaves muster up its exit status, and the boot goes on waiting after it', async () => {
     const { exitCode, stdout, stderr } = await repaired.muster(['up']);
-    expect([exitCode, stdout]).toEqual([4, expect.stringMatching(/then: muster up$/m)]);
+    expect([exitCode, stdout]).toEqual([4, expect.stringMatching(/then:\n +muster up$/m)]);
     expect(stderr).toContain('boot-run-put-off');
     await untilItWaits(repaired);
   });
