@@ -5,7 +5,7 @@
  */
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
 import type { Files } from '../ports.ts';
@@ -78,7 +78,15 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   // somebody had linked by hand.
   const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
   for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
+  say(await whoStartsNow(context));
   return missing.length === 0;
+}
+
+async function whoStartsNow({ systemd }: InstallContext): Promise<string> {
+  const daemons = await Promise.all([pacemaker, pacemakerRemote, corosync].map(unit => systemd.unit(unit)));
+  if (daemons.some(({ unitFileState }) => unitFileState === 'enabled'))
+    return 'from the next boot on, systemd starts the cluster without muster';
+  return 'no daemon of the cluster is enabled, so the next boot starts none';
 }
 
 interface GivenBack {

@@ -32,6 +32,13 @@ test('puts back exactly what was there, the gate first, and starts nothing', asy
   ]);
 });
 
+test('says so if the next boot starts no cluster', async () => {
+  const node = machine();
+  await node.install(plain);
+  await node.systemd.disable(['corosync.service', 'pacemaker.service']);
+  expect((await node.uninstall()).at(-1)).toBe('no daemon of the cluster is enabled, so the next boot starts none');
+});
+
 test('what was disabled before stays disabled', async () => {
   const node = machine({ 'pcsd.service': { unitFileState: 'disabled' } });
   await node.install(plain);
@@ -134,7 +141,7 @@ test('a dry run changes nothing', async () => {
   const said = await node.uninstall(true);
   expect(node.disk()).toEqual(before);
   expect(node.enabledUnits()).toEqual(installed);
-  expect(await node.uninstall()).toEqual(said);
+  expect((await node.uninstall()).slice(0, -1)).toEqual(said);
 });
 
 test('killed at any instant of installing, the node starts as before or through muster, and a second run ends the work', async () => {

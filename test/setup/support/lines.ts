@@ -44,4 +44,5 @@ export const lastRemovals = [
   'reload the unit files of systemd',
   'delete the record of the installation (/var/lib/muster/install.json)',
   '/etc/muster and the reports in /var/lib/muster stay',
+  'from the next boot on, systemd starts the cluster without muster',
 ];
