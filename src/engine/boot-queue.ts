@@ -186,7 +186,7 @@ export class BootQueue {
 
     this.#knownJobs = undefined;
     openGate(ports).catch(() => undefined);
-    this.#inTurn(async () => void (await this.#readQueued(graph))).catch(() => undefined);
+    this.#inTurn(() => this.#readQueued(graph)).catch(() => undefined);
     return true;
   }
 
@@ -200,7 +200,7 @@ export class BootQueue {
     this.#changes.poke();
   }
 
-  #inTurn(change: () => Promise<void>): Promise<void> {
+  #inTurn<T>(change: () => Promise<T>): Promise<T> {
     const turn = this.#latest.then(change);
     this.#latest = turn.catch(() => undefined);
     return untilAborted(turn, this.#context.stop.signal);

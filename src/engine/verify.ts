@@ -200,7 +200,7 @@ export class Verification {
     const { clock } = ports;
     const readiness = readinessFor(this.#context, check);
     let last: ReadinessLook | undefined;
-    if (unit === pacemaker && progress.started.has(unit)) await this.#letNextStart(check, readiness.every, signal);
+    await this.#letNextStart(check, readiness.every, signal);
 
     for (;;) {
       const look = await this.#untilFall(unit, signal, checking => readiness.look(checking));
@@ -244,6 +244,8 @@ export class Verification {
    */
   async #letNextStart(check: ServiceCheck, every: Milliseconds, signal: AbortSignal): Promise<void> {
     const { clock } = this.#context.ports;
+    if (check.unit !== pacemaker || !this.#context.progress.started.has(pacemaker)) return;
+
     const until = Math.min(clock.now() + headStart, check.giveUpAt);
     const pause = (sleeping: AbortSignal) => clock.sleep(every, sleeping).then(() => true);
 

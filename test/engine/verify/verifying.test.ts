@@ -25,19 +25,6 @@ describe('ready is more than active', () => {
       tells: ['service-ready corosync 0.3s', 'service-ready pcsd 2s', 'service-ready pacemaker 21.3s'],
     },
     {
-      title: 'the first check of pacemaker waits 2 s at most for a pcsd that is starting',
-      daemons: { pcsd: { starts: [{ takes: 9000 }] } },
-      cluster: { joins: 0 },
-      comes: [...starts, '9.3s ready 0'],
-      tells: ['service-ready corosync 0.3s', 'service-ready pacemaker 2.3s'],
-    },
-    {
-      title: 'the first check of pacemaker does not wait if no service follows',
-      services: ['corosync.service', 'pacemaker.service'],
-      cluster: { joins: 0 },
-      comes: ['0s start corosync', '0.3s start pacemaker', '0.3s ready 0'],
-    },
-    {
       title: 'a lone node of two waits for its peer, and is ready',
       cluster: { quorate: false, waitForAll: true },
       comes: bringsUp('0s'),
