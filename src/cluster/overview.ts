@@ -44,7 +44,7 @@ export function overviewOf(view: CrmView): ClusterOverview {
   const mute = silent.filter(({ node }) => !away.includes(node)).map(({ node }) => node);
 
   const unseen = [
-    view.dc === undefined && 'no DC has been elected, so the states may still change',
+    view.dc === undefined && 'this node has not found a DC, so the states may still change',
     away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run there: muster status`,
     mute.length > 0 &&
       `there is no result of ${shortList(mute)}, because the file there lacks publish: true, or pacemaker was started without muster`,

@@ -38,7 +38,7 @@ export const resource = polledKind({
     const look = async (signal: AbortSignal): Promise<Observation> => {
       const view = await askCrmMon(ports, signal);
       if ('reason' in view) return { ...view, reason: `${resource}: ${view.reason}` };
-      if (view.dc === undefined) return unmet(`${resource} is not started, because no DC has been elected yet`);
+      if (view.dc === undefined) return unmet(`${resource} is not started, because this node has not found a DC yet`);
       if (!anywhere) here ??= await askNodeName(ports, signal);
       if (anywhere || here !== undefined) return judgeResource(resource, view, here);
       return unmet(`${resource} cannot be checked, because pacemaker does not say which node this is`);

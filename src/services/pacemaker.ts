@@ -109,7 +109,8 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   // just after it a node can be online for some milliseconds before the CIB has a DC.
   if (dc === undefined) {
     const state = node.online ? 'online' : 'not online';
-    const reason = `node ${name} is ${state}, and no DC has been elected yet (dc-deadtime, 20s by default)`;
+    // The peers may well have a DC. A node that has just started shows none until that DC has answered it.
+    const reason = `node ${name} is ${state}, and has not found a DC yet (election after dc-deadtime, 20s by default)`;
     return notReady(reason, { reasonCode: 'no-dc', cluster });
   }
 

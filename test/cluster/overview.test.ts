@@ -71,6 +71,6 @@ not seen: there is no result of n2, because the file there lacks publish: true,
   });
 
   it('says that nothing is settled without a DC', () => {
-    expect(overviewOf(view(version, 'starting-without-dc')).unseen[0]).toMatch(/^no DC has been elected/);
+    expect(overviewOf(view(version, 'starting-without-dc')).unseen[0]).toMatch(/^this node has not found a DC/);
   });
 });

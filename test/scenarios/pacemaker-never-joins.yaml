@@ -7,12 +7,13 @@ expected:
   exitCode: 1
   after: 180.3s
   heldUpBy: pacemaker
-  why: 'pacemaker.service does not work, because it was not ready within 3min: node n1 is not online, and no DC has been
-    elected yet (dc-deadtime, 20s by default)'
+  why:
+    'pacemaker.service does not work, because it was not ready within 3min: node n1 is not online, and has not found a
+    DC yet (election after dc-deadtime, 20s by default)'
   services:
     corosync: requested at 0s, ready at 0.3s
     pacemaker:
-      'requested at 0.3s, failed: it was not ready within 3min: node n1 is not online, and no DC has been elected yet
-      (dc-deadtime, 20s by default)'
+      'requested at 0.3s, failed: it was not ready within 3min: node n1 is not online, and has not found a DC yet
+      (election after dc-deadtime, 20s by default)'
     pcsd: requested at 0.3s, ready at 2s
   cluster: quorate

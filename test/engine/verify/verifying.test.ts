@@ -70,7 +70,7 @@ describe('ready is more than active', () => {
       title: 'the controller never joins',
       cluster: { joins: Infinity },
       comes: [...starts, '180.3s failed 1'],
-      says: /^pacemaker\.service does not work, because it was not ready within 3min: node n1 is not online.* no DC has been elected yet/,
+      says: /^pacemaker\.service does not work, because it was not ready within 3min: node n1 is not online.* has not found a DC yet/,
       advises: /more than dc-deadtime; .*; then: muster up$/,
     },
     {

@@ -268,7 +268,7 @@ export const resources: readonly Explanation[] = (
       title: 'no DC yet',
       said: { resources: primitive('vip', []), dc: false },
       status: 'unmet',
-      reason: 'vip is not started, because no DC has been elected yet',
+      reason: 'vip is not started, because this node has not found a DC yet',
     },
     {
       title: 'pacemaker does not answer',

@@ -24,7 +24,7 @@ describe.each(pacemakers)('%s', version => {
       'starting-without-dc',
       'alpha',
       'unmet',
-      /^node alpha is not online.* no DC /,
+      /^node alpha is not online.* not found a DC /,
       { standby: false, maintenance: false },
     ],
     ['corosync-killed', 'alpha', 'unmet', /: Could not connect to the CIB/, undefined],
@@ -65,7 +65,7 @@ describe.each(pacemakers)('%s', version => {
 test.each([
   ['down', 'n1', 'unmet', /^pacemaker does not answer yet$/],
   ['starting-without-fencer', undefined, 'unmet', /^the fencer of pacemaker does not answer yet /],
-  ['starting-without-dc', 'n1', 'unmet', /^node n1 is not online.* no DC /],
+  ['starting-without-dc', 'n1', 'unmet', /^node n1 is not online.* not found a DC /],
   ['two-standby', 'n1', 'met', /^node n1 is online; DC is n1$/],
   ['two-standby', 'n2', 'met', /^node n2 is online, standby; DC is n1$/],
 ])('pacemaker-2.0.5, %s, as node %s', (...[name, nodeName, status, reason]) => {
