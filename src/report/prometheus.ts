@@ -13,7 +13,7 @@ import { isUnseen } from './phrases/phase.ts';
 
 /** The help text of each metric, in the order of the output. */
 const helps = {
-  run_info: 'The last run of muster: its version, and whether it ran at boot or was started by hand.',
+  run_info: 'The last run of muster: its version, and whether muster.service ran it (boot) or a person did (manual).',
   run_outcome: 'How the run ended: 1 for its outcome, 0 for all others.',
   run_exit_code: 'Exit status of the run.',
   run_start_time_seconds: 'When the run began, in seconds since the epoch.',

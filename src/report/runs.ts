@@ -40,7 +40,7 @@ export function renderRuns(runs: readonly KeptRun[], style: Style): string {
   const rows = runs.map(({ boot, number, report }) => {
     const names = [String(boot.offset), page.clean(shortId(boot.bootId)), String(number)];
     const started = page.clean(report.startedAt.replace('T', ' ')).slice(0, 16);
-    const how = { boot: 'boot', manual: 'hand', rehearsal: 'test' }[report.trigger];
+    const how = { boot: 'unit', manual: 'hand', rehearsal: 'test' }[report.trigger];
     const word = report.outcome ?? '-';
     return { report, names, started, word, cells: [...names, started, how, word, timeCell(readyAfter(report))] };
   });

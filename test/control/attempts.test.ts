@@ -29,7 +29,7 @@ test('a late run at boot says that it tries again by itself, and the next which 
   expect(begun).toMatch(/^<6>muster 0\.1\.0 on n1: .*; attempt 2, trying for 33s; last time late: san$/);
   expect(told.at(-1)).toMatch(/^STATUS=attempt 2, trying for \d+s; last time late: san; waiting for san, /);
   expect((await one.run('status')).out).toMatch(
-    /^in progress for 5s on n1 \(at boot, pid 401\)\n {2}attempt 2, trying for 38s; last time late: san\n/,
+    /^in progress for 5s on n1 \(by systemd, pid 401\)\n {2}attempt 2, trying for 38s; last time late: san\n/,
   );
   await second.end();
   const third = await one.run('up');

@@ -66,9 +66,9 @@ describe('the list of runs', () => {
     expect(renderRuns(list, style)).toBe(
       [
         'Boot  Id        Run  Started (+01:00)  How   Outcome  Ready  Longest wait',
-        '   0  a1b2c314    1  2026-03-20 03:12  boot  ready     8.2s  san 3.1s',
-        '  -1  a1b2c313    1  2026-03-19 03:12  boot  late         -  san 2min',
-        '  -2  a1b2c312    1  2026-03-18 03:12  boot  held         -  -',
+        '   0  a1b2c314    1  2026-03-20 03:12  unit  ready     8.2s  san 3.1s',
+        '  -1  a1b2c313    1  2026-03-19 03:12  unit  late         -  san 2min',
+        '  -2  a1b2c312    1  2026-03-18 03:12  unit  held         -  -',
         '  -3  a1b2c311    1  2026-03-17 03:12  hand  ready     60ms  -',
         '',
       ].join('\n'),
@@ -101,8 +101,8 @@ describe('the list of runs', () => {
     expect(renderRuns(list, { ...style, utf8: true })).toBe(
       [
         'Boot  Id        Run  Started (+01:00)  How   Outcome          Ready  Waited for',
-        '   0  a1b2c314    1  2026-03-20 03:12  boot  ready        12min 34s  san 13min',
-        '  -1  a1b2c313    1  2026-03-19 03:12  boot  interrupted          -  storag… 45s',
+        '   0  a1b2c314    1  2026-03-20 03:12  unit  ready        12min 34s  san 13min',
+        '  -1  a1b2c313    1  2026-03-19 03:12  unit  interrupted          -  storag… 45s',
         '',
       ].join('\n'),
     );

@@ -35,8 +35,8 @@ describe('the status', () => {
           why:     the file has 1 problem: /etc/muster/muster.yaml:4:12: unknown kind
                    \`paht\`
           to do:   muster check
-          last run: ready, in an earlier boot, 2026-03-01 03:12:09 +01:00, at boot, took
-                    8.2s
+          last run: ready, in an earlier boot, 2026-03-01 03:12:09 +01:00, by systemd,
+                    took 8.2s
         "
       `);
     });

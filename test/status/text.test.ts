@@ -19,7 +19,7 @@ describe('the status', () => {
     const report = reportOf(runs.lateBoot().filter(({ at }) => at < 25_000));
     expect(status({ report, running: { pid: 412, sinceWritten: 4000 } })).toMatchInlineSnapshot(`
       "
-      in progress for 4s on alpha (at boot, pid 412)
+      in progress for 4s on alpha (by systemd, pid 412)
       Waiting 4s of at most 10min: 1 of 4 met
         data   4s                   /srv/data: not mounted
         san    4s of 2min           10.9.0.1:3260: connection refused
@@ -55,7 +55,7 @@ describe('the status', () => {
     });
     expect(text).toBe(
       `
-in progress for 2s on alpha (at boot, pid 412)
+in progress for 2s on alpha (by systemd, pid 412)
   attempt 2, trying for 3min 2s; last time late: san
 Waiting 2s of at most 10min: 0 of 2 met
   san  2s                   met, not stable yet: 10.9.0.1:3260: open
@@ -90,7 +90,7 @@ Waiting 2s of at most 10min: 0 of 2 met
     const report = reportOf(runs.goodBoot().filter(({ at }) => at < 8000));
     expect(status({ report, running: { pid: 412, sinceWritten: 0 } })).toMatchInlineSnapshot(`
       "
-      in progress for 7.3s on alpha (at boot, pid 412)
+      in progress for 7.3s on alpha (by systemd, pid 412)
       Verifying for 2.1s: 2 of 3 ready
         pacemaker.service: active, not ready yet (1.7s): node alpha is pending
       Daemon Status:
@@ -135,7 +135,7 @@ Waiting 2s of at most 10min: 0 of 2 met
         to do:   - look at the storage server and the way to it:
                      nc -vz 10.9.0.1 3260
                  - muster tries again by itself
-        last run: 2026-03-01 03:12:09 +01:00, at boot, took 2min 2s
+        last run: 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending
@@ -152,7 +152,7 @@ Waiting 2s of at most 10min: 0 of 2 met
                      muster up
                  - if it hangs:
                      muster up --recover
-        last run: ready, 2026-03-01 03:12:09 +01:00, at boot, took 23s
+        last run: ready, 2026-03-01 03:12:09 +01:00, by systemd, took 23s
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending
@@ -218,7 +218,7 @@ Waiting 2s of at most 10min: 0 of 2 met
   it('says so when what failed then works now', () => {
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     expect(status({ report: reportOf(runs.lateBoot()), daemons: up })).toContain(
-      'WORKING on alpha: every service works now\n  last run: late, 2026-03-01 03:12:09 +01:00, at boot, took 2min 2s\n',
+      'WORKING on alpha: every service works now\n  last run: late, 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s\n',
     );
   });
 

@@ -113,13 +113,18 @@ export const stopMeaning: Readonly<Record<StopCause, string>> = {
   shutdown: 'the system is shutting down',
 };
 
-const triggers = { boot: 'at boot', manual: 'by hand', rehearsal: 'rehearsal in virtual time, nothing was touched' };
+/** The trigger `boot` covers every run of muster.service, also one that `systemctl start muster` began. */
+const triggers = {
+  boot: 'by systemd',
+  manual: 'by hand',
+  rehearsal: 'rehearsal in virtual time, nothing was touched',
+};
 
 export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'dryRun'>): string {
   return dryRun ? `${triggers[trigger]}, dry run: nothing was started` : triggers[trigger];
 }
 
-/** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, at boot`. */
+/** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, by hand`. */
 export function describeStart(report: Pick<Report, 'startedAt' | 'trigger' | 'dryRun'>): string {
   return `${formatMoment(report.startedAt)}, ${describeTrigger(report)}`;
 }

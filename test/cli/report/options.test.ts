@@ -193,7 +193,9 @@ describe('muster report --compare', () => {
     const one = withRecords([...goodBoots, record(7, inBoot(7), inBoot(7, reportOf(runs.allUpAlready())))]);
     const { code, out, err } = await one.run('report', '--compare');
     expect([code, err]).toEqual([0, '']);
-    expect(out).toMatch(/^READY on alpha: run 1 of boot -1 \(a1b2c307\), .* at\s+boot\n {2}against: run 1 of boot -2 /);
+    expect(out).toMatch(
+      /^READY on alpha: run 1 of boot -1 \(a1b2c307\), .* by\s+systemd\n {2}against: run 1 of boot -2 /,
+    );
     expect(out).toContain(': no notable difference\n');
   });
 
@@ -235,7 +237,7 @@ describe('muster report --compare', () => {
       'one at boot where all others were by hand',
       [record(1, inBoot(1, reportOf(runs.allUpAlready()))), good(2)],
       ['all'],
-      'nothing-to-compare: there is nothing to compare with: run 1 of boot -1 was begun at boot, and none of another boot was; see: muster report --list',
+      'nothing-to-compare: there is nothing to compare with: run 1 of boot -1 was begun by systemd, and none of another boot was; see: muster report --list',
     ],
     [
       'one that started nothing where all others did',

@@ -106,7 +106,7 @@ describe('a node that boots with late prerequisites', () => {
       /^muster_run_outcome\{outcome="ready"\} 1$/m,
     );
     const list = await node.muster(['report', '--list']);
-    expect(list.stdout, list.stderr).toMatch(/^ +0 .* boot +ready .*\n(?: +-1 .* hand .*\n)? +-1 .* boot +ready /m);
+    expect(list.stdout, list.stderr).toMatch(/^ +0 .* unit +ready .*\n(?: +-1 .* hand .*\n)? +-1 .* unit +ready /m);
     const compared = await node.muster(['report', '--compare']);
     expect([compared.exitCode, compared.stdout], compared.stderr).toEqual([
       0,

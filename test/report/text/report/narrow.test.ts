@@ -71,10 +71,12 @@ describe('on 40 columns', () => {
   it('a run of the list has two lines', () => {
     expect(renderRuns(list.flatMap(runsOf), style)).toBe(
       [
-        '0 a1b2c314 1  2026-03-20 03:12, at boot',
+        '0 a1b2c314 1  2026-03-20 03:12, by',
+        '              systemd',
         '    ready, ready after 8.2s; longest',
         '    wait san 3.1s',
-        '-1 a1b2c313 1  2026-03-19 03:12, at boot',
+        '-1 a1b2c313 1  2026-03-19 03:12, by',
+        '               systemd',
         '    late; longest wait san 2min',
         '',
       ].join('\n'),

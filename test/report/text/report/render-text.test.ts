@@ -13,7 +13,7 @@ describe('the text report', () => {
     expect(text(runs.goodBoot())).toMatchInlineSnapshot(`
       "READY after 8.2s on alpha: every service works
         why:     corosync, pacemaker and pcsd work
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 0
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 0
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
              2.1s  ring0              10.77.0.11: on no interface
@@ -49,8 +49,8 @@ describe('the text report', () => {
         to do:   - look at the storage server and the way to it:
                      nc -vz 10.9.0.1 3260
                  - muster tries again by itself
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 124, so systemd starts
-                 muster again
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 124, so systemd
+                 starts muster again
 
       Waited for, in this order; 2 shorter waits are hidden (-v shows all)
              2min  san           not met in time: 10.9.0.1:3260: no answer within 2s
@@ -82,7 +82,7 @@ describe('the text report', () => {
                  status 1, and will not be restarted
         to do:   see journalctl -b -u store.service, mend it, then:
                    systemctl start store.service && muster up
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 4
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 4
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
              1.5s  pcsd.service  starting
@@ -108,7 +108,7 @@ describe('the text report', () => {
     expect(text(runs.retriedBoot())).toMatchInlineSnapshot(`
       "READY after 14s on alpha: every service works
         why:     corosync, pacemaker and pcsd work; corosync.service needed 3 attempts
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 0
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 0
 
       Waited for, in this order; 5 shorter waits are hidden (-v shows all)
              2.1s  ring0              10.77.0.11: on no interface
@@ -151,7 +151,7 @@ describe('the text report', () => {
                  in this boot
         to do:   if it may join again: boot without nocluster on the kernel command
                  line
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 3
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 3
 
       Waited for, in this order
              1.5s  pcsd.service  starting
@@ -178,7 +178,7 @@ describe('the text report', () => {
                  status 127
         to do:   see journalctl -b -u pacemaker.service, mend it, then:
                    muster up
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 1
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 1
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
              2.1s  ring0             10.77.0.11: on no interface
@@ -214,7 +214,7 @@ describe('the text report', () => {
                  waits for the peer (wait_for_all)
         to do:   no resource runs before the peer has been seen: start it, or see what
                  keeps it away
-        started: 2026-03-01 03:12:09 +01:00, at boot, exit code 0
+        started: 2026-03-01 03:12:09 +01:00, by systemd, exit code 0
 
       Waited for, in this order; 3 shorter waits are hidden (-v shows all)
             310ms  corosync.service   starting
@@ -284,7 +284,7 @@ describe('the text report', () => {
                      systemctl start srv-data.mount
                  - to start without them:
                      muster skip data san
-        started: 2026-03-01 03:12:09 +01:00, at boot
+        started: 2026-03-01 03:12:09 +01:00, by systemd
 
       Waited for, in this order
               30s  clock  not met in time (optional): not synchronised
