@@ -6,6 +6,8 @@
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
 export const pcsd = 'pcsd.service';
+/** The Ruby part of pcsd. systemd stops it after pcsd, in a job of its own. */
+export const pcsdRuby = 'pcsd-ruby.service';
 /**
  * The service that a remote node runs instead of corosync and pacemaker. Full cluster nodes connect to it to run
  * resources there, and it has no quorum vote.

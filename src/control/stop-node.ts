@@ -3,7 +3,7 @@ import type { Services } from '../boot/behind-the-gate.ts';
 import { keepClusterDown } from '../boot/parking.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
 import { bootUnit } from '../boot/units.ts';
-import { pacemaker, pcsd } from '../cluster/units.ts';
+import { pacemaker, pcsd, pcsdRuby } from '../cluster/units.ts';
 import { readLastValid } from '../config/last-valid.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { isDown, leftOf, type StoppedService } from '../engine/stop-in-order.ts';
@@ -154,7 +154,19 @@ async function describeStop(caller: Operator, survey: Survey, ports: Ports, sign
 }
 
 async function performStop(caller: Operator, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
-  return reportResults(caller, await stopServices(caller, units, ports, signal));
+  const services = await stopServices(caller, units, ports, signal);
+  const done = reportResults(caller, services);
+  if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(caller, ports, signal);
+  return done;
+}
+
+/**
+ * pcsd-ruby can miss SIGTERM, and a reboot would then wait for its timeout without a word. muster waits for it last, so
+ * that it does not delay the stop of the cluster.
+ */
+async function awaitPcsdRuby(caller: Operator, ports: Ports, signal: AbortSignal): Promise<void> {
+  const [state] = await ports.systemd.list([pcsdRuby]);
+  if (state?.activeState === 'deactivating') await stopServices(caller, [pcsdRuby], ports, signal);
 }
 
 function reportResults(caller: Operator, services: readonly StoppedService[]): Done {

@@ -46,6 +46,23 @@ describe('muster down', () => {
     ]);
   });
 
+  describe('with a pcsd-ruby that stops with pcsd', () => {
+    const ruby = { name: 'pcsd-ruby.service', type: 'notify', ...up, partOf: ['pcsd.service'] } as const;
+
+    test('waits for one that hangs, but only after the cluster has stopped', async () => {
+      const one = node({ ...running, units: [{ ...ruby, stopTakes: 90_000, stopFails: 'timeout' }] });
+      const { code, err } = await one.run('down');
+      expect(code).toBe(0);
+      expect(err).toMatch(/corosync\.service stopped after 1s\nstopping pcsd-ruby\.service, at most 1min 30s\n/);
+      expect(err).toMatch(/pcsd-ruby\.service stopped after .*; it did not end by itself within 1min 30s\n$/);
+    });
+
+    test('says nothing of one that has stopped', async () => {
+      const { err } = await node({ ...running, units: [{ ...ruby, stopTakes: 200 }] }).run('down');
+      expect(err).toMatch(/corosync\.service stopped after 1s\n$/);
+    });
+  });
+
   test('-q says nothing', async () => {
     expect(await node(running).run('down', '-q')).toEqual({ code: 0, out: '', err: '' });
   });
