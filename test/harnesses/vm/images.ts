@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { runChecked } from '../lab/run.ts';
 
 const here = import.meta.dirname;
-const dist = join(here, '../../dist');
+const project = join(here, '../../..');
 
 export interface Images {
   /** The Debian tree, as a path of the host. */
@@ -20,8 +20,8 @@ export interface Images {
 
 export async function currentImages(): Promise<Images> {
   const tree = await runChecked([join(here, 'tree.sh'), 'path', 'trixie']);
-  const { version } = JSON.parse(await readFile(join(here, '../../package.json'), 'utf8')) as { version: string };
-  const deb = join(dist, `muster_${version}_amd64.deb`);
+  const { version } = JSON.parse(await readFile(join(project, 'package.json'), 'utf8')) as { version: string };
+  const deb = join(project, 'dist', `muster_${version}_amd64.deb`);
   const guest = await readdir(join(here, 'guest'), { recursive: true, withFileTypes: true });
   const guestFiles = guest.filter(entry => entry.isFile()).map(entry => join(entry.parentPath, entry.name));
   const recipe = [join(here, 'make-disk.sh'), join(here, '../lab/dummies/pcsd.pl'), ...guestFiles.sort()];
