@@ -32,8 +32,8 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
 }
 
 /**
- * True if the output goes only to the terminal of a person, so error messages may quote a confidential file. A pipe, a
- * file or the console at boot may have other readers.
+ * True if only a person's terminal gets the output. Error messages may then quote lines of a muster.yaml that other
+ * users cannot read. A pipe, a file or the console at boot may have other readers.
  */
 function isOnTerminal({ console, atBoot }: Call): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;

@@ -11,7 +11,10 @@ import { load } from '../status/node-files.ts';
 import { bashCompletion, fishCompletion, zshCompletion } from './completion-scripts.ts';
 import type { Call } from './context.ts';
 
-/** How long to wait for the disk. The limit is short, because somebody has just pressed Tab. */
+/**
+ * How long Tab completion waits to read muster.yaml or the saved reports. The limit is short, so that a slow disk does
+ * not freeze the shell.
+ */
 const patience = 2000;
 
 export async function completion(call: Call<{ names?: string }>, [shell = '']: readonly string[]): Promise<number> {

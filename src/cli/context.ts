@@ -13,7 +13,10 @@ import type { History } from '../report/history.ts';
 import { foldLine } from '../report/text/steps.ts';
 import type { Patience, Systemd } from '../systemd/systemd.ts';
 
-/** The console and the machine. run-process.ts makes the real ones, and tests make virtual ones. */
+/**
+ * A command's access to the outside: `console` for its input and output, and `system` for the machine. Tests replace
+ * both with simulated ones.
+ */
 export interface CliContext {
   readonly console: Console;
   readonly system: System;
@@ -67,8 +70,8 @@ export interface CommonOptions {
 }
 
 /**
- * Returns a copy of the context with some members of `console` replaced. `system` stays a getter, so the copy does not
- * evaluate it early.
+ * Returns a copy of a command's context with some console functions replaced, for example to intercept stderr. The copy
+ * reads `system` from the original only when it is used.
  */
 export function withConsole(context: CliContext, changes: Partial<Console>): CliContext {
   return {
@@ -80,8 +83,8 @@ export function withConsole(context: CliContext, changes: Partial<Console>): Cli
 }
 
 /**
- * Wraps long lines if stderr is a terminal, which would break them inside a word. In a pipe or file they stay whole,
- * for grep.
+ * Splits a message for stderr into lines. On a terminal it wraps them at blanks, because the terminal would break
+ * inside a word. In a pipe or file they stay whole, for grep.
  */
 export function fitted(text: string, console: Console): string[] {
   const lines = printableLines(text).split('\n');
@@ -108,8 +111,8 @@ export function wrongValue(option: string, what: string, given: string): UserErr
 }
 
 /**
- * How long `muster up` waits for D-Bus, so that it survives a restart of the bus. The shorter limit below lets a typed
- * command fail soon.
+ * How long muster waits for systemd to answer over D-Bus during a run. It is long enough to outlast a restart of the
+ * bus.
  */
 const patienceOfRuns: Milliseconds = 25_000;
 const patienceByHand: Milliseconds = 5_000;
@@ -216,7 +219,8 @@ export class Call<Options = object> implements CliContext, Operator {
 
   /**
    * Runs `work` with access to the machine (files, clock, systemd and so on), and then disconnects from systemd. `read`
-   * is the pending read of muster.yaml. If it fails, its error wins over a connection error.
+   * is the pending read of muster.yaml. If both that read and the connection fail, the user sees the error about
+   * muster.yaml.
    */
   withPorts<T>(work: (ports: Ports) => Promise<T>, read?: Promise<unknown>): Promise<T> {
     return this.connected({ first: this.atBoot ? patienceOfRuns : patienceByHand, later: patienceOfRuns }, work, read);
@@ -231,7 +235,8 @@ export class Call<Options = object> implements CliContext, Operator {
 
   private async connected<T>(patience: Patience, work: (ports: Ports) => Promise<T>, read?: Promise<unknown>) {
     const connecting = this.system.connect(this.bus, patience);
-    // Ignore a connection error here. The `await` below throws it, but only after muster.yaml has proved valid.
+    // This promise serves only to close the connection to systemd, so it ignores a failure to connect. `await
+    // connecting` throws that error later, but only if muster.yaml is valid.
     const toClose = connecting.catch(() => undefined);
 
     try {

@@ -38,7 +38,10 @@ const otherOptions = {
 
 const toAFile = 'choose the output with --format, and save it with >FILE';
 const inTheFile = 'set `deadline:` or `timeout:` in the prerequisites file';
-/** The advice for options of other tools that muster does not have. */
+/**
+ * Maps options that users know from other tools, such as `--timeout`, to advice on how to get the same effect with
+ * muster.
+ */
 const inOtherWays: Readonly<Record<string, string>> = {
   '-o': toAFile,
   '--output': toAFile,

@@ -66,8 +66,8 @@ export interface CodeEntry extends Explanation {
   /** The message that muster prints with the code, if there is one. Backticks mark commands and other literal text. */
   readonly words?: string;
   /**
-   * The heading printed before the `cause` field. It is `Effect` for codes that are themselves the cause of a failure,
-   * because the field then describes the consequence.
+   * The heading under which `muster explain` prints this code's explanation. It is `Effect` if the code itself names
+   * the cause of a failure, because the text then describes the consequence.
    */
   readonly says: 'Cause' | 'Effect';
 }

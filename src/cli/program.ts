@@ -10,7 +10,7 @@ import { expectTwoDashes, explainUsage } from './did-you-mean.ts';
 import type { OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
 import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
-/** The function of a verb, which returns the exit status. */
+/** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
 type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
 
 /**
@@ -64,8 +64,8 @@ export async function runCli(argv: readonly string[], given: CliContext, version
 }
 
 /**
- * Parses the command line and runs its verb. If given, `refused` replaces the exit status of usage errors and other
- * UserErrors.
+ * Parses the command line and runs its subcommand. If `refused` is given, it is the exit status for every UserError,
+ * such as a wrong option, instead of that error's own status.
  */
 async function runVerb(argv: readonly string[], given: CliContext, version: string, refused?: number): Promise<number> {
   const { console } = given;

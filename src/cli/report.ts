@@ -26,7 +26,10 @@ import { foldLine } from '../report/text/steps.ts';
 import { readLiveRun, type LiveRun } from '../status/live-run.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
 
-/** `compare` names a boot or is `all`. Without a value it is true, which means the previous boot. */
+/**
+ * An invocation of `muster report` with its options. `--compare` takes a boot or `all`; without a value it is true,
+ * which means the previous boot.
+ */
 type ReportCall = Call<{ boot?: string; run?: string; list?: boolean; compare?: string | true }>;
 
 /** Shows one run, lists all kept runs, or compares one with others. */
@@ -48,7 +51,10 @@ function expectCompatibleOptions({ options }: ReportCall): void {
     throw wrongValue('--format', `text or json with ${list ? '--list' : '--compare'}`, format);
 }
 
-/** True if a person asks for no particular run, and so wants to see one that is in progress. */
+/**
+ * True if `muster report` should show the run in progress, if there is one. That requires a format for people, and none
+ * of `--boot`, `--run`, `--list` and `--compare`.
+ */
 function asksForPresent(call: ReportCall): boolean {
   const { boot, run, list, compare: against } = call.options;
   return boot === undefined && run === undefined && !list && against === undefined && isForPeople(call);
@@ -80,12 +86,18 @@ function showRun(call: ReportCall, boot: KeptBoot): void {
   showReport(call, report, boot.offset === 0);
 }
 
-/** True for formats that people read. Programs get the last finished run, because they ask for its outcome. */
+/**
+ * True if the output format is text, HTML or SVG. Only these formats may show a run in progress, because programs that
+ * read the others need a final outcome.
+ */
 function isForPeople({ options }: Call): boolean {
   return ['text', 'html', 'svg'].includes(options.format);
 }
 
-/** Prints a note that the report below is not of the last run of the current boot, which readers would expect. */
+/**
+ * Prints a note above the report, to warn that it shows an earlier boot or run than the reader expects. For formats
+ * other than text, the note goes to stderr.
+ */
 function sayAbove(call: Call, ...message: Message): void {
   const { format, quiet } = call.options;
   if (format !== 'text') call.notice(...message);
@@ -93,8 +105,8 @@ function sayAbove(call: Call, ...message: Message): void {
 }
 
 function showReport(call: Call, report: Report, isOfThisBoot = true): void {
-  // Convert the run's start time to the current clock, which may have been corrected since. The Prometheus alert in
-  // docs/report.md compares it with the kernel's boot time, which follows such corrections.
+  // The system clock may have been set since the run began, so the Prometheus metrics get a corrected start time. An
+  // alert in docs/report.md compares that time with the kernel's boot time, which moves with the clock.
   const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call.host.clock) : report);
   const pictures = { svg: renderSvg, html: renderHtml };
   call.print(report, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });

@@ -19,8 +19,8 @@ export class RunOutputs {
   /** The current state of the run, computed from its events so far. */
   state: RunState = initialState;
   /**
-   * systemd's timeouts of the units, from which `systemctl status` gets the longest possible wait. `muster up` sets
-   * them once it has examined the node.
+   * systemd's timeouts for the cluster's units. muster computes from them how long the run can last, and so how long to
+   * extend the start timeout of muster.service. `muster up` sets them once it has examined the node.
    */
   limits = noneKnown;
   readonly hasStatusLine: boolean;
@@ -29,8 +29,8 @@ export class RunOutputs {
 
   constructor(call: Call<{ dryRun?: boolean }>, config: Config, ports: Ports, progress: ProgressOutput) {
     const { system, options, notice } = call;
-    // Computes the longest possible wait. It takes the deadline as a parameter, because a reload of muster.yaml can
-    // change the deadline but not the services.
+    // Computes how long the run can last at most. The deadline is a parameter, because a reload of muster.yaml can
+    // change it during the run.
     const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.limits).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
     const notifier = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });

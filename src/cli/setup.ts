@@ -68,8 +68,9 @@ async function isEdited({ host: { files } }: Call, file: string): Promise<boolea
 }
 
 /**
- * A package upgrade passes `--migrate`. `--refresh` only rewrites muster's generated drop-ins, and also runs when
- * pacemaker stops.
+ * An invocation of `muster install` with its options. A package upgrade passes `--migrate` to adapt the installation to
+ * the new version. `--refresh` only rewrites the systemd drop-ins that muster generates from muster.yaml, and also runs
+ * when pacemaker stops.
  */
 type InstallCall = Call<{ dryRun?: boolean; migrate?: boolean; refresh?: boolean }>;
 
@@ -171,7 +172,10 @@ interface Changed {
 
 type Work = (installing: InstallContext, ports: Ports) => Promise<Changed>;
 
-/** Checks permissions, takes the lock and reports errors for both install and uninstall. */
+/**
+ * Runs the `work` of `muster install` or `muster uninstall`. It first checks for root and takes the lock that keeps two
+ * of these commands from running at once.
+ */
 async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstall', work: Work): Promise<number> {
   const { dryRun = false } = call.options;
   const command = `muster ${verb}`;

@@ -1,6 +1,6 @@
 /**
- * `muster up`: takes the lock, reads muster.yaml, and runs the start of the node. It connects signals, skip requests
- * and outputs to that run.
+ * Implements `muster up`: reads muster.yaml and starts the cluster on this node, under a lock that allows one run at a
+ * time. It passes signals and `muster skip` requests to the run, and shows its progress.
  */
 import { removeLoginMessage } from '../boot/pointers.ts';
 import type { Config } from '../config/config.ts';
@@ -127,8 +127,8 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       followSkips(call, orders, { pid: identity.pid, startedAt: outputs.state.run?.startedAt ?? '' }, over.signal);
     },
     findings: async known => {
-      // Look for problems of the node's setup only when the run asks for them, so that the search does not delay the
-      // cluster's start.
+      // The run calls this function to look for problems in the node's setup. It chooses a moment at which the search
+      // does not delay the cluster's start.
       const node = look(config, ports, { known });
       if (outputs.hasStatusLine) outputs.limits = await unitTimeouts(node).catch(() => noneKnown);
       return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
@@ -169,12 +169,12 @@ async function concludeRun(call: UpCall, ports: Ports, { result, outputs, file, 
 }
 
 /**
- * Returns the handler for SIGHUP. In muster.service, which has no terminal to lose, SIGHUP reloads muster.yaml. A typed
- * command never reloads, so it behaves the same under `nohup`.
+ * Returns the handler for SIGHUP. In muster.service, SIGHUP reloads muster.yaml. A `muster up` that was started from a
+ * shell never reloads, because there the signal means a closed terminal.
  */
 function onHangup(call: UpCall, orders: Orders, follower: FileFollower): (() => void) | undefined {
   if (call.atBoot) return follower.rereader(orders);
-  // For a typed command, SIGHUP means that the terminal was closed. `--recover` ignores it, because the services that
-  // it has stopped must start again.
+  // `muster up --recover` ignores a closed terminal (SIGHUP), because it must still start the services that it has
+  // stopped.
   return call.options.recover ? () => undefined : undefined;
 }

@@ -23,7 +23,10 @@ export interface VerbDefinition {
   /** The heading under which `muster --help` lists the verb. */
   readonly group: string;
   readonly description: string;
-  /** The argument of the verb. Its `form` is like `<name...>` or `[of]`. */
+  /**
+   * The subcommand's positional argument. `form` is its notation in the help: `<name...>` for one or more names, or
+   * square brackets if it is optional.
+   */
   readonly argument?: ValueDefinition & { readonly form: string };
   readonly options: readonly OptionDefinition[];
   /** The formats of `--format`; text and json by default. */

@@ -25,8 +25,8 @@ export function wordsOf(...[code, facts]: Message): string {
 
 /** Returns the text of a message with its code in front, as muster prints it. */
 export function labelled(...message: Message): string {
-  // The code comes first, because many messages end with a command: in `muster up [needs-root]` it would read as
-  // an argument.
+  // The message code comes first, because many messages end with a command to type. At the end, as in `muster up
+  // [needs-root]`, the code would look like an argument.
   return `${message[0]}: ${wordsOf(...message)}`;
 }
 

@@ -1,4 +1,7 @@
-/** The texts that `muster explain` and docs/messages.md put around the entries. */
+/**
+ * The texts of `muster explain` and docs/messages.md that belong to no single message code, such as headings and
+ * introductions.
+ */
 import { exitStatus } from './exit-status.ts';
 
 /** The title and the introduction of each group of codes. */
@@ -36,8 +39,8 @@ export const headings = {
 };
 
 /**
- * The final step that `muster explain` adds to the remedy for a failure: how to start the node again. Some steps say
- * "if", because `muster explain` does not know which daemons run.
+ * The last step of the remedy that `muster explain` prints for a failure: how to start the node again. Two variants
+ * begin with "if", because `muster explain` does not know which daemons run.
  */
 export const rerunSteps = {
   up: 'then: muster up',

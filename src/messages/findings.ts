@@ -26,7 +26,10 @@ export interface Obstacle extends Finding {
   readonly effect: string;
   /** True if this problem keeps pacemaker's resources from starting. */
   readonly blocks: boolean;
-  /** The ids of the resources that run nowhere because of this obstacle, without those that only wait for them. */
+  /**
+   * The ids of the pacemaker resources that cannot run on any node because of this problem. Resources that merely
+   * depend on them are not listed.
+   */
   readonly resources?: readonly string[];
   /** The main command of the remedy, for the one-line output of monitoring, which has no room for all steps. */
   readonly command?: string;
@@ -48,7 +51,10 @@ const error = (cause: string, remedy: string): Entry => finding('error', cause, 
 const warning = (cause: string, remedy: string): Entry => finding('warning', cause, remedy);
 const note = (cause: string, remedy: string): Entry => finding('note', cause, remedy);
 
-/** Every finding of `muster plan` and of runs. A finding needs an entry here: {@link FindingCode} is made of them. */
+/**
+ * Explains every problem that `muster plan` or a run can find on the node, by code. A new finding needs an entry here,
+ * because the type {@link FindingCode} is derived from these keys.
+ */
 export const findings = {
   autostart: finding(
     'error, or a warning before `muster install` and for a unit that only pulls the cluster in',

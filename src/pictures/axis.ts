@@ -7,8 +7,8 @@ import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 export interface Tick {
   readonly at: Milliseconds;
   /**
-   * The text at a tick of the time axis. After a wait that is drawn short, the first label is a time and the next ones
-   * count from there: `14min 2s`, `+5s`.
+   * The text at a tick of the time axis. After a compressed wait, the first label gives the elapsed time (`14min 2s`)
+   * and later ones count from it (`+5s`).
    */
   readonly label: string;
 }
@@ -26,14 +26,14 @@ export interface Axis {
 const leastBreak = 0.18;
 const mostBreaks = 3;
 /**
- * Long waits are drawn short only if the rest of the run lasts at least this long. Enlarging a shorter rest would show
- * nothing.
+ * The time axis compresses long waits only if the rest of the run lasts at least this long. Otherwise the space gained
+ * would have nothing to show.
  */
 const leastToScale: Milliseconds = 1000;
 
 /**
- * Says which waits the time axis may draw shorter than they were: only those before `until`. `waits` lists what the run
- * waited for before corosync could start, in order.
+ * Limits how the time axis compresses long waits. Only waits before the time `until` may be compressed. `waits` lists
+ * the waits before corosync's start, so that no compressed wait is drawn narrower than a shorter one.
  */
 type Shortening = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
 
@@ -82,8 +82,8 @@ function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUnt
 }
 
 /**
- * Returns the share of the time axis that each shortened wait gets. It is never narrower than an unshortened wait
- * before corosync's start, so that a longer wait never looks shorter.
+ * Returns the fraction of the time axis that each compressed wait gets. That is at least the width of any uncompressed
+ * wait before corosync's start, so that a longer wait never looks shorter.
  */
 function widthOfBreaks(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
   const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
@@ -99,7 +99,7 @@ const second = 1000;
 const minute = 60 * second;
 const hour = 60 * minute;
 
-/** The distances between ticks that people find easy to count in. */
+/** The round intervals, such as 5s or 15min, that may lie between two ticks of the time axis. */
 const steps: readonly Milliseconds[] = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
   ...[1, 2, 5, 10, 15, 30].map(count => count * second),

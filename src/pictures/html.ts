@@ -51,7 +51,10 @@ function section(id: string, title: string, ...content: readonly Markup[]): Mark
   return markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>${content}</section>\n`;
 }
 
-/** Builds the head and body of a table. It has columns of text, then columns of numbers, and a last column of text. */
+/**
+ * Builds the `<thead>` and `<tbody>` of a table in the HTML report. The column titles are `texts`, then `numbers` for
+ * the numeric columns, then `last`.
+ */
 function table(texts: string[], numbers: string[], last: string, rows: Markup[]): Markup {
   const ofText = (title: string) => markup`<th scope="col">${title}</th>`;
   const ofNumbers = numbers.map(title => markup`<th class="number" scope="col">${title}</th>`);

@@ -36,7 +36,10 @@ export const dark: Palette = {
   onBar: '#0f1419',
 };
 
-/** The style sheet of the SVG. Each scheme has plain rules, so that programs without CSS variables can draw it too. */
+/**
+ * The style sheet of the SVG timeline. It spells out the rules for both light and dark colours, because some SVG
+ * viewers do not support CSS variables.
+ */
 export const svgStyle = new Markup(`
 text { font-family: system-ui, "Segoe UI", "DejaVu Sans", sans-serif; font-size: 12px }
 .word { font-size: 24px; font-weight: 700 } .strong { font-weight: 700; font-size: 13px } .small { font-size: 11px }

@@ -164,8 +164,8 @@ function drawChart(plot: Plot, { linked = false } = {}): Markup {
   const momentLine = ({ at, look, words }: Mark<string>) =>
     markup`<path class="${look}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${words}</title></path>`;
   const lines = [plot.axis.breaks.map(one => drawBreak(plot, one, axis + 6)), plot.moments.map(momentLine)];
-  // In the narrow layout the names stand inside the chart. The rows are then drawn last, so that no vertical line
-  // crosses out a name.
+  // On narrow screens, the rows' names stand above their bars, where the chart's vertical lines pass. The rows are then
+  // drawn last, so that no line crosses out a name.
   const layers = plot.barsDown > 0 ? [...lines, rows] : [rows, ...lines];
   return markup`${[drawGrid(plot, axis), ...layers, labels].map(group)}`;
 }
@@ -194,7 +194,7 @@ function alignLabel({ scale, right }: Plot, at: Milliseconds, width: number): { 
   return { anchor: ' middle', from: x - width / 2 };
 }
 
-/** Draws a torn strip through all rows where the axis is not to scale. */
+/** Draws a vertical zigzag strip through the chart, to mark a long wait that the time axis has compressed. */
 function drawBreak({ scale, y }: Plot, gap: Stretch, top: number): Markup {
   const [tooth, width] = [6, 8];
   const teeth = Math.floor((y - top) / (2 * tooth));

@@ -40,7 +40,8 @@ export interface Timeline {
    */
   readonly heading: Heading;
   /**
-   * The prerequisites. Those in `hidden` get no row, and `words` sums them up, as in `270 more, all met within 40ms`.
+   * The chart rows of the prerequisites. If there are too many, those in `hidden` are not drawn, and `words` sums them
+   * up, as in `270 more, all met within 40ms`.
    */
   readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; words: string }>;
   readonly services: readonly Lane[];
@@ -135,8 +136,8 @@ export function timelineOf(report: Report): Timeline {
   const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
 
   const changes = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
-  // The axis draws long waits short, to make room for the start of the services. If the run ended badly, this applies
-  // only to waits before corosync was allowed to start. A later wait is what ended that run, so it stays to scale.
+  // The time axis compresses long waits, to make room for the start of the services. In a failed run it compresses only
+  // waits before corosync's start. A later wait is what ended that run, so it stays to scale.
   const gate = report.gateMs ?? 0;
   const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
@@ -181,8 +182,8 @@ function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['
   }
 
   const late = events.filter(event => event.type === 'prerequisite-late');
-  // A run can miss its deadline without a late prerequisite, if it waited for other systemd jobs. The deadline's line
-  // then goes at the end of the run.
+  // If other systemd jobs made the run miss its deadline, no event of a late prerequisite gives the time. The chart
+  // then marks the deadline at the end of the run.
   const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
   if (deadline) yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
 }
@@ -221,7 +222,8 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
 }
 
 function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
-  // A service becomes ready after it became active, or after it was lost and systemd restarted it.
+  // Two phases can end with a working service: its readiness check after a start, and an outage (`lost`) that systemd
+  // ended with a restart.
   const endsReady = ({ kind, end }: Span) => (kind === 'readiness' || kind === 'lost') && end === 'done';
   return report.services.map(service => {
     const { unit, state, detail, log, attempts, requestedMs: requested, activeMs: active, readyMs: ready } = service;
@@ -249,8 +251,8 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
 }
 
 /**
- * Returns the periods in which a prerequisite was met or a service worked. `spans` are its waits and starts. Each
- * period lasts from the end of a successful span until the next span, or else until `until`.
+ * Returns the periods in which a prerequisite was met or a service worked. Each lasts from the end of a successful wait
+ * or start in `spans` until the next one begins, or else until the time `until`.
  */
 function gapsAfter(spans: readonly Span[], endsWell: (span: Span) => boolean, until: Milliseconds): Stretch[] {
   return spans
@@ -336,7 +338,8 @@ function coarsen(bars: readonly Bar[]): readonly Bar[] {
 function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
   if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
 
-  // Rows count as duplicates if their bars begin and end at the same times, rounded to a hundredth of the run.
+  // The chart keeps only a few of the rows that look alike. Rows look alike if their bars have the same style and the
+  // same times, rounded to a hundredth of the run.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
   const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
   const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));

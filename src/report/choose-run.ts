@@ -14,8 +14,8 @@ import type { Report } from './report.ts';
 export type Boots = readonly KeptBoot[];
 
 /**
- * Returns the run of this boot that started the cluster, because later runs that found everything running say little.
- * Returns `last` instead if that start failed, or if `last` shows a new problem.
+ * Returns the run that started the cluster in this boot, because later runs that found everything running say little.
+ * Returns the boot's latest run (`last`) instead if that start failed, or if the latest run shows a new problem.
  */
 export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
   const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report);
@@ -73,8 +73,9 @@ export function chooseRun(boot: KeptBoot, which: string | undefined): KeptRun {
 }
 
 /**
- * Adds the report from /run/muster/state.json to the runs stored under /var, unless they include it or a later one. It
- * is missing there if /var is full or read-only. If /run is full, state.json is the outdated one.
+ * Adds the report from /run/muster/state.json to the list of stored runs, because saving it fails if /var is full or
+ * read-only. Adds nothing if the list already has that run or a later one, as when a full /run left state.json
+ * outdated.
  */
 export function addIfNotKept(records: readonly BootRecord[], report: Report): readonly BootRecord[] {
   const record = records.find(({ bootId }) => bootId === report.bootId);

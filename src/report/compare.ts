@@ -13,8 +13,8 @@ export interface Comparison {
   /** The runs that `run` is compared with, the newest first. */
   readonly against: readonly [KeptRun, ...KeptRun[]];
   /**
-   * The runs of other boots whose times are not comparable with `run`. For example, they were started by hand instead
-   * of at boot, or found all services running.
+   * The runs that the comparison excludes, because their durations are not comparable. For example, they were started
+   * by hand instead of at boot, or found all services running.
    */
   readonly leftOut: readonly KeptRun[];
   readonly measures: readonly Compared[];
@@ -61,8 +61,8 @@ const noise = { duration: 1000, part: 0.2 };
 export const fewest = 5;
 
 /**
- * Compares `run` with the runs in `against`. The usual range of each duration comes from the runs in `spreadFrom`. So a
- * comparison of only two runs can still use all boots to recognise normal variation.
+ * Compares the durations of `run` with those of the runs in `against`. The runs in `spreadFrom` show how much each
+ * duration normally varies, so even a comparison of two runs can ignore normal variation.
  */
 export function compare(
   run: KeptRun,
@@ -109,8 +109,8 @@ export function isLike(one: KeptRun, other: KeptRun): boolean {
 }
 
 /**
- * Says whether a step became slower or faster. Two durations within the usual range of other boots count as the same.
- * For example, a disk may appear at once or one poll later.
+ * Says whether a step, such as the wait for a disk, became slower or faster than in another run. The answer is `same`
+ * if the difference is small, or if both durations lie within the range that other boots show.
  */
 function trendOf(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
   const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
@@ -139,8 +139,8 @@ export interface Difference {
 
 function differencesOf(now: Report, before: Report): Difference[] {
   /**
-   * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. `changes`
-   * describes how an item that both runs have differs.
+   * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. For an item
+   * in both runs, the callback `changes` describes the differences.
    */
   function among<Item>(
     what: Difference['what'],
@@ -192,9 +192,9 @@ function changed(now: string, before: string): string[] {
 /** The duration of one step of a run, such as the start of corosync, for comparison with other runs. */
 interface Measure {
   /**
-   * `ready` lasts until the last service works, and `gate` until all prerequisites are met together. `wait` is the wait
-   * for one prerequisite. `start` lasts from a service's request until it is active, and `verify` from then until it
-   * works.
+   * Says what was timed. `ready` is the time until all services work, `gate` until all prerequisites are met, and
+   * `wait` until one prerequisite is met. `start` is a service's time from request to active, and `verify` from active
+   * until it works.
    */
   readonly phase: 'ready' | 'gate' | 'wait' | 'start' | 'verify';
   /** The name of the prerequisite or unit that was timed. It is empty if the duration concerns the whole run. */

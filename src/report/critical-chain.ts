@@ -83,8 +83,9 @@ function causeOf(span: Span, required = true): Cause {
 }
 
 /**
- * Extends the critical chain one step back in time. `next` is the service phase that was added last, and the result is
- * the phase that it waited for. Both are undefined where no such phase exists, as at the end of the run.
+ * Goes one step back in the search for what delayed the run. Given a service's phase (`next`), such as pacemaker's
+ * start, it records and returns the phase that this one waited for. `next` is undefined in the first step, and the
+ * result is undefined if no service's phase came before.
  */
 function stepBack(walk: Walk, next: Span | undefined): Span | undefined {
   const floor = lastBefore(walk, 'stack-retry', walk.cursor) ?? begin;
@@ -114,13 +115,13 @@ function finishAfter({ events }: Walk, { to }: Span): Cause {
 function backThroughService(walk: Walk, span: Span): void {
   const { kind, name, from, to } = span;
   if (kind === 'lost') {
-    // A service that stopped working does not delay the run while other services still start or are verified. So it
-    // enters the critical chain only after the last of them.
+    // If a service stops working while others are still starting or being checked, those others delay the run. So the
+    // outage counts as the cause of delay only after the last of them has ended.
     const ends = walk.services.flatMap(each => (each.to.index < to.index ? each.to : []));
     backTo(walk, ends.reduce(laterOf, from), causeOf(span));
   } else if (kind === 'requires') {
-    // The events say which prerequisites a service waited for, because they can be more than those that list it in
-    // `requiredBy`. For example, corosync waits for all its prerequisites again before a retry.
+    // A service may have waited for more prerequisites than name it in `requiredBy`, so their names also come from the
+    // run's events. For example, corosync waits for all its prerequisites again before a retry.
     const waits = walk.events.slice(from.index, to.index).filter(event => event.type === 'service-waiting');
     const named = new Set(waits.flatMap(({ unit, prerequisites }) => (unit === name ? prerequisites : [])));
     const isAwaited: Awaits = each => named.has(each.name) || each.requiredBy.includes(name);
@@ -139,14 +140,15 @@ function predecessor({ services }: Walk, { name, kind, from, attempt }: Span, fl
   if (kind === 'readiness' && attempt > 0) return last(each => each.name === name && each.kind === 'start', begin);
   if (kind === 'stop') return last(() => true);
   if (kind === 'backoff') return last(each => each.name === name);
-  // A later service waits only for the start of an earlier one, not for its readiness check. So such a check counts as
-  // a predecessor only if it failed.
+  // muster starts the next service as soon as the previous one is active, while its readiness check still runs. So a
+  // readiness check counts as a cause of delay here only if it failed.
   return last(each => (each.kind !== 'readiness' && each.kind !== 'lost') || each.end === 'failed');
 }
 
 /**
- * Returns the service phase that ended last between `floor` and the given moment. In a tie, a phase in which a ready
- * service had stopped working (`lost`) ranks last. Otherwise a failed phase wins, then the longest.
+ * Returns the service phase, such as a start or a readiness check, that ended last between the moment `floor` and the
+ * given one. In a tie, an outage of a service (`lost`) ranks last. Among the others, a failed phase wins, then the
+ * longest.
  */
 function lastOf(spans: readonly Span[], { index }: Moment, floor: Moment): Span | undefined {
   const ended = spans.filter(({ from, to }) => from.index < index && to.index <= index && to.index > floor.index);
@@ -154,8 +156,8 @@ function lastOf(spans: readonly Span[], { index }: Moment, floor: Moment): Span 
 }
 
 /**
- * Returns the span to which `weigh` gives the latest time. In a tie, the higher rank from `weigh` wins, and then the
- * span that began first.
+ * Returns the period that ends last, according to the time that the callback `weigh` gives each one. `weigh` also gives
+ * a rank, and the higher rank wins a tie. If that ties too, the period that began first wins.
  */
 function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank: number]): Span | undefined {
   let best: { span: Span; at: number; rank: number } | undefined;
@@ -170,9 +172,9 @@ function latest(spans: readonly Span[], weigh: (span: Span) => [at: number, rank
 type Awaits = (prerequisite: RecordedPrerequisite) => boolean;
 
 /**
- * Adds a wait for prerequisites to the critical chain, backwards in time until `floor`. It begins with the prerequisite
- * that was met last, then adds what delayed that one, and so on. The callback `backWhileMet` explains periods in which
- * none was unmet.
+ * Records which prerequisite delayed the run at each moment, going back in time to the moment `floor`. It begins with
+ * the one that was met last, then adds what delayed that one, and so on. For periods in which all were met, the
+ * callback `backWhileMet` records the cause.
  */
 function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhileMet: (to: Moment) => void): void {
   const names = new Set([...walk.planned.values()].filter(isAwaited).map(({ name }) => name));
@@ -180,7 +182,8 @@ function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhile
   const byName = [...Map.groupBy(awaited, ({ name }) => name).values()];
 
   const isRequired = ({ name }: Span) => walk.planned.get(name)?.required !== false;
-  // A required prerequisite that failed ended the wait, even if others were still unmet or unchecked.
+  // A required prerequisite that was late or broken ended the whole wait. So it counts as the cause up to the end, even
+  // if others were still unmet or unchecked.
   const decided = (span: Span) => hasFailed(span) && isRequired(span) && !walk.isGatePassed;
   const endOf = (span: Span) => (decided(span) || span.to.index > walk.cursor.index ? walk.cursor : span.to);
 
@@ -199,8 +202,9 @@ function backThroughWait(walk: Walk, floor: Moment, isAwaited: Awaits, backWhile
 }
 
 /**
- * Returns a filter for the waits that can precede this prerequisite's wait in the critical chain. Usually these are the
- * prerequisites in its `after` list. After a loss or a reload of muster.yaml, any wait can.
+ * Returns a filter for the waits that may have delayed the start of this prerequisite's wait. Usually only the
+ * prerequisites in its `after` list qualify. Any wait qualifies if the prerequisite had been met and lost again, or if
+ * muster.yaml was reloaded.
  */
 function enabledBy(walk: Walk, { name, kind, wasLost, from }: Span): (each: Span) => boolean {
   if (kind === 'stable') return each => each.name === name;

@@ -25,8 +25,8 @@ const schema = z.looseObject({
 });
 
 /**
- * Matches a boot id as the kernel writes it. Nothing else becomes a file name, and files of other names are not
- * muster's.
+ * Matches a boot id as the kernel writes it. muster names the files of stored runs only after such ids, and ignores
+ * files with other names.
  */
 const bootIdPattern = /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/;
 
@@ -82,8 +82,8 @@ export async function readLastRun(history: History): Promise<Report | undefined>
 export async function readLastBootRun(history: History): Promise<Report | undefined> {
   for (const name of (await list(history)).filter(isRecordName)) {
     const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
-    // The first run that got as far as starting corosync counts. A later `systemctl restart muster` may succeed only
-    // because somebody has fixed things by hand since.
+    // Prefer the boot's first run that got as far as starting corosync. A later `systemctl restart muster` says less
+    // about the boot, because somebody may have fixed things by hand before it.
     if (runs.length > 0) return runs.find(({ gateMs }) => gateMs !== null) ?? runs.at(-1);
   }
   return undefined;

@@ -1,7 +1,7 @@
 /**
- * Prints the report as a JUnit file, which CI systems show. The run, the prerequisites, the services and the findings
- * get one suite each. The file is valid by Jenkins' schema, and by Ant's except for the type of skipped cases. To stay
- * valid, a case has no `system-out`, and `testsuites` has no attributes.
+ * Prints the report as JUnit XML for CI systems, with one test suite each for the run, prerequisites, services and
+ * findings. The XML follows the JUnit schemas of Jenkins and Ant, so `<testcase>` has no `<system-out>` and
+ * `<testsuites>` has no attributes. Only the `type` of a skipped case departs from Ant's schema.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { between } from './key-times.ts';
@@ -54,8 +54,8 @@ function runCase(report: Report): Case {
 const elementByTone = { good: undefined, bad: 'failure', doubtful: 'skipped', none: 'skipped' } as const;
 
 /**
- * A prerequisite that is optional and missing, or was never checked, does not fail a build. Its case is skipped, with
- * the reason.
+ * Builds the JUnit test case of a prerequisite. If the prerequisite is optional and unmet, or was never checked, the
+ * case is skipped, so that it does not fail a CI build.
  */
 function prerequisiteCase(one: ReportedPrerequisite): Case {
   const { name, description, text, state, waitedMs, detail, hint } = one;

@@ -24,8 +24,8 @@ const shortest: Milliseconds = 100;
  * longer for other jobs in systemd's queue.
  */
 export function longestWait(report: Report): ReportedPrerequisite | undefined {
-  // If required prerequisites were late or broken, only they are candidates. They ended the run, and the other unmet
-  // ones might still have been met.
+  // If required prerequisites were late or broken, the longest wait is chosen among them alone. They ended the run,
+  // whereas the other unmet ones might still have been met.
   const decisive = report.prerequisites.filter(one => one.required && (one.state === 'late' || one.state === 'broken'));
   const least = (decisive.length > 0 ? undefined : queueWait(report)) ?? shortest;
   return (decisive.length > 0 ? decisive : report.prerequisites)

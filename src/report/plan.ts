@@ -10,8 +10,8 @@ import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
 import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
 
 /**
- * Returns the output of `muster plan` as text. `nextBoot` predicts whether the node starts after a reboot. Its reasons
- * must not be in `findings` too, or they would be printed twice.
+ * Returns the output of `muster plan` as text. `nextBoot` predicts whether the node starts after a reboot. The caller
+ * must leave that prediction's reasons out of `findings`, or they would be printed twice.
  */
 export function renderPlan(plan: Plan, findings: readonly Finding[], style: Style, nextBoot?: NextBoot): string {
   const page = new Page(style);
@@ -82,8 +82,8 @@ function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void 
   page.section();
   page.say('Longest attempt  ', text, 'Longest attempt');
 
-  // The plan prints a "Critical path" only if a chain of prerequisites with their own timeouts ends before the run's
-  // deadline.
+  // The line "Critical path" names the slowest chain of prerequisites that wait for each other through `after`. It is
+  // printed only if their timeouts end that chain before the run's deadline does.
   const last = plan.prerequisites.find(({ name }) => name === criticalPath.at(-1));
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
 
@@ -100,8 +100,8 @@ function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void 
 type Row = Readonly<Record<'label' | 'under' | 'text' | 'flags' | 'limit', string>>;
 
 /**
- * The deepest indent of the tree of prerequisites, in columns. Deeper prerequisites are not indented further, so they
- * name everything that they come after.
+ * The tree of prerequisites in `muster plan` is indented by at most this many columns. Below that depth the tree cannot
+ * show what a prerequisite waits for, so its row names its `after` list.
  */
 const deepestIndent = 17;
 
@@ -166,8 +166,8 @@ const leastText = 12;
  */
 function addTable(page: Page, rows: readonly Row[]): void {
   const { style } = page;
-  // A name that is too long gets its own line, so only the tree's vertical lines below it count for the first column's
-  // width.
+  // The column of names is as wide as its widest entry. A name that is too long gets its own line, so only the tree's
+  // indent counts for it.
   const labelWidth = Math.max(
     ...rows.map(({ label, under }) => widthOf(widthOf(label) <= widestLabel ? label : under)),
   );
@@ -178,7 +178,7 @@ function addTable(page: Page, rows: readonly Row[]): void {
   for (const { label, under, text, flags, limit } of rows) {
     const whole = page.clean(`${text} ${flags}`);
     if (textWidth < leastText) {
-      // The terminal is too narrow for columns.
+      // The terminal is too narrow for a table, so the prerequisite's description and time limit go below its name.
       const room = Math.max(leastText, style.columns - widthOf(under) - 2);
       page.add(label, ...[whole, limit].flatMap(fact => wrapWhole(fact, room, style)).map(line => `${under}  ${line}`));
       continue;

@@ -1,7 +1,7 @@
 /**
- * Prints metrics in Prometheus' text exposition format (0.0.4), for the textfile collector of node_exporter. All are
- * gauges in base units without timestamps. Labels come only from the configuration and from closed sets, so that their
- * number stays bounded.
+ * Prints metrics in Prometheus' text format (0.0.4), for the textfile collector of node_exporter. All are gauges in
+ * base units, such as seconds, without timestamps. Label values come only from muster.yaml and from fixed lists, so
+ * that the number of time series stays bounded.
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';

@@ -3,7 +3,10 @@ import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report } from './report.ts';
 
-/** A moment of the run. If two moments have the same time, the order of their events decides. */
+/**
+ * A point in a run, given by its time and by its position in the list of events. The position orders events that have
+ * the same time.
+ */
 export interface Moment {
   readonly at: Milliseconds;
   /** The position of the event in the run's list of events. It orders events that have the same time. */

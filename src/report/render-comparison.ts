@@ -46,8 +46,8 @@ export function renderComparison(comparison: Comparison, options: TextOptions): 
     if (differences.length > 0) page.section(title);
     for (const { what, name, detail } of differences) {
       const first = what === 'run' ? `  ${name}: ` : `  ${what} ${page.clean(name)}: `;
-      // A long name would leave no room for the text beside it, so both wrap together. This happens with findings,
-      // whose name includes their whole message.
+      // The name of a new, gone or changed item normally stands left of its details. A long name leaves no room there,
+      // so both wrap as one text. Findings have such names, because these include the whole message.
       if (first.length > 40) page.say('  ', first.trimStart() + detail);
       else page.say(first, detail);
     }

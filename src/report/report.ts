@@ -13,7 +13,10 @@ export type ReportedService = Report['services'][number];
 export type ReportedAttempt = ReportedService['attempts'][number];
 export type ReportedCluster = NonNullable<Report['cluster']>;
 
-/** Makes a parsed type read-only, and drops the unknown keys that a file may have. */
+/**
+ * Turns the type that a zod schema infers into a read-only type with only the declared keys. The schemas accept unknown
+ * keys in a report file, but code should not use them.
+ */
 export type Known<Value> = Value extends readonly (infer Item)[]
   ? readonly Known<Item>[]
   : { readonly [Key in keyof Value as string extends Key ? never : Key]: Known<Value[Key]> };

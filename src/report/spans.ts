@@ -84,8 +84,8 @@ function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
 }
 
 /**
- * A prerequisite normally counts as met within this time after a successful check. A longer gap means that it waited
- * out its `stable` time, which is shown as a separate phase.
+ * muster normally declares a prerequisite met within this time after a successful check. A longer delay comes from the
+ * prerequisite's `stable` setting in muster.yaml, and reports show it as a separate phase.
  */
 const metAtOnce: Milliseconds = 100;
 /**
@@ -226,7 +226,8 @@ function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
     if (event.type === 'service-requested') attempts.set(unit, event.attempt);
     const attempt = attempts.get(unit) ?? 1;
 
-    // Each event matters to at most one of the four functions below, so their order is irrelevant.
+    // Each event changes at most one of a service's phases (wait, start, readiness check, stop), so the order of these
+    // four calls is irrelevant.
     recordWait(spans, event, unit);
     recordStart(spans, event, unit, attempt);
     recordReadiness(spans, event, unit, attempt);
@@ -259,8 +260,8 @@ function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attemp
       return;
     case 'service-attempt-ended':
       if (!event.active) spans.close(unit, event, 'failed', event.detail || event.jobResult);
-      // systemd may report a unit as active before it reports the start job's result. The start phase has then ended
-      // already, and the next phase must stay open.
+      // Close the service's current phase only if it is still the start. systemd may report the unit as active before
+      // the start job's result, and then the readiness check has already begun.
       else if (open?.kind === 'start') spans.close(unit, event, 'done');
       return;
     case 'service-retry':

@@ -56,7 +56,8 @@ function reportPrerequisite(
 ): ReportedPrerequisite {
   const { planned, observation, status, watchedAt } = row;
   const isUnmet = status === 'pending' || status === 'watched' || status === 'lost';
-  // Services that start after pacemaker still wait for their prerequisites after corosync has started.
+  // The wait for corosync's prerequisites ends before corosync starts. A prerequisite that only later services need
+  // (`requiredBy`) may be awaited until the run ends, so its waiting time counts until then.
   const waitEndedAt = planned.requiredBy.length > 0 ? until : (state.waitEndedAt ?? until);
 
   return {

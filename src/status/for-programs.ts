@@ -15,7 +15,7 @@ export interface StatusDocument {
   readonly inProgress: boolean;
   /** The first line of the status with its reason and remedy. It is null while a run is in progress. */
   readonly headline: Readonly<Record<'word' | 'message' | 'why' | 'remedy', string>> | null;
-  /** The problem if only one of corosync and pacemaker runs, and otherwise null. */
+  /** A notice with its remedy if only one of corosync and pacemaker runs, and otherwise null. */
   readonly attention: Attention | null;
   /** The Nagios level that `muster status --check` reports: OK, WARNING, CRITICAL or UNKNOWN. */
   readonly health: Level;
@@ -37,8 +37,8 @@ export function statusDocument(view: StatusView): StatusDocument {
   const { message, reason, remedy } = head;
   const headline = inProgress ? null : { word: firstWordOf(head), message, why: reason, remedy };
 
-  // Omit `attention` if dlm has left a lockspace in the kernel. Its advice is to start the cluster, which would then
-  // reset the node.
+  // The notice in `attention` advises starting the cluster, so omit it if dlm (the cluster's lock manager) has left a
+  // lockspace in the kernel. dlm's next start would find that lockspace and reset the node.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
   return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot };

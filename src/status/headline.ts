@@ -35,7 +35,10 @@ export interface Headline {
   /** True if the state comes only from the last run, because muster cannot see the daemons now. */
   readonly isOutOfDate?: boolean;
   readonly tone: Tone;
-  /** The place that follows the first word, such as `on n1` or `in this boot on n1`. It may be empty. */
+  /**
+   * The words after the state in the first line of `muster status`, such as `on n1` in `READY on n1`. They may be
+   * empty.
+   */
   readonly where: string;
   readonly message: string;
   /** The reason for the state. It is empty if the message already gives it. */
@@ -44,7 +47,9 @@ export interface Headline {
   readonly remedy: string;
   /** True if the headline describes the last run, because the outcome of that run still applies. */
   readonly isOfRun: boolean;
-  /** True if the headline reports a problem in the file. */
+  /**
+   * True if the headline already reports that muster.yaml is invalid, so that `muster status` need not say it again.
+   */
   readonly isOfFile?: boolean;
   /** True if the services work but a problem limits the cluster, so the headline reads `READY, but …`. */
   readonly isImpeded?: boolean;
@@ -73,8 +78,8 @@ const asRoot = 'as root: muster status';
 export function headlineOf(view: StatusView): Headline {
   const { daemons, running, obstacles, optional } = view;
   const lockspace = needsReboot(view);
-  // A lockspace that dlm has left in the kernel comes first and needs a reboot. Any other advice would start the
-  // cluster, which would reset the node.
+  // If dlm (the cluster's lock manager) has left a lockspace in the kernel, the node needs a reboot, and that overrides
+  // all other advice. Starting the cluster instead would make dlm reset the node.
   if (lockspace)
     return {
       ...headline(view, 'not-working', 'bad', lockspace.effect),
@@ -104,7 +109,10 @@ export function headlineOf(view: StatusView): Headline {
   };
 }
 
-/** Returns why a daemon is down, if it has failed since a good run or if the last run of this boot found a cause. */
+/**
+ * Returns the reason and the remedy for a daemon that is down, if muster knows them. They come from the diagnosis of a
+ * failure after a successful run, or else from this boot's last run.
+ */
 function knownCause(
   { report, bootId, fall }: StatusView,
   then: string,
@@ -126,8 +134,8 @@ function byLastRun(view: StatusView): Headline {
   const { outcome, reason, advice, diagnosis } = report;
   if (!outcome) {
     const message = `muster was killed or the machine went down${prefixed('; last state: ', reason)}`;
-    // Advise `muster up` unless muster.service is restarting. systemd retries a crashed muster.service, but not a typed
-    // command.
+    // The run was killed, so advise `muster up`, unless systemd is already restarting muster.service. Nothing restarts
+    // a run that was started from a shell.
     const remedy = bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
       : 'continue from the current state: muster up';
@@ -141,8 +149,8 @@ function byLastRun(view: StatusView): Headline {
 }
 
 /**
- * True if muster.service has failed after this report without writing a newer one, as with an invalid muster.yaml. It
- * compares exit statuses and monotonic times, because the wall clock may jump during a boot.
+ * True if muster.service has failed since this report was written and left no newer one, as with an invalid
+ * muster.yaml. The failure's time is compared on the monotonic clock, because the wall clock may jump during a boot.
  */
 function hasFailedSince({ bootUnit, writtenAtMs = Infinity }: StatusView, report: Report): boolean {
   const failure = bootUnit?.failure;
@@ -208,8 +216,8 @@ function afterBadRun(view: StatusView, report: Report, head: Headline): Headline
 }
 
 /**
- * Updates the headline of a failed run with the current state of the service that caused the failure. It applies if
- * muster could not check the cause itself again.
+ * Updates the first line of `muster status` after a failed run, according to whether the service that failed works now.
+ * muster uses this if it cannot check the failure's cause directly.
  */
 function byCulprit(view: StatusView, { diagnosis }: Report, head: Headline): Headline {
   const culprit = view.daemons.find(({ unit }) => unit === diagnosis?.culprit);

@@ -65,7 +65,8 @@ function stillMissing({ rechecks }: StatusView): string[] {
 function describe(view: StatusView, head: Headline, level: Level): string {
   const { file, cluster, nextBoot } = view;
   const word = firstWordOf(head);
-  // After a failed run, show the specific reason, because `message` only says what the outcome means in general.
+  // After a failed run, monitoring gets the specific reason. The headline's `message` would only say what an outcome
+  // such as FAILED means in general.
   const summary = level === 'CRITICAL' && head.isOfRun && head.reason ? head.reason : head.message;
   const down = notWorking(view).map(({ unit }) => unit);
 

@@ -53,7 +53,10 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   };
 }
 
-/** Returns the units to show when the file cannot be read: the cluster's own daemons that are installed. */
+/**
+ * Returns corosync, pacemaker and, if it is installed, pcsd. `muster status` shows these units if it cannot read the
+ * list of services from muster.yaml.
+ */
 async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string[]> {
   const { pcsd: hasPcsd } = await surroundings(files);
   return ['corosync.service', 'pacemaker.service', ...(hasPcsd ? ['pcsd.service'] : [])];
@@ -68,7 +71,10 @@ function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
 }
 
-/** Merges the facts about the cluster, because each daemon knows only some of them. */
+/**
+ * Merges what the daemons report about the cluster, such as quorum, the DC and standby. Each daemon knows only some of
+ * these facts.
+ */
 function mergeClusterFacts(checks: readonly DaemonCheck[]): StatusView['cluster'] {
   const facts = checks.flatMap(({ cluster }) => cluster ?? []);
   if (facts.length === 0) return undefined;
@@ -149,10 +155,13 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
   return withReadiness(daemon, answer, inspection);
 }
 
-/** Returns muster's own readiness check of a unit, unless the file replaces that check. */
+/**
+ * Returns muster's built-in check of whether a unit works, or undefined if muster.yaml gives the unit its own `ready`
+ * check.
+ */
 function builtInReadiness(unit: string, config: Config | undefined, ports: Ports): ReturnType<typeof readinessOf> {
-  // Skip a `ready` check from muster.yaml, which applies only during a start. It may test a resource that has moved
-  // since, or run an expensive command.
+  // `muster status` never runs a `ready` check from muster.yaml, because that check is meant only for the service's
+  // start. It may test a pacemaker resource that has moved to another node since, or run an expensive command.
   const hasOwn = config?.services.find(service => service.unit === unit)?.ready !== undefined;
   if (hasOwn) return undefined;
   return readinessOf(unit, ports, { requireQuorum: config?.stack.requireQuorum ?? false });

@@ -3,7 +3,10 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import type { Observer } from './observer.ts';
 
-/** The caller, machine access, abort signal and time limit that all checks of one `muster status` share. */
+/**
+ * What all checks of one `muster status` share: the command's rights and options, its access to the machine, an abort
+ * signal and a time limit.
+ */
 export interface Inspection {
   readonly caller: Observer;
   readonly ports: Ports;

@@ -1,4 +1,7 @@
-/** Reads the state file, through which other processes see the latest run of this boot. */
+/**
+ * Reads /run/muster/state.json, in which `muster up` publishes the latest run of this boot for commands such as `muster
+ * status`.
+ */
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Report } from '../report/report.ts';
@@ -8,7 +11,7 @@ import type { StatusView } from './view.ts';
 
 export interface LiveRun {
   readonly report: Report;
-  /** The process of the run, if it still exists. A run without a process and without an outcome was killed. */
+  /** The process of `muster up`, if it still runs. If it is gone and the report has no outcome, the run was killed. */
   readonly running: StatusView['running'];
   readonly writtenAtMs: Milliseconds;
 }

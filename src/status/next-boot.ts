@@ -5,14 +5,18 @@ import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
 import type { Observer } from './observer.ts';
 
-/** Forecasts whether the node would start after a reboot. Returns undefined for a user's own systemd manager. */
+/**
+ * Predicts whether the node would start its cluster after a reboot. Returns undefined with `--user`, because muster
+ * then talks to a user's own systemd manager.
+ */
 export async function askNextBoot(
   caller: Observer,
   config: Config,
   how: Pick<NextBootQuestion, 'ports' | 'signal' | 'isThorough'>,
 ): Promise<NextBoot | undefined> {
   if (caller.bus === 'user') return undefined;
-  // To a user other than root, a prerequisite may only seem to be missing.
+  // Only root gets a prediction, because other users may lack the rights to see a prerequisite and would take it for
+  // missing.
   if (!caller.isPrivileged) return cannotTell('only root can check what comes back');
 
   // Use a made-up boot id, so that the prediction ignores a `muster release --once`, which is valid only in the current

@@ -13,7 +13,7 @@ export interface LoadOptions {
   readonly revealing?: boolean;
 }
 
-/** Reads the file that the options name, or the default one with its drop-ins. */
+/** Reads the file given with `--config`, or else /etc/muster/muster.yaml with its drop-in files. */
 export function load({ givenFile, system, host }: Observer, options: LoadOptions = {}): Promise<LoadResult> {
   const { trusting, revealing = false } = options;
   return loadConfig({ file: givenFile, asRoot: system.userId === 0 && !trusting, revealing, files: host.files });

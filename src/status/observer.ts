@@ -26,6 +26,9 @@ export interface Observer {
   readonly history: History;
   /** Prints a message with its code on stderr. In the journal it gets the priority `warning`. */
   readonly notice: (...message: Message) => void;
-  /** Runs `work` with a connection to systemd that gives up soon, and then closes the connection. */
+  /**
+   * Runs `work` with a connection to systemd, and then closes the connection. It waits only 5 seconds for systemd to
+   * answer.
+   */
   withPortsToLook<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
 }

@@ -62,8 +62,8 @@ async function recheckHold({ events }: Report, config: Config, { caller, ports }
   if (heldBy === heldByDisable)
     return resolvedIf(!(await isClusterDisabled(config, ports)), 'the cluster is enabled again');
 
-  // The other reasons to hold a node, `nocluster` on the kernel command line and a request to stop, last for the whole
-  // boot.
+  // The node was kept out of the cluster by `nocluster` on the kernel command line or by `pcs cluster stop`. Both last
+  // for the whole boot, so there is nothing to check again.
   return { isResolved: false, fact: '' };
 }
 

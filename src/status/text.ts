@@ -28,7 +28,8 @@ export function renderStatus(view: StatusView, style: Style): string {
   if (!running || !head.isOfRun) addHeadline(page, head);
 
   if (report && running) addRunning(page, report, running);
-  // The cluster line shows only what the daemons say now, and nothing from the last run.
+  // The `cluster:` line of `muster status` shows only what corosync and pacemaker report now, and nothing from the last
+  // run.
   else if (describeCluster(cluster)) page.say('  cluster: ', describeCluster(cluster));
   if (report && !running) addLastRun(page, report, view, head);
 
@@ -73,8 +74,8 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
 }
 
 /**
- * Rebuilds the state of a run by replaying the events in its report. A report omits some events of a flapping
- * prerequisite, so each latest check result comes from `report.prerequisites`.
+ * Rebuilds the state of a run by replaying the events in its report. The latest result of each prerequisite comes from
+ * `report.prerequisites` instead, because a report drops some events of a prerequisite that keeps changing.
  */
 function stateOf({ events, prerequisites }: Report): RunState {
   const state = events.reduce(apply, initialState);

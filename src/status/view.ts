@@ -9,7 +9,9 @@ export interface StatusView {
   readonly bootId: string;
   /** The report of the run in progress, or else of the last known run. That run may belong to an earlier boot. */
   readonly report: Report | undefined;
-  /** True if the state file cannot be read, so that muster does not know whether this boot had a run. */
+  /**
+   * True if /run/muster/state.json cannot be read, so that `muster status` does not know whether this boot had a run.
+   */
   readonly isUnseen: boolean;
   /**
    * The monotonic time at which the run last wrote its state file. It is undefined if the report comes from the saved
@@ -77,7 +79,7 @@ export interface BootFailure {
 export type FileView =
   | { readonly is: 'valid' }
   | { readonly is: 'missing'; readonly path: string }
-  /** `problem` says how many problems the file has, and names the first with its place. */
+  /** muster.yaml is invalid. `problem` says how many mistakes it has, and names the first with its position. */
   | { readonly is: 'invalid'; readonly problem: string };
 
 /** The state of a daemon, as systemd reports it now. */

@@ -54,8 +54,8 @@ export function progressLines(state: RunState, now: Milliseconds, style: Progres
   const page = new Page(style);
   if (isStarting(state)) addStarting(page, state, now, style);
   else addWaiting(page, state, now, style);
-  // A required prerequisite that is late or broken is named first, except in the live view, which has already printed a
-  // line about it.
+  // `muster status` names a late or broken required prerequisite above the progress lines. The live view of `muster up`
+  // does not, because it has already printed a line about it.
   const [decisive] = style.isWhole ? decisiveWords(state) : [];
   return decisive === undefined ? page.lines : [...wrap('', page.clean(decisive), style.columns), ...page.lines];
 }
@@ -101,7 +101,8 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
 
   page.section(fit(startHead(state, now), style));
   for (const lines of blocks) {
-    // If a service has more lines than its share of the height, the surplus is appended to its last line and cut there.
+    // The starting services share the available terminal lines equally. If a service's text needs more lines, the rest
+    // is appended to its last line and cut at the terminal's width.
     const rest = lines.splice(share).map(line => line.trimStart());
     page.add(...lines.with(-1, [lines.at(-1), ...rest].join(' ')).map(line => fit(line, style)));
   }

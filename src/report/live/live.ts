@@ -115,8 +115,8 @@ interface Narrated {
 }
 
 /**
- * The live view prints no lasting line for these events. Its redrawn progress lines show them while they matter, and
- * the final report shows the end of the run.
+ * The types of events for which `muster up` prints no permanent line on a terminal. The redrawn progress lines show
+ * them while they matter, and the final report shows the end of the run.
  */
 const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
   'run-started',

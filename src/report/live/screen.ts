@@ -17,9 +17,9 @@ export interface Screen {
 }
 
 /**
- * Opens a screen that draws with log-update, which takes 30 ms to load. The cursor stays visible and no terminal
- * setting changes, so nothing needs restoring however muster ends. Each drawing calls `write` once, or not at all if
- * nothing changed. Errors from `write` reach the caller.
+ * Opens a screen that redraws lines with the npm package log-update, which is imported only here because loading it
+ * takes 30 ms. It changes no terminal setting and never hides the cursor, so nothing needs restoring if muster is
+ * killed. Each drawing calls `write` at most once, and errors from `write` reach the caller.
  */
 export async function openScreen(write: (text: string) => void): Promise<Screen> {
   const { createLogUpdate } = await import('log-update');
@@ -57,9 +57,9 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
 }
 
 /**
- * Returns escape sequences that erase the terminal rows that the log-update package misses. It erases as many rows as
- * it wrote, but a terminal that became narrower has wrapped them into more. They also erase an echoed key (^C) on the
- * cursor's row.
+ * Returns escape sequences that erase leftover progress lines after the terminal has become narrower. The terminal then
+ * wraps them into more rows than the log-update package wrote and would erase. The sequences also erase an echoed ^C on
+ * the cursor's row.
  */
 function clearBroken(rows: readonly number[], columns: number): string {
   if (rows.length === 0) return '';

@@ -16,7 +16,7 @@ export interface StatusNotifierOptions {
   /** Sends assignments such as `STATUS=…` to systemd, as sd_notify(3) does. The promise never rejects. */
   readonly notify: (assignments: readonly string[]) => Promise<void>;
   readonly clock: Clock;
-  /** Returns how long a run can last if its prerequisites have this deadline. */
+  /** Returns how long the whole run can last at most, given the `deadline` from muster.yaml. */
   readonly longest: (deadline: Milliseconds) => Milliseconds;
 }
 

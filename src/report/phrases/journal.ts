@@ -74,7 +74,10 @@ export function isLeftToTheReport(event: RunEvent): boolean {
   return event.type === 'finding' && event.finding.severity === 'note';
 }
 
-/** Returns the lines about one event. There are none if another event or an earlier line says the same. */
+/**
+ * Returns the log lines that describe one event of a run. Returns none if they would only repeat what another line of
+ * the log says.
+ */
 export function narrate(event: RunEvent, before: RunState, after: RunState): Line[] {
   if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined) return say('info', waitWords(after));
   if ('name' in event) return prerequisiteLines(event, before, after);

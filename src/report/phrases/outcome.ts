@@ -45,8 +45,8 @@ export function withCode({ message, code }: { readonly message: string; readonly
 }
 
 /**
- * Sums up the findings that keep the running cluster from doing its work, which are those with an `effect`. Returns
- * their effects, messages and remedies as three texts, which are empty if there is no such finding.
+ * Describes the problems that keep a running cluster from doing its work, for the summary `READY, but …`. Returns their
+ * effects, reasons and remedies as three texts, which are empty if there is no such problem.
  */
 export function obstacleWords(findings: Report['findings']): Readonly<Record<'effect' | 'reason' | 'remedy', string>> {
   const obstacles = findings.filter(({ effect }) => effect !== undefined);
@@ -66,7 +66,8 @@ function missingIn({ outcome, prerequisites, services, events }: Report): string
     if (onRequest.has(name)) return `${name} (skipped)`;
     if (state === 'met' || state === 'skipped') return [];
     if (!required) return `${name} (optional)`;
-    // A required prerequisite is missing if somebody has started the cluster without it.
+    // A required prerequisite can be unmet in a run that ended well, if somebody else started the cluster without
+    // waiting for it.
     return seen === null || kind === 'corosync-config' ? [] : `${name} (required)`;
   });
   return joinNames([...names, ...services.flatMap(({ unit, state }) => (state === 'ready' ? [] : unit))], 5);
@@ -113,7 +114,10 @@ export const stopMeaning: Readonly<Record<StopCause, string>> = {
   shutdown: 'the system is shutting down',
 };
 
-/** The trigger `boot` covers every run of muster.service, also one that `systemctl start muster` began. */
+/**
+ * The words with which a report says how the run began. `boot` reads "by systemd", because it also covers `systemctl
+ * start muster`.
+ */
 const triggers = {
   boot: 'by systemd',
   manual: 'by hand',
@@ -213,8 +217,8 @@ const stranded = {
   remedy: 'start pacemaker: muster up; or stop corosync: muster down',
 } as const;
 /**
- * The notice for a node on which corosync runs and a run is about to start pacemaker. That state is normal, so the
- * notice has no remedy.
+ * The notice that `muster status` shows in the gap between the starts of corosync and pacemaker during a run. That
+ * state is normal, so the notice has no remedy.
  */
 const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
 const noCorosync = {

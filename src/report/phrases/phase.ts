@@ -67,8 +67,8 @@ export function inBrackets(marks: readonly string[]): string {
 }
 
 /**
- * Returns the prerequisite's own timeout if it expires before the run's deadline, or else undefined. For a prerequisite
- * that only later services need, it always returns the timeout, because their wait is not bound by that deadline.
+ * Returns the prerequisite's `timeout` if it expires before the run's deadline, or else undefined. The deadline does
+ * not apply to a prerequisite that only services after corosync need, so its timeout is always returned.
  */
 export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunState): Milliseconds | undefined {
   const deadlineAt = planned.requiredBy.length > 0 ? Infinity : deadlineOf(state);

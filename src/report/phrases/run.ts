@@ -42,8 +42,8 @@ function describeServices(state: RunState, now: Milliseconds | undefined): strin
 }
 
 /**
- * Describes the required prerequisites that are late or broken and so keep corosync from starting. They remain the main
- * news even while muster starts pcsd without the cluster.
+ * Returns a line such as `san is late: …` for each required prerequisite that is late or broken and so keeps corosync
+ * from starting. It does so even while muster starts pcsd without the cluster.
  */
 export function decisiveWords({ prerequisites, gatePassedAt }: RunState): string[] {
   if (gatePassedAt !== undefined) return [];

@@ -55,7 +55,10 @@ export function escapeXml(text: string): string {
   return line.replace(/[&<>"\ufffe\uffff]/g, character => entities[character] ?? '\ufffd');
 }
 
-/** The abilities of the terminal that shows a text. The caller knows the terminal, and the renderers do not. */
+/**
+ * The width of the terminal, and whether it supports colour and UTF-8. Functions that format text get these from their
+ * caller and never query the terminal.
+ */
 export interface Style {
   readonly columns: number;
   readonly colour: boolean;

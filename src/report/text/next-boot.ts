@@ -15,8 +15,8 @@ export function renderNextBoot(nextBoot: NextBoot, style: Style): string {
 }
 
 /**
- * Adds the "After a reboot" line to `muster status`. Its reasons are listed only if the prediction is alarming, because
- * they would distract from the advice about the node's present state.
+ * Adds the "After a reboot" line to `muster status`. It lists reasons only if the cluster is enabled but would not
+ * start. Otherwise they would distract from the advice about the node's present state.
  */
 export function addBriefly(page: Page, nextBoot: NextBoot): void {
   addNextBoot(page, isAlarming(nextBoot) ? nextBoot : { ...nextBoot, reasons: [] });
@@ -25,7 +25,8 @@ export function addBriefly(page: Page, nextBoot: NextBoot): void {
 export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   const { summary, reasons, unknown } = nextBoot;
   page.say('After a reboot ', summary, 'After a reboot', toneOfNextBoot(nextBoot));
-  // If the node starts, the reasons do not explain that. They say what would keep it down once muster is installed.
+  // Even a node that would start after a reboot can have listed problems, which would keep it down after `muster
+  // install`. They get the label "beware" instead of "why".
   const label = nextBoot.outcome === 'starts' ? '  beware:  ' : '  why:     ';
   for (const { code, message, remedy } of reasons) {
     page.say(label, `${message} [${code}]`);

@@ -175,7 +175,7 @@ function addPrerequisiteRow(page: Page, row: ReportedPrerequisite, names: number
   const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
   const indent = ' '.repeat(before.length + names + 2);
 
-  // A long name has a line of its own.
+  // A prerequisite's name that is wider than its column gets its own line, and the description follows below it.
   if (widthOf(name) > names) {
     page.add(before.replace(word, page.paint(word, tone)) + name);
     page.say(indent, fact);
@@ -289,8 +289,8 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
   }
   if (all) return;
 
-  // Without `-v`, the diagnosis lists only those diagnostic commands that failed. The sections "Services" and "Cluster"
-  // already show the state that the others report.
+  // Without `-v`, the report mentions only those commands that failed while muster collected evidence for the
+  // diagnosis. The sections "Services" and "Cluster" already show what the successful ones found.
   for (const { command, problem } of outputs) if (problem) page.say(`  ${command.split(' ')[0] ?? ''}: `, problem);
   page.add('  for the logs and the output of all commands: muster report -v');
 }

@@ -65,8 +65,8 @@ export function foldLine(line: string, columns: number): string[] {
   const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
   const margin = ' '.repeat(first.length);
 
-  // The clauses of a message are joined again, because it should read as one sentence. Only a command forces a line
-  // break.
+  // stepsOf() splits the message into clauses at its semicolons. Clauses without a command are joined again, so that
+  // only a command forces a line break.
   const parts: AdviceStep[] = [];
   for (const step of stepsOf(line.slice(first.length))) {
     const before = parts.at(-1)?.commands.length === 0 ? parts.pop() : undefined;
@@ -74,8 +74,8 @@ export function foldLine(line: string, columns: number): string[] {
   }
 
   if (parts[0]?.text === '' && first !== '') return commandLines(line.slice(first.length), first.length, columns);
-  // Commands are always indented. So an unindented line that begins with a program's name is a sentence, and is wrapped
-  // as ordinary text.
+  // An unindented line that begins with a program's name is a sentence about that program, because muster's messages
+  // always indent commands. So it is wrapped as ordinary text.
   if (parts[0]?.text === '') return wrap(first, line, columns);
   return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
 }

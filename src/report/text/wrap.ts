@@ -65,7 +65,10 @@ function fill(first: string, text: string, columns: number): string[] {
   return [...lines, line.trimEnd()];
 }
 
-/** A text is cut after this many lines, because a long shell script need not be shown to its end. */
+/**
+ * wrapWhole() cuts a text after this many lines, so that a long value, such as a shell script from muster.yaml, does
+ * not fill the screen.
+ */
 const mostLines = 12;
 
 /**
