@@ -15,8 +15,8 @@ export function servicesBehindTheCluster({ services }: Config): readonly Service
 }
 
 /**
- * Maps each prerequisite that only services listed after pacemaker require to those services. A prerequisite is left
- * out if one that must be met before corosync names it in `after`.
+ * Returns the prerequisites that need not delay corosync, each with the services after pacemaker that require it. A
+ * prerequisite does delay corosync if another one that does names it in `after`.
  */
 export function behindTheGate(config: Config): ReadonlyMap<string, readonly string[]> {
   const behind = servicesBehindTheCluster(config);

@@ -162,8 +162,9 @@ function checkNeeded({ units }: Merged): void {
 function checkStable({ top, prerequisites, services }: Merged): void {
   const { deadline = defaults.deadline } = top;
 
-  // A prerequisite that only services after pacemaker require may have a longer `stable` time. muster watches it from
-  // the beginning but waits for it later, so it has more time.
+  // `stable` (how long a prerequisite must stay met) may exceed the deadline if only services after pacemaker require
+  // the prerequisite. muster watches such a prerequisite from the beginning, but waits for it only once the cluster is
+  // up.
   const later = behindTheCluster(services);
   const named = (some: readonly Service[]) => new Set(some.flatMap(({ requires }) => requires));
   const ahead = named(services.slice(0, services.length - later.length));

@@ -19,7 +19,10 @@ export interface Config {
   readonly prerequisites: readonly Prerequisite[];
   /** The services in start order. */
   readonly services: readonly Service[];
-  /** The units that must stop after pacemaker although they are not prerequisites. */
+  /**
+   * Further units, besides those of the prerequisites, that systemd must stop only after pacemaker, because cluster
+   * resources may still use them.
+   */
   readonly stopAfterPacemaker: readonly string[];
   readonly stack: Stack;
   readonly rejoin: Rejoin;
@@ -41,7 +44,7 @@ export interface Prerequisite {
   readonly timeout: Milliseconds | undefined;
   /** The names of the prerequisites that must be met before muster checks this one. */
   readonly after: readonly string[];
-  /** The time for which the prerequisite must stay met without a break. */
+  /** How long the prerequisite must stay met without a break before muster stops waiting for it. */
   readonly stable: Milliseconds;
   readonly polling: Polling;
   /** True if muster has added the prerequisite by itself, as it does with corosync-config. */

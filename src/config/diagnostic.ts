@@ -19,7 +19,7 @@ export interface Diagnostic {
   readonly code: DiagnosticCode;
   /** The problem in one line without a full stop, safe to print. */
   readonly message: string;
-  /** The words that are allowed at this place, if they can be listed. */
+  /** The keys or values that muster.yaml allows at the position of the mistake, if they can be listed. */
   readonly allowed?: readonly string[] | undefined;
   /** The remedy, in one line. */
   readonly hint?: string | undefined;

@@ -194,8 +194,8 @@ const backoffOrder = z.refine<Given<Backoff>>(({ initial = 0, max = Infinity }) 
 });
 
 /**
- * The fields `every` and `backoff`, for prerequisites that muster must check repeatedly. `backoff.max` is a synonym of
- * `every`, so that `backoff` has the same keys as in a service.
+ * The fields `every` and `backoff`, which set the pauses between the checks of a polled prerequisite. The longest pause
+ * is `every`, or its synonym `backoff.max`, which services use too.
  */
 export const pollingFields = z
   .strictObject({

@@ -25,7 +25,10 @@ export const flagPattern = `^(${yes}|${no})$`;
  */
 export const wordPattern = String.raw`^[\w@%+=:./\\-]+$`;
 
-/** The properties of a zod definition that refer to nested schemas. */
+/**
+ * The internal properties of a zod schema that lead to its nested schemas. muster follows them to learn which type a
+ * field of muster.yaml expects.
+ */
 interface Definition {
   readonly type: string;
   readonly shape?: Readonly<Record<string, z.core.$ZodType>>;
@@ -67,7 +70,10 @@ function respelled(node: Node, field: z.core.$ZodType): Node {
   return schemaNoteOf(field)?.pattern === durationPattern.source ? scalarAt(node, text) : node;
 }
 
-/** Turns a single name into a list of that name. Returns any other node unchanged. */
+/**
+ * Wraps a single YAML word in a list, so that `after: san` means `after: [san]`. Returns any other YAML value
+ * unchanged.
+ */
 export function asList(node: Node): Node {
   return new RegExp(wordPattern).test(textOf(node)) ? listAt(node, [node]) : node;
 }

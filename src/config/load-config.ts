@@ -91,8 +91,8 @@ export async function surroundings(files: LoadOptions['files']): Promise<Surroun
     typeOf('/etc', 'pcsd.service'),
   ]);
 
-  // Leave pcsd out of the default services if its unit is masked (a link to /dev/null) or not installed. If
-  // pacemaker.service is not found either, the search proves nothing, so an unmasked pcsd stays.
+  // Leave pcsd out of the default services if its unit is masked (a link to /dev/null) or not installed. If even
+  // pacemaker.service is missing from the searched folders, the units may be elsewhere, so pcsd counts as installed.
   return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: inEtc !== 'character' && (pcsd || !pacemaker) };
 }
 

@@ -21,7 +21,10 @@ export interface Plan extends Pick<Config, 'deadline' | 'stopAfterPacemaker'> {
   readonly prerequisites: readonly PlannedPrerequisite[];
   readonly services: readonly PlannedService[];
   readonly longest: LongestWait;
-  /** The chain of prerequisites, by `after`, whose timeouts add up to the most. */
+  /**
+   * The longest wait among the prerequisites: the names of those that follow each other by `after` and whose timeouts
+   * add up to the most.
+   */
   readonly criticalPath: readonly string[];
 }
 
@@ -32,9 +35,9 @@ export interface PlannedPrerequisite extends Omit<Prerequisite, 'spec' | 'pollin
   /** The services that wait for this prerequisite. The list is empty if muster waits for it before corosync. */
   readonly requiredBy: readonly string[];
   /**
-   * The latest time at which muster stops waiting for the prerequisite, counted from the start of `muster up`. It is
-   * the sum of the timeouts along its `after` chain, at most the deadline. If only services after pacemaker require it,
-   * the deadline counts from when muster reaches the last of them.
+   * The latest time after the start of `muster up` at which this prerequisite times out. Its timeout adds to those of
+   * the prerequisites before it (`after`), up to the deadline. If only services after pacemaker require it, it gets a
+   * whole new deadline when the last of them is due to start.
    */
   readonly latest: Milliseconds;
 }
@@ -76,8 +79,8 @@ export interface LongestWait {
    */
   readonly services: Milliseconds;
   /**
-   * The longest extra time that start jobs may spend in systemd's queue. muster allows each service the deadline, or
-   * sbd's start timeout per attempt if the service waits for sbd.
+   * The longest extra time that the start jobs of the services may spend in systemd's queue. Each service may queue for
+   * as long as the `deadline`. pacemaker may queue longer, because each attempt can wait for sbd to start.
    */
   readonly queued: Milliseconds;
   /**
@@ -183,8 +186,8 @@ function turnOf(unit: string, services: readonly PlannedService[]): Milliseconds
 }
 
 /**
- * A prerequisite with the time at which it times out (`at`), linked to the entry of its `after` list that times out
- * last.
+ * The worst-case time (`at`) at which a prerequisite times out. `before` points to the slowest prerequisite that it
+ * waits for, so that muster can trace the longest chain of waits.
  */
 type Latest = Chain & { readonly at: Milliseconds };
 

@@ -26,7 +26,7 @@ function whereToSeeMore(sources: readonly SourceText[]): string {
 
 /** At most this many columns of the source line are shown. */
 const widest = 100;
-/** If a line is cut, this many columns stay before the underlined part. */
+/** If a faulty line of muster.yaml is too long to print whole, muster shows this many columns before the mistake. */
 const leadIn = 30;
 const tabStop = 4;
 
@@ -88,8 +88,8 @@ function widthOf(cells: readonly Cell[]): number {
 }
 
 /**
- * muster masks secrets within this many characters on each side of an error. That is more than it prints, because an
- * unprinted `--password` may mark a printed word as secret.
+ * Before it prints a faulty line, muster searches this many characters on each side of the mistake for secrets. It
+ * searches more than it prints, because a printed word may be the value of a `--password` that is cut off.
  */
 const around = 500;
 /**

@@ -23,7 +23,10 @@ export type ReadResult =
 export interface Surroundings {
   /** True if corosync.conf has a quorum device. */
   readonly quorumDevice: boolean;
-  /** True if pcsd is wanted. Many clusters are run without pcs, by crmsh or by hand. */
+  /**
+   * True if pcsd belongs to the default services. It is false if pcsd is masked or not installed, as on clusters that
+   * are managed with crmsh.
+   */
   readonly pcsd: boolean;
 }
 

@@ -259,8 +259,8 @@ interface Scope {
   readonly source: Source;
   readonly kinds: KindTable;
   /**
-   * The general keys, such as `timeout`, that are allowed beside the top-level condition but not in nested ones. The
-   * caller validates them.
+   * The keys that apply to a whole prerequisite, such as `timeout`, and so are not allowed inside `all`, `any`,
+   * `atLeast` or `not`. The caller validates their values.
    */
   readonly common: readonly string[];
   /** How many levels of `all`, `any`, `atLeast` or `not` enclose the condition. */
@@ -275,8 +275,8 @@ interface Scope {
 const deepestNesting = 5;
 
 /**
- * Returns the kind of prerequisite, such as `tcp`, that a key of the mapping names. Reports an error unless there is
- * exactly one, at the position `owner` if no key is to blame.
+ * Returns the kind of a prerequisite, such as `tcp`, by looking at the keys of its YAML mapping. Reports an error if
+ * the keys name no kind or several. The error points at the wrong key, or else at the position `owner`.
  */
 function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | null {
   const { source, kinds } = scope;
@@ -299,8 +299,8 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
 }
 
 /**
- * Reports a prerequisite that names no known kind, such as `tcp` or `mount`. An unknown key that resembles a general
- * key such as `timeout` is reported as a typo. The first other key is reported as an unknown kind.
+ * Reports a prerequisite that has no key for a known kind, such as `tcp` or `mount`. A key such as `timout` is reported
+ * as a misspelled option, and the first other unknown key as an unknown kind.
  */
 function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, isReady }: Scope): null {
   const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);

@@ -143,8 +143,8 @@ function withReadableComments(text: string): string {
 }
 
 /**
- * Returns, for each configuration file, the first line with bytes that are not UTF-8. The files must be valid, because
- * only then are such bytes certain to be in a comment.
+ * Finds the first comment that is not UTF-8 in each configuration file, so that muster can warn about it. Pass only
+ * files that passed validation, because it takes any such byte for part of a comment.
  */
 export function foreignComments(sources: readonly SourceText[]): { readonly file: string; readonly line: number }[] {
   return sources
@@ -161,8 +161,8 @@ export function decodeText(bytes: Buffer): string {
 }
 
 /**
- * The YAML lexer emits these control characters as markers that are not in the text, so they must not advance the
- * offset. They mark the start of a document or unquoted value, and the end of a broken `[…]` or `{…}`.
+ * The YAML lexer inserts these control characters as tokens of its own, for example to mark the start of a document.
+ * They are not in the file, so muster must not count them when it computes the position of a token.
  */
 const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 

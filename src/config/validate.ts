@@ -13,13 +13,18 @@ type Issue = z.core.$ZodIssue;
 type Schema = z.core.$ZodType;
 
 interface Options {
-  /** Selects the keys that the schema validates. By default it validates all. */
+  /**
+   * Selects which keys of the YAML mapping to validate, and the others are ignored. By default all keys are validated.
+   */
   readonly only?: (key: string) => boolean;
   /** Returns a hint for an unknown key, in addition to the list of allowed keys. */
   readonly advise?: (entry: Entry) => string | undefined;
 }
 
-/** Returns the value of the mapping, or null after it has reported the problems to `source`. */
+/**
+ * Validates a YAML mapping against a zod schema, and returns the parsed settings. If it is invalid, records each
+ * mistake in `source` (the file being read) and returns null.
+ */
 export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source, options: Options = {}): T | null {
   const { only = () => true, advise } = options;
   respell(map, schema);
@@ -46,7 +51,10 @@ interface Failed {
   readonly map: Node;
   readonly source: Source;
   readonly advise: Options['advise'];
-  /** The first validated key of the mapping. An error about a missing key points here. */
+  /**
+   * The first key of the invalid YAML mapping. A missing key has no position in the file, so its error can point here
+   * instead.
+   */
   readonly firstKey: Node | undefined;
 }
 
@@ -131,7 +139,10 @@ function wrongType(issue: Extract<Issue, { code: 'invalid_type' }>, node: Node, 
   return ['wrong-type', `must be ${typeNames[issue.expected] ?? issue.expected}, not ${found}`, { hint }];
 }
 
-/** Returns a hint that shows how to write the text as the expected type. */
+/**
+ * Returns a hint for a value of the wrong type in muster.yaml: add quotes if a string is expected, or brackets if a
+ * list is.
+ */
 function rewriting(expected: string, text: string): string | undefined {
   const word = printable(text.slice(0, 40));
   if (expected === 'string') return `put quotes around it: \`"${word}"\``;
@@ -139,8 +150,8 @@ function rewriting(expected: string, text: string): string | undefined {
 }
 
 function outOfRange(issue: Issue): string | undefined {
-  // zod checks JavaScript's safe integer range before a field's own limits. That huge limit would mislead the user, so
-  // the message names no number.
+  // For a huge number, zod reports JavaScript's safe integer limit and not the field's own limit. That would mislead
+  // the user, so the message only asks for a smaller or larger number.
   if (issue.code === 'too_big' && issue.maximum === Number.MAX_SAFE_INTEGER) return 'must be a smaller number';
   if (issue.code === 'too_small' && issue.minimum === Number.MIN_SAFE_INTEGER) return 'must be a larger number';
   if (issue.code === 'too_small') return `must ${amount(issue.origin, 'at least', String(issue.minimum))}`;
@@ -155,7 +166,10 @@ function amount(origin: string, limit: string, count: string): string {
   return `be ${limit} ${count}`;
 }
 
-/** The properties of a zod definition that refer to nested schemas. */
+/**
+ * The internal properties of a zod schema that lead to its nested schemas. muster follows them to list the allowed keys
+ * in an error message.
+ */
 interface Definition {
   readonly shape?: Readonly<Record<string, Schema>>;
   readonly innerType?: Schema;

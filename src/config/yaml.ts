@@ -6,9 +6,14 @@ import type { Problem } from './diagnostic.ts';
 import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
 import { checkSyntax, tooDeep } from './yaml-syntax.ts';
 
-/** A node after `normalise`: it has no aliases, and each key is a scalar, occurs once and has a value. */
+/**
+ * A value in the parsed YAML tree, after muster has resolved all aliases. In a mapping, each key is a scalar, occurs
+ * once and has a value.
+ */
 export type Node = Scalar.Parsed | MapNode | (YAMLSeq<Node> & SourceSpan);
-/** The key of an entry. Its `source` is the word as written, without quotes. */
+/**
+ * The key of an entry in a YAML mapping. Its `source` property holds the key as written in the file, without quotes.
+ */
 type Key = Scalar.Parsed;
 export interface Entry extends Pair<Key, Node> {
   value: Node;
@@ -78,9 +83,9 @@ function* parsed(tokens: readonly string[]): Generator<CST.Token> {
 }
 
 /**
- * Replaces YAML aliases with their anchored nodes in place, reports duplicate or non-scalar keys, and limits depth and
- * size. It walks the tree itself, because the yaml package's `Alias.resolve` searches the whole document for each
- * alias. The package's `visit` cannot act after a node's children, which is when an anchor becomes usable.
+ * Replaces each YAML alias in place by the value of its anchor, reports duplicate or non-scalar keys, and limits depth
+ * and size. It avoids the yaml package's `Alias.resolve`, which searches the whole document for each alias. It also
+ * avoids that package's `visit`, which cannot register an anchor after visiting the anchor's content.
  */
 function normalise(contents: ParsedNode, source: Source): Node | null {
   const anchors = new Map<string, ParsedNode>();
@@ -130,7 +135,10 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
     map.items = [...pairs.values()];
   }
 
-  /** Returns the number of values in a node, including the node itself. */
+  /**
+   * Counts the values in a YAML subtree, including its root, so that aliases cannot expand a file beyond the size
+   * limit.
+   */
   function sizeOf(node: ParsedNode | null): number {
     if (!isMap(node) && !isSeq(node)) return 1;
     const values = isMap(node) ? node.items.map(({ value }) => value) : node.items;

@@ -9,9 +9,9 @@ export function isBootUnit(): boolean {
 }
 
 /**
- * Checks whether this process runs in the systemd sandbox of muster.service, which announces the sandbox by a non-empty
- * $MUSTER_VIEW. A drop-in that switches the sandbox off may empty that variable. The answer is not cached, because the
- * executable loads its modules at build time, into a V8 snapshot.
+ * True if this process runs under the sandbox settings of muster.service, which then sets $MUSTER_VIEW to a non-empty
+ * value. A drop-in that switches the sandbox off may empty it. The answer is not a constant, because module-level code
+ * runs at build time, when the executable's V8 snapshot is made.
  */
 export function isInSandbox(): boolean {
   return isBootUnit() && (process.env['MUSTER_VIEW'] ?? '') !== '';

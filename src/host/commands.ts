@@ -34,8 +34,8 @@ const environment = () => ({
 export const hostCommands: Commands = {
   async run(argv, options) {
     if (options.outside !== true) return runHere(argv, options);
-    // A program that must run outside the sandbox of muster.service starts through the same shell command by hand and
-    // at boot. So the search for the program has the same result in both cases.
+    // At boot, systemd-run runs the program outside the sandbox of muster.service, and from a terminal muster runs it
+    // directly. Both ways go through /bin/sh with the same PATH, so both find the same program.
     const run = isInSandbox() ? runOutside : runHere;
     return withStartProblem(await run(throughShell(argv, environment()), options));
   },
@@ -184,7 +184,8 @@ type Outside = Readonly<{ unit: string; timeout: Milliseconds }>;
 export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside): string[] {
   const properties = [
     ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
-    // Silences the transient unit, because each run of the program would otherwise leave three lines in the journal.
+    // Keeps systemd from logging about the temporary unit that systemd-run creates. Each run of the program would
+    // otherwise leave three lines in the journal.
     'LogLevelMax=emerg',
     // systemd ignores SIGPIPE by default. With the signal enabled, the writer of a pipeline ends when its reader has
     // ended, as in a shell.
@@ -214,8 +215,9 @@ export function resultOutside(result: CommandResult, unit: string, maxOutput: nu
   if (result.spawnError !== undefined) return { ...result, stderr: own };
 
   const refusal = lastLine(own) || 'systemd does not answer';
-  // If systemd-run reported no result, the program may never have run, so muster returns a start error. A negated
-  // prerequisite (`not:`) would otherwise mistake systemd-run's exit status for the program's "no".
+  // If systemd-run did not say how the program ended, the program may never have run, so muster reports that it could
+  // not start. Otherwise a failure of systemd-run would count as a failure of the program, and wrongly satisfy `not: {
+  // command: … }`.
   if (how === undefined && (result.timedOut || Buffer.byteLength(own) < maxOutput))
     return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusal };
   if (how === undefined) return { ...result, stderr: own };

@@ -18,16 +18,19 @@ function executed(argv: readonly string[]): string[] {
 }
 
 /**
- * Returns the argv for `sh`, `env -i`, `sh` and the program, which runs the program with the given variables only. The
- * first shell chooses the SELinux domain, as the one in muster.service does. The second keeps env from taking a program
- * path with `=` for a variable.
+ * Builds the command line `sh` → `env -i` → `sh` → program, so that the program gets only the given environment
+ * variables. The first shell gives the program the SELinux domain that muster itself gets from the shell in
+ * muster.service. The second is needed because env would mistake a program path that contains `=` for a variable.
  */
 export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   return executed(['env', '-i', ...variables, ...executed(argv)]);
 }
 
-/** If the shell could not start the program, the result says why, and has no exit status. */
+/**
+ * Detects that /bin/sh could not start the program, and replaces the shell's exit status 126 or 127 by a `spawnError`
+ * such as ENOENT.
+ */
 export function withStartProblem(result: CommandResult): CommandResult {
   const { exitCode, stderr } = result;
   if (exitCode !== notExecuted && exitCode !== notFound) return result;

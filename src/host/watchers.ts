@@ -44,8 +44,8 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
     const isAborted = () => signal.aborted;
     const watchers = new Map<string, FSWatcher>();
     /**
-     * The keys of the inotify watches that the path needs at present, and whether muster must also poll because inotify
-     * may miss a change.
+     * Records which inotify watches the watched path needs now (`keys`), so that the others can be closed. `isSilent`
+     * is true if inotify may miss a change, as on NFS, so muster must also poll.
      */
     let way = { keys: new Set<string>(), isSilent: false };
     let timer: NodeJS.Timeout | undefined;
@@ -73,7 +73,8 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
 
     async function arm(folder: string, name: string): Promise<void> {
       const { dev, ino } = await stat(folder);
-      // The key includes the inode, because a folder that was replaced or mounted over needs a new watch.
+      // muster identifies an inotify watch by the folder's inode and path, because a folder that was replaced or
+      // mounted over needs a new watch.
       const key = `${dev}:${ino}:${folder}:${name}`;
       way.keys.add(key);
       const { type } = await statfs(folder).catch(() => ({ type: 0 }));
@@ -160,8 +161,8 @@ export function createMountWatcher(ports: Needed = { clock: systemClock, command
 }
 
 async function followMounts({ clock, commands }: Needed, notify: () => void, signal: AbortSignal): Promise<void> {
-  // In the sandbox of muster.service, findmnt watches the mounts of process 1. A drop-in with ReadWritePaths= gives
-  // muster its own mount namespace, which does not see a remount on the host.
+  // Inside muster.service, findmnt reads the mount table of process 1 and not its own. A drop-in with ReadWritePaths=
+  // would give muster a separate mount namespace, in which a remount on the host is invisible.
   const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
   const notifyAnyway = async (until: AbortSignal) => {
     for (const delay of notifyAnywayAfter) await clock.sleep(delay, until).then(notify, ignoreAbort(until));

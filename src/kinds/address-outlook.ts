@@ -13,8 +13,8 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
   if (link)
     return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
 
-  // The address is on no interface now, but the saved network settings may have it. Somebody may have removed it by
-  // hand, or prepared it for the next boot.
+  // No interface has the IP address now, but the network configuration on disk may still assign it at the next boot.
+  // Somebody may have removed the address by hand, or configured it without applying it.
   for (const { name } of links) {
     if (!(await savedSettingsOf(name, node))?.addresses.includes(address)) continue;
     return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
@@ -28,8 +28,8 @@ function isSaved(address: string, link: Link, { addresses, dynamicFamilies }: Sa
   const family = familyOf(address);
   if (!dynamicFamilies.includes(family)) return false;
   const leased = link.addresses.filter(({ local, dynamic }) => dynamic && familyOf(local) === family);
-  // A DHCP lease without an end, as on Azure, looks like a fixed address. So muster cannot tell whether DHCP assigned
-  // this one.
+  // The interface uses DHCP, but none of its IPv4 addresses expires. A DHCP lease may be endless, as on Azure, so
+  // muster cannot tell whether the address came from DHCP and returns after a reboot.
   if (leased.length === 0 && family === 4) return undefined;
   return leased.some(({ local }) => local === address);
 }

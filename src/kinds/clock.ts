@@ -22,7 +22,10 @@ const chrony = z.literal('chrony', 'must be `chrony`: the others are asked throu
 
 const fields = z.strictObject({
   clock: noted(synchronised, { examples: ['synchronised'] }),
-  /** The daemon to ask. Without one, muster asks the kernel, which works with any time daemon. */
+  /**
+   * The time daemon to ask whether the clock is synchronised. If unset, muster asks the kernel, which works with any
+   * time daemon.
+   */
   daemon: optional(chrony, '`chrony`: ask chronyd and not the kernel'),
   maxOffset: optional(duration(), 'how far the clock may be off; only with `daemon: chrony`', { examples: ['50ms'] }),
 });
@@ -54,9 +57,9 @@ export const clock = polledKind({
 });
 
 const tryTimeout = 10_000;
-// timedatectl reports the kernel's view (adjtimex(2)): the clock is synchronised while its largest possible error is
-// below 16 s. The answer can be a wrong "no" with `ntpd -x`, which never tells the kernel. The same holds for chrony
-// without `rtcsync`, because systemd 239 reads a flag that chrony then never clears.
+// timedatectl says whether the kernel regards the clock as synchronised, which means an error below 16 s (adjtimex(2)).
+// It can wrongly say "no" if the time daemon does not inform the kernel. That happens with `ntpd -x`, and on systemd
+// 239 with chrony without `rtcsync`.
 const askKernel = ['timedatectl', 'show', '--property=NTPSynchronized', '--value'] as const;
 const askChrony = ['chronyc', '-c', '-n', 'tracking'] as const;
 

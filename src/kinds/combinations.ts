@@ -84,8 +84,8 @@ export const not: Kind<CombinedSettings> = {
   ...listKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
   schema: mapped(z.strictObject({ not: part }), ({ not }) => ({ parts: [not] })),
-  // If the check inside `not:` is met now, the running cluster itself may be the cause. muster then calls the next boot
-  // unknown, and raises no alarm.
+  // Predicts whether `not:` is met after a reboot. If the unwanted thing exists now, the running cluster may have
+  // created it, so muster predicts "unknown" and does not warn.
   afterReboot: async (_settings, node) =>
     unlessLost(await byLastBoot(node, 'a boot may bring what must be missing', [unitFolder]), 'doubtful'),
   condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), notMet, clock),
@@ -133,7 +133,10 @@ function listed(texts: readonly string[], separator = '; '): string {
   return (texts.length > 5 ? [...texts.slice(0, 4), `and ${texts.length - 4} more`] : texts).join(separator);
 }
 
-/** Makes one condition that watches and checks several conditions together. */
+/**
+ * Builds the check of an `all`, `any`, `atLeast` or `not` prerequisite from its inner checks. `combine` merges their
+ * results into one.
+ */
 function combined(parts: readonly Condition[], combine: Combine, clock: Clock): Condition {
   const catchUps = parts.flatMap(({ catchUp }) => catchUp ?? []);
   const freshFors = parts.flatMap(({ freshFor }) => freshFor ?? []);
@@ -185,8 +188,8 @@ async function checkAll(parts: readonly Condition[], combine: Combine, signal: A
 }
 
 /**
- * Returns the time of the oldest inner check without which the combination would not be met. That time says how stale
- * the combined result is.
+ * Returns the time of the oldest inner result that an `all`, `any` or similar prerequisite needs in order to be met.
+ * muster uses it to decide whether the combined result is too old to act on.
  */
 function oldestNeeded(seen: readonly Observation[], times: readonly Milliseconds[], combine: Combine): Milliseconds {
   const since = (time: Milliseconds) => seen.map((each, index) => ((times[index] ?? 0) < time ? notYet : each));

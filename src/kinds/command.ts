@@ -32,7 +32,10 @@ const argv = noted(
 
 const schema = z.strictObject({
   command: mapped(argv, ([program = '', ...rest]) => [program, ...rest] as const),
-  /** The limit of one try has its own name, because the common field `timeout` limits the whole prerequisite. */
+  /**
+   * The time limit for one run of the command. It is not called `timeout`, because that field limits the whole wait for
+   * the prerequisite.
+   */
   tryTimeout: noted(z._default(duration(), 10_000), {
     description: 'time limit of one try, after which muster kills the whole process group',
   }),

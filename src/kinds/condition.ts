@@ -49,7 +49,7 @@ export function asUnknown(what: string): (error: unknown) => Observation {
   return error => unknown(`${what}: ${messageOf(error)}`);
 }
 
-/** Returns the `hint` field to spread into an observation, or no field if there is no hint. */
+/** Returns `{ hint }` to spread into the result of a check, or `{}` if there is no hint. */
 export function withHint(hint: string | undefined): { readonly hint?: string } {
   return hint === undefined ? {} : { hint };
 }
@@ -68,10 +68,9 @@ export interface Condition {
    */
   readonly freshFor?: Milliseconds | undefined;
   /**
-   * Resolves when `watch` has reported the current state, after another check if needed. muster calls it before it
-   * starts a service, so that it does not act on a stale result. A result is stale if an event comes late, as when a
-   * mount hides a path or a disk error makes a mount read-only. `corosync-config` and `peers` need it too, because
-   * their check takes time after an event.
+   * Resolves once the watcher of this prerequisite has reported the current state, checking again if needed. muster
+   * calls it before it starts a service, because the last "met" may be out of date. For example, the event about a
+   * read-only remount may come late, or a slow `corosync -t` may still be running.
    */
   readonly catchUp?: (() => Promise<unknown>) | undefined;
   /**
@@ -79,7 +78,9 @@ export interface Condition {
    * starts nothing.
    */
   readonly starts?: readonly UnitToStart[];
-  /** The actions that a run repeats while it waits, to help the condition to be met. An iSCSI login is one. */
+  /**
+   * The steps that muster repeats while it waits for this prerequisite, to help it become met, such as an iSCSI login.
+   */
   readonly actions?: readonly Action[];
 }
 
@@ -159,20 +160,24 @@ export interface Kind<Settings> {
 }
 
 /**
- * Sample results of a check for a simulated boot: the text when it is met, and the result when it is not. `silence` is
- * how long an unsuccessful check takes.
+ * Made-up results of a check, for simulating a boot: the message when the prerequisite is met, and the result when it
+ * is not. `silence` is how long the simulated check takes to fail.
  */
 export type Rehearsed = readonly [met: string, unmet: Observation, silence?: Milliseconds];
 
 /**
- * The pauses between the checks of a polled kind begin at `initial`, and grow by `factor` up to `every`, with jitter.
+ * Sets how often muster checks a prerequisite that it must poll. The pause begins at `initial` and grows by `factor` up
+ * to `every`, and `jitter` shortens it at random.
  */
 export interface Polling {
   readonly initial: Milliseconds;
   readonly factor: number;
   readonly every: Milliseconds;
   readonly jitter: boolean;
-  /** True at boot, where muster starts a failed unit of `start: true` again. */
+  /**
+   * True if muster starts a prerequisite's unit (`start: true`) again after the unit has failed. It does so only at
+   * boot.
+   */
   readonly startsAgain?: boolean;
 }
 
@@ -180,7 +185,7 @@ export interface Polling {
 // never runs two checks at a time.
 
 interface Poll {
-  /** Checks once. The check ends within `tryTimeout`, or is dropped soon after. */
+  /** Checks the prerequisite once. If that takes longer than `tryTimeout`, muster soon stops waiting for the result. */
   readonly look: (signal: AbortSignal) => Promise<Observation>;
   readonly tryTimeout: Milliseconds;
   /**
@@ -208,8 +213,8 @@ export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): K
 }
 
 /**
- * Before it starts a service, muster waits for the check that follows the latest event. New events may keep arriving,
- * so it waits for at most this many checks.
+ * An event, such as an edit of corosync.conf, makes muster check a prerequisite again before it starts a service.
+ * muster waits for at most this many such checks, so that constant events cannot block the start.
  */
 const mostRounds = 5;
 /**
@@ -220,7 +225,10 @@ const grace = 1000;
 
 export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Condition {
   const freshFor = poll.whenMet ?? polling.every;
-  /** Resolves when a check that began after the last event has been reported. */
+  /**
+   * Resolves when muster has checked the prerequisite again after the latest event, such as a change of corosync.conf,
+   * and has reported the result.
+   */
   let answer = Promise.resolve(undefined);
 
   async function watch(report: Observer, signal: AbortSignal): Promise<void> {
@@ -298,11 +306,14 @@ export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<
   return { ...kind, polled: false };
 }
 
-/** A check that failed is repeated after this pause, because no event says when it would work again. */
+/**
+ * The pause before muster repeats an event-driven check whose result may change without an event, as after a read
+ * error.
+ */
 const retryAfter = 2000;
 
 interface Check<Seen> {
-  /** Checks once, and resolves with undefined if there is nothing to report. */
+  /** Reads the current state after an event. Resolves with undefined if the listener should get no result this time. */
   readonly look: () => Promise<Seen | undefined>;
   readonly report: (seen: Seen) => void;
   readonly needsRetry?: (seen: Seen) => boolean;

@@ -1,11 +1,12 @@
 /**
- * `corosync-config: valid` is met when `corosync -t` passes. Then the syntax is right, this node is in the file, and
- * every node name resolves. Without that, corosync exits at once.
+ * `corosync-config: valid` is met when `corosync -t` passes: corosync.conf has valid syntax, lists this node, and every
+ * node name resolves. Otherwise corosync would exit at once.
  *
- * A ring address of this node must exist too. corosync does not check it if it knows its node by the host name, and
- * would be alone until the address appears.
+ * An interface must also have a ring address of this node. corosync skips that check if it finds itself by host name,
+ * and would then see no other node until the address appears.
  *
- * muster checks again when links, addresses or the file change. It also polls, because there is no event for names.
+ * muster checks again when links, addresses or corosync.conf change. It also polls, because no event says when a host
+ * name begins to resolve.
  */
 import * as z from 'zod/mini';
 import { bindNetworks, clusterNodes, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
@@ -80,8 +81,9 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
-    // A `corosync -t` without a verdict delays corosync only for the start timeout of corosync.service. A longer wait
-    // would keep a node down that `systemctl start` brings up. The 500 ms allow for a timer that fires early.
+    // If `corosync -t` keeps hanging or cannot run, muster waits only for the start timeout of corosync.service, and
+    // then starts corosync anyway. A longer wait would keep a node down that `systemctl start` could bring up. The 500
+    // ms allow for a timer that fires early.
     const hasWaitedEnough = () =>
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
@@ -126,8 +128,8 @@ async function startOf({ systemd }: Ports): Promise<{ readonly limit: Millisecon
 }
 
 /**
- * True if the directory is a StateDirectory= or LogsDirectory= of corosync.service. Since corosync 3.1.10, systemd
- * creates these at the first start.
+ * True if the directory is a StateDirectory= or LogsDirectory= of corosync.service, as used since corosync 3.1.10.
+ * systemd creates those when corosync first starts, so muster ignores that `corosync -t` finds one missing.
  */
 async function isMadeBySystemd(folder: string, { commands }: Ports, signal: AbortSignal): Promise<boolean> {
   const properties = ['--property=StateDirectory', '--property=LogsDirectory'];
@@ -139,9 +141,9 @@ async function isMadeBySystemd(folder: string, { commands }: Ports, signal: Abor
   return [...named('StateDirectory', '/var/lib'), ...named('LogsDirectory', '/var/log')].includes(folder);
 }
 
-// The following functions predict the next boot.
+// The following functions predict whether corosync will accept corosync.conf and find its ring address after a reboot.
 
-/** Besides corosync.conf, these paths decide whether corosync starts. */
+/** Besides corosync.conf, a change to one of these paths can alter the result of `corosync -t`. */
 const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/usr/sbin/corosync'];
 
 /** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */

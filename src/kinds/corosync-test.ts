@@ -10,7 +10,7 @@ import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 
 interface ConfFile {
   readonly path: string;
-  /** The text of the file, which is empty if the file cannot be read. */
+  /** The content of corosync.conf, or an empty string if it cannot be read. */
   readonly text: string;
 }
 

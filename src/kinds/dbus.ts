@@ -13,7 +13,10 @@ import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from
 import { textField } from './fields.ts';
 
 const example = 'org.freedesktop.NetworkManager';
-/** The pattern follows the D-Bus Specification, "Message Protocol", "Bus names". */
+/**
+ * Matches a well-known D-Bus name such as `org.freedesktop.NetworkManager`, as the D-Bus Specification defines it under
+ * "Bus names".
+ */
 const busName = /^(?!.{256})[A-Za-z_-][A-Za-z0-9_-]*(\.[A-Za-z_-][A-Za-z0-9_-]*)+$/;
 /**
  * True for a text such as `sshd.service`. That is a valid D-Bus name, but muster refuses it, because the administrator

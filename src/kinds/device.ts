@@ -1,6 +1,6 @@
 /**
- * `device: PATH` is met when a block device exists and udev has finished with it. muster follows D-Bus signals and
- * inotify.
+ * `device: PATH` is met when a block device exists and udev has finished with it. muster learns of changes through
+ * systemd's D-Bus signals and inotify.
  */
 import * as z from 'zod/mini';
 import { nameByUdev } from '../cluster/fstab.ts';

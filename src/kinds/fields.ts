@@ -14,7 +14,10 @@ interface TextField<Value> extends SchemaNote {
   readonly error: string;
   /** Parses the text from muster.yaml into the value of the field. Returns undefined if the text is invalid. */
   readonly read: (text: string) => Value | undefined;
-  /** Says why `read` has refused the text. `shown` is as much of it as a message may repeat. */
+  /**
+   * Returns the error message for an invalid value in muster.yaml. `shown` is the value cut to 60 characters, for
+   * quoting in that message.
+   */
   readonly explain?: (text: string, shown: string) => string | undefined;
 }
 
@@ -59,7 +62,10 @@ export function tryTimeoutField(normally: Milliseconds): Optional<Milliseconds> 
   return optional(duration(), 'time limit of one try', { default: writeDuration(normally), examples: ['30s'] });
 }
 
-/** Defines a path field, whose value has no doubled or trailing slashes. `own` overrides parts of the definition. */
+/**
+ * Returns the schema of a field that takes an absolute path, and removes doubled and trailing slashes from the value.
+ * `own` can replace defaults such as the error message.
+ */
 export function absolutePath(example: string, own?: Partial<TextField<string>>): z.ZodMiniType<string> {
   return textField({
     error: `must be a path from the root, such as \`${example}\``,
@@ -72,7 +78,10 @@ export function absolutePath(example: string, own?: Partial<TextField<string>>):
   });
 }
 
-/** Defines `contains:`, which is a regular expression whose `^` and `$` match at lines. */
+/**
+ * Returns the schema of `contains:`, a regular expression that a file, a command's output or an HTTP body must match.
+ * `^` and `$` match at the start and end of each line.
+ */
 export function containsField(subject: string, example: string): Optional<string> {
   const expression = textField({
     error: `must be a regular expression, such as \`"${example}"\``,

@@ -136,7 +136,10 @@ function problemOf(text: string): string | undefined {
   }
 }
 
-/** Hides all of the URL but its server. The path may be a token, as in the URL of a webhook. */
+/**
+ * Replaces the path and query of a URL by `***`, and drops any user and password. Even the path may be a secret, as in
+ * the URL of a webhook.
+ */
 function serverOnly(url: string): string {
   const { origin, pathname, search } = new URL(url);
   return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;

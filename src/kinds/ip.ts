@@ -7,8 +7,9 @@ import type { Commands, Ports } from '../ports.ts';
 import type { RunningNode } from '../reboot/outlook.ts';
 import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
-// One `ip monitor` serves all prerequisites about links, addresses and routes. Any line, also one about lost lines
-// (`No buffer space available`), only means that something changed. muster then reads the whole state again.
+// One `ip monitor` process serves all prerequisites about links, addresses and routes. muster takes each line of its
+// output only as a sign of change, and reads the whole state again. So it does no harm if `ip monitor` drops events
+// (`No buffer space available`).
 
 /**
  * `ip monitor` does not say when it begins to listen, so it may miss early changes. muster therefore reads links and
@@ -29,8 +30,8 @@ const monitorArgv = ['ip', 'monitor', 'label', 'link', 'address', 'route', 'next
 const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
 
 /**
- * Runs `ip monitor` until abort, and restarts it when it ends. Before Linux 5.3, the command always fails on its
- * argument `nexthop`. Each restart makes muster read links and routes again, so it then polls once a second.
+ * Runs `ip monitor` until abort. Whenever that exits, muster restarts it after a second and reads links and routes
+ * again. Before Linux 5.3 it always exits at once, because `nexthop` is unsupported, so muster in effect polls there.
  */
 async function monitor({ commands, clock }: Ports, report: (line: string) => void, signal: AbortSignal): Promise<void> {
   const readAll = async (until: AbortSignal) => {
@@ -204,7 +205,7 @@ const addressRow = z.object({
   dynamic: z.optional(z.boolean()),
   /** True if duplicate address detection is not over. */
   tentative: z.optional(z.boolean()),
-  /** True if duplicate address detection found another owner. */
+  /** True if IPv6 duplicate address detection found that another host has this address, which makes it unusable. */
   dadfailed: z.optional(z.boolean()),
 });
 
@@ -259,7 +260,10 @@ export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSi
   return askLinks(commands, signal);
 }
 
-/** Returns the links, which are read once for all prerequisites. Throws if they cannot be read. */
+/**
+ * Returns the network interfaces of this node, for predicting the next boot. All prerequisites share one call of `ip`.
+ * Throws if that fails.
+ */
 export async function linksNow(node: RunningNode): Promise<readonly Link[]> {
   const reading = await node.once('links', () => readLinks(node.ports, node.signal));
   if ('problem' in reading) throw new Error(reading.problem);
@@ -274,8 +278,8 @@ export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 :
 export const canonical = (address: string): string => canonicalAddress(address) ?? address;
 
 /**
- * True if the address lies in `network`, which may be any address of that network. The prefix length comes from the
- * interface. If `ip` shows none, only the family must match.
+ * True if a local address is in the same subnet as the address `network`, judged by the local address's prefix length.
+ * If `ip` shows no prefix length, it is enough that both are IPv4 or both IPv6.
  */
 export function isInNetwork({ local, prefixlen }: LinkAddress, network: string): boolean {
   if (familyOf(local) !== familyOf(network)) return false;

@@ -1,8 +1,9 @@
 /**
- * `iscsi: TARGET` or `iscsi: any` is met when this node is logged in and sees a disk. muster polls it.
+ * `iscsi: TARGET` or `iscsi: any` is met when this node is logged in to the iSCSI target and sees a disk. muster polls
+ * it.
  *
- * The login unit of a distribution cannot do this job. It tries once, it lasts two minutes if one path is dead, and on
- * RHEL it stays active after a failure.
+ * Waiting for the distribution's iSCSI login service would not be enough. That service tries only once, takes two
+ * minutes if one path is dead, and on RHEL stays active after a failed login.
  */
 import * as z from 'zod/mini';
 import { automaticTargets, iscsiSessions, loginUnits, recordFolders, type IscsiSession } from '../cluster/iscsi.ts';
@@ -15,7 +16,7 @@ import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } 
 import { textField } from './fields.ts';
 
 const anyTarget = 'any';
-/** RFC 3720 and RFC 3980 define the names of targets. */
+/** Matches the name of an iSCSI target, such as `iqn.2004-01.com.example:san` (RFC 3720 and RFC 3980). */
 const targetName = /^(iqn|eui|naa)\.[\w.:-]{1,219}$/i;
 
 const target = textField({

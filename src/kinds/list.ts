@@ -1,9 +1,9 @@
 /**
- * Exports each kind of prerequisite under its key in the prerequisites file. A new kind needs one line here. The kind's
- * own file predicts whether it is met again after a reboot, with the help of reboot/.
+ * Exports each kind of prerequisite under its key in muster.yaml, such as `tcp`. A new kind needs one line here. Its
+ * own file must also predict whether it is met after a reboot, with the helpers in reboot/.
  *
- * `muster plan` can also warn that the program of a kind is missing (findings/programs.ts), or that only the cluster
- * provides what it waits for (findings/circular.ts).
+ * Add it to findings/programs.ts if `muster plan` should warn that a program it runs is not installed. Add it to
+ * findings/circular.ts if it could wait for something that only the running cluster provides.
  */
 export { clock } from './clock.ts';
 export { all, any, atLeast, not } from './combinations.ts';

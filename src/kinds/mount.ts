@@ -1,9 +1,9 @@
 /**
- * `mount: PATH` is met when something is mounted exactly there. muster watches systemd's .mount unit, which follows the
- * kernel.
+ * `mount: PATH` is met when something is mounted exactly at PATH. muster mounts nothing itself, and watches the .mount
+ * unit that systemd keeps for each of the kernel's mounts.
  *
- * The watch goes on after the mount is met. If the mount is lost, systemd signals that the unit is inactive, and
- * `judgeMount` reports it as unmet, so the engine waits for it again. muster itself mounts nothing.
+ * muster keeps watching after the mount appears. If it is unmounted, the prerequisite becomes unmet and muster waits
+ * for it again.
  */
 import * as z from 'zod/mini';
 import { readCib, type Resource } from '../cluster/cib.ts';
@@ -56,7 +56,10 @@ const schema = z.strictObject({
   mount: mountPoint,
   fstype: optional(fileSystemType, 'the file system type that findmnt shows', { examples: ['xfs', 'nfs4'] }),
   options: optional(z.array(option), 'mount options that findmnt must show', { examples: [['noatime']] }),
-  /** muster decides this by the flags of the mount, because it does not write to the file system. */
+  /**
+   * With `writable: true`, the mount must not be read-only. muster checks only the mount options, and writes no test
+   * file.
+   */
   writable: optional(z.boolean(), '`true`: it must not be read-only', { default: false }),
 });
 type Settings = z.infer<typeof schema>;
@@ -81,8 +84,8 @@ export const mount = eventKind({
 });
 
 /**
- * Corrects the hint if a cluster resource mounts the path. Such a file system has no line in /etc/fstab, and must not
- * get one.
+ * Wraps a `mount:` check so that it does not advise adding a line to /etc/fstab if a pacemaker Filesystem resource
+ * mounts the path. Such a file system must stay out of fstab, so the hint names the resource instead.
  */
 function withResourceHint(path: string, mounted: Condition, { files }: Ports): Condition {
   const mountsIt = ({ agent, parameters }: Resource) =>

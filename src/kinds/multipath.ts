@@ -20,7 +20,7 @@ export interface MultipathMap {
 const deadStates = /^(offline|transport-offline|blocked|deleted|cancel|connecting|deleting|dead)\b/;
 
 /**
- * Returns the multipath map behind a block device, which is the map itself or lies only on it, as a partition does.
+ * Returns the multipath map that a block device is, or that it lies entirely on, as a partition of the map does.
  * Returns undefined if there is none, or if muster cannot find out.
  */
 export async function multipathMapOf(path: string, ports: MapPorts): Promise<MultipathMap | undefined> {

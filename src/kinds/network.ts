@@ -1,6 +1,7 @@
 /**
- * `tcp` and `unix` ask whether a connection opens. muster polls them, because there is no event for that. The other
- * kinds that ask a server share the hints and helpers of this file.
+ * Implements the prerequisites `tcp` and `unix`, which are met when a connection to a port or socket opens. muster
+ * polls them, because no event reports that. Other network prerequisites, such as `ping`, use this file's hints and
+ * helpers too.
  */
 import * as z from 'zod/mini';
 import { knownAddresses } from '../cluster/host-names.ts';

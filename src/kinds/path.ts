@@ -132,14 +132,18 @@ async function observe(path: string, settings: Settings, files: Files): Promise<
   return unmet(`${path} exists, but does not match /${shorten(contains, 40)}/`);
 }
 
-// With `count:`, the path of `device` or `path` is a pattern, and that many of its matches must be met.
+// The following code implements `count:` for `device` and `path` prerequisites. With it, the path is a pattern such as
+// `/dev/mapper/*`, and at least that many matching paths must pass the check.
 
 /** Names a path, or a pattern with its count: `60 of /dev/mapper/*`. */
 export function describePattern(path: string, count: number | undefined): string {
   return count === undefined ? path : `${count} of ${path}`;
 }
 
-/** Checks and watches either one path or all matches of a pattern. */
+/**
+ * The functions with which a `path` or `device` prerequisite checks and watches its path, or all paths that match its
+ * `*` pattern.
+ */
 interface Paths {
   readonly look: () => Promise<Observation>;
   /**

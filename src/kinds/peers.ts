@@ -75,14 +75,15 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
 
 interface Probe {
   readonly node: ClusterNode;
-  /** The addresses that the ring addresses of the node resolve to. */
+  /** The IP addresses of this cluster node, resolved from its `ringX_addr` entries in corosync.conf. */
   readonly addresses: readonly string[];
   readonly answers: boolean;
   readonly withoutPing: boolean;
 }
 
 /**
- * Asks whether a node answers on TCP or to ping. `limit` applies to each step: the name, the connection and the echo.
+ * Checks whether a cluster node answers on TCP or to ping. The time limit `limit` applies separately to the name
+ * lookup, the TCP connection and the ping.
  */
 export async function probe(
   node: ClusterNode,

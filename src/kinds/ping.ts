@@ -12,12 +12,14 @@ import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
 /** `ping` waits this long for an answer. */
 const waitSeconds = 2;
 /**
- * This limit includes name resolution. `ping` resolves the name each time, which takes 5 s and more with a dead name
- * server.
+ * The default time limit for one run of `ping`. It is long because `ping` first resolves the host name, which takes 5 s
+ * or more with a dead name server.
  */
 const echoTimeout = 15_000;
 
-/** The target is a name or an address. An IPv6 address has no brackets. */
+/**
+ * The schema of the host in `ping: HOST`. It accepts a host name or an IP address, with IPv6 written without brackets.
+ */
 const pingTarget = textField({
   error: 'must be a host, such as `gateway.example.com` or `10.9.0.1`',
   read: text => (text.includes(':') ? scopedIPv6(text) : nameOrIPv4(text)),
@@ -45,7 +47,10 @@ export const ping = polledKind({
   }),
 });
 
-/** iputils (20221126 and 20240905 alike) and the C library print these messages with LANG=C. */
+/**
+ * Maps the error messages of `ping` to the reason and code that muster reports. The patterns match iputils 20221126 and
+ * 20240905 with LANG=C.
+ */
 const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
   [/Name or service not known|No address associated|Name does not resolve/, 'name does not resolve', 'unknown-name'],
   [

@@ -119,8 +119,8 @@ function placeOf({ resources }: CrmView, here: string | undefined): Test {
 }
 
 /**
- * Returns the resources that do not run where they should, with one clone instance or bundle replica for each. The
- * caller explains the problem from the state of that instance.
+ * Returns the cluster resources that do not run on the wanted node. For a clone or bundle it picks one instance, from
+ * whose state the caller explains the problem.
  */
 function missingFrom(all: readonly ClusterResource[], isHere: Test): readonly ClusterResource[] {
   const { plain = [], bundled = [] } = Object.groupBy(all, each => (each.replica === undefined ? 'plain' : 'bundled'));

@@ -1,4 +1,7 @@
-/** Checks whether this node has its ring addresses, as far as corosync.conf and the host name show them. */
+/**
+ * Checks whether the ring addresses that corosync.conf gives to this node exist on its network interfaces. muster finds
+ * this node in the file by its host name, or else by a local address.
+ */
 import { bindNetworks, clusterNodes, confSections } from '../cluster/corosync-conf.ts';
 import { correctHosts } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -49,8 +52,8 @@ export async function checkRingAddresses(
   const usual = addressChoice(text, false);
   if (candidates.some(rings => rings.length > 0 && rings.map(usual).every(isHere))) return undefined;
 
-  // If this node is not identified and a ring name does not resolve, that name may be its own. muster then cannot say
-  // that an address is missing.
+  // If no node in corosync.conf has this host name, a ring name that does not resolve may belong to this node. muster
+  // then cannot tell which address to expect, so it reports none as missing.
   if (named === undefined && candidates.flat().some(({ answers }) => answers.length === 0)) return undefined;
 
   const isOld = await isCorosync2(ports, signal);

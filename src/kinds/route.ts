@@ -102,8 +102,8 @@ export const route = eventKind({
 });
 
 /**
- * Replaces `route: default` by `0.0.0.0/0`, or by `::/0` if `via:` is an IPv6 address. It never accepts both, because
- * an IPv6 default route from a router advertisement would hide that DHCP is late.
+ * Replaces `route: default` by `0.0.0.0/0`, or by `::/0` if `via:` is an IPv6 address. Only one IP family counts,
+ * because an early IPv6 default route would otherwise meet the prerequisite while IPv4 still waits for DHCP.
  */
 function withDefaultPrefix(given: RouteSettings): RouteSettings {
   if (given.route !== 'default') return given;
@@ -136,8 +136,8 @@ async function routeOutlook({ route, via, dev, table }: RouteSettings, node: Run
   function isIn({ routes, dynamicFamilies }: SavedSettings): boolean | undefined {
     if (isLearnt) return dynamicFamilies.includes(familyOf(route));
     const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
-    // muster does not read the routing table of a route saved in NetworkManager or networkd. So it cannot predict a
-    // route outside the table `main`.
+    // When muster reads the routes configured in NetworkManager or networkd, it does not learn which routing table they
+    // go into. So it cannot predict whether a route in a table other than `main` returns after a reboot.
     return isSaved && table !== 'main' ? undefined : isSaved;
   }
 

@@ -1,7 +1,9 @@
 /**
- * `sbd: disks` is met when as many disks of SBD_DEVICE exist as sbd needs. muster polls it.
+ * `sbd: disks` is met when enough of the disks in SBD_DEVICE exist for the fencing daemon sbd to start. muster polls
+ * it.
  *
- * Each check reads the settings of sbd again. A copy of them would keep the node down after a disk was replaced.
+ * Each check reads SBD_DEVICE again, because a cached value would keep muster waiting for an old disk after it was
+ * replaced.
  */
 import * as z from 'zod/mini';
 import { sbdDisksOf } from '../cluster/sbd.ts';

@@ -24,7 +24,9 @@ const order: readonly (readonly KindKey[])[] = [
 
 export const kinds = { ...Object.fromEntries(order.flat().map(key => [key, list[key]])), ...list };
 
-/** A spec holds the kind of a prerequisite and its validated settings. */
+/**
+ * A prerequisite's check as parsed from muster.yaml: its kind, such as `tcp`, and the validated settings of that kind.
+ */
 export type ConditionSpec = {
   [K in KindKey]: { readonly kind: K; readonly settings: z.infer<(typeof kinds)[K]['schema']> };
 }[KindKey];

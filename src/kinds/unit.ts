@@ -100,7 +100,10 @@ export interface UnitRules {
 }
 
 export interface UnitContext {
-  /** The active units that will start this unit (a timer, a path, a socket, an upholder). */
+  /**
+   * The active units that can start the awaited unit later: a timer, path or socket unit, or a unit that names it in
+   * Upholds=.
+   */
   readonly starters: readonly string[];
   /**
    * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
@@ -169,8 +172,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
 }
 
 /**
- * True if the unit runs its main command. ExecCondition= and ExecStartPre= come before, in other sub-states, and a unit
- * that was skipped there has not run.
+ * True if the unit has reached its ExecStart= command and is still running. ExecCondition= and ExecStartPre= do not
+ * count, because systemd may still skip the unit at that stage.
  */
 function isAtWork({ activeState, subState }: UnitState): boolean {
   if (activeState === 'activating') return /^start(-post)?$/.test(subState);
@@ -308,7 +311,7 @@ function howToStart({ name, unitFileState }: UnitDetails): string {
   const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;
-  // A unit without an [Install] section cannot be enabled.
+  // The hint omits `systemctl enable` for a `static` unit, which has no [Install] section and cannot be enabled.
   const enable = unitFileState === 'static' ? ', ' : `: systemctl enable ${shellQuote(name)}; or `;
   return `no other unit starts it, so start it now: ${start}; at each boot${enable}add \`start: true\` to its prerequisite`;
 }

@@ -4,8 +4,8 @@
 type Edges = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Returns the layer of each name in a topological order, from 0. A name that is on a cycle or comes after one is left
- * out.
+ * Returns the depth of each name in a dependency graph: 0 if it depends on nothing, otherwise one more than its deepest
+ * dependency. A name that is on a cycle or depends on one is left out.
  */
 export function layersOf(edges: Edges): ReadonlyMap<string, number> {
   const followers = new Map<string, { name: string; waitsFor: number }[]>([...edges.keys()].map(name => [name, []]));
@@ -52,8 +52,8 @@ export function findCycles(edges: Edges, limit: number): string[][] {
   for (const name of untried.keys()) {
     shortest = cycleThrough(name, untried, shortest?.length ?? Infinity) ?? shortest;
     if (shortest?.length === 1) break;
-    // All cycles through this name have been searched, so remove it from the graph. That usually breaks its cycle, so
-    // `trim` can drop the other members too, which saves searches.
+    // The search for cycles through this name is done, so remove the name from the graph. `trim` then removes the names
+    // that can no longer be on a cycle, which saves searching from them.
     untried.delete(name);
     trim();
   }

@@ -49,8 +49,8 @@ const curlyQuote: Fault = {
  */
 const latin1: Fault = { pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m, is: 'is not UTF-8', mend: recode('ISO-8859-1') };
 /**
- * Finds a Windows line end in an fstab line that ends before the numeric fields. After those numbers, where most lines
- * end, a carriage return does no harm.
+ * Finds a Windows line end directly after the options or an earlier field of an fstab line, where it becomes part of
+ * that field. After the numeric dump and pass fields, it does no harm.
  */
 const returnAfterOptions: Fault = {
   pattern: /^[ \t]*[^#\s]\S*(?:[ \t]+\S+){1,3}[ \t]*\r$/m,
@@ -94,8 +94,9 @@ const largest = 1024 * 1024;
 const always = [utf16, mark, oldMac, space];
 
 /**
- * Lists which program reads which files, and which faults make it misread them. They were observed with corosync 3.1.7
- * and 3.1.9, systemd 252 and 257, and glibc 2.36. Those of DRBD come from reading its source.
+ * Lists configuration files, the program that reads each, and the faults (such as a byte order mark) that make that
+ * program misread it. The faults were observed with corosync 3.1.7 and 3.1.9, systemd 252 and 257, and glibc 2.36.
+ * DRBD's come from reading its source.
  */
 const readers: readonly Reader[] = [
   { files: /^\/etc\/corosync\//, program: 'corosync', misreads: [...always, markdown], refuses: true },

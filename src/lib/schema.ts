@@ -18,7 +18,7 @@ export interface SchemaNote {
    * never less.
    */
   readonly pattern?: string;
-  /** The meaning of each word of an enumeration. */
+  /** For a field that allows only fixed words, such as `start` or `hold`, the description of each word. */
   readonly values?: Readonly<Record<string, string>>;
 }
 

@@ -8,7 +8,9 @@ const zeroWidth = /^[\p{Mn}\p{Me}\p{Cf}]$/u;
 const doubleWidth =
   /^[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\u3000-\u303e\uff01-\uff60\uffe0-\uffe6]$/u;
 
-/** Replaces what would move the cursor, change colours, hide or reorder text, one character for one. */
+/**
+ * Replaces each character that could move the cursor, change colours, or hide or reorder text in a terminal by U+FFFD.
+ */
 export function printable(text: string): string {
   return text.replace(unsafe, '\ufffd');
 }
@@ -27,7 +29,10 @@ export function columnsOf(character: string): 0 | 1 | 2 {
   return doubleWidth.test(character) ? 2 : 1;
 }
 
-/** Puts a word of the user in backticks. The result is printable, on one line, and cut to `limit` characters. */
+/**
+ * Puts text from the user in backticks, for use in a message. It replaces control characters and line breaks, and cuts
+ * the text to `limit` characters.
+ */
 export function quote(text: string, limit = 60): string {
   const characters = Array.from(printable(text.slice(0, 4 * limit)));
   return `\`${characters.length > limit ? `${characters.slice(0, limit - 1).join('')}…` : characters.join('')}\``;
