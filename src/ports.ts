@@ -9,7 +9,7 @@ export interface Ports {
   readonly commands: Commands;
   readonly files: Files;
   readonly network: Network;
-  /** Returns a random number in [0, 1). muster uses it only for jitter. */
+  /** Returns a random number in [0, 1). muster uses it only to vary the pauses between retries. */
   readonly random: () => number;
 }
 
@@ -39,8 +39,8 @@ export interface CommandOptions {
   /** The number of bytes to keep of each output stream, by default 1 MiB. The rest is read and dropped. */
   readonly maxOutput?: number;
   /**
-   * True if the command runs in a systemd unit of its own, outside the sandbox in which muster runs at boot. The
-   * administrator's programs need this, as do commands that must do more than read. It has no effect if muster is not
+   * True if the command must run in its own systemd unit, free of the sandbox that restricts muster.service. The
+   * administrator's programs need this, as do commands that change the system. It has no effect if muster is not
    * sandboxed.
    */
   readonly outside?: boolean;
@@ -129,11 +129,11 @@ export interface Files {
 }
 
 export interface NetworkFailure {
-  /** The reason in words, for people. */
+  /** Why the network request failed, in words for the administrator. */
   readonly reason: string;
   /**
-   * The reason as a code, if muster's logic depends on it. If a host name has several addresses, one refused connection
-   * is enough for `refused`. Any other code must be true of all addresses.
+   * Why the network request failed, as a code for the cases that muster acts on. For a host with several addresses, the
+   * code is `refused` if any of them refused. Any other code must be true of all addresses.
    */
   readonly reasonCode?: NetworkReasonCode | undefined;
 }

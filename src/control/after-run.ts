@@ -1,4 +1,7 @@
-/** The steps of `muster up` after the run has ended. */
+/**
+ * The last steps of `muster up`: showing a failure on the console, saving the report, and ending the retries of
+ * muster.service.
+ */
 import { clusterDaemons } from '../cluster/units.ts';
 import { keepValid } from '../config/last-valid.ts';
 import type { Outcome } from '../engine/event.ts';
@@ -13,7 +16,7 @@ import { diskLimit, type FileToRun } from './load.ts';
 import type { Operator } from './operator.ts';
 import { endBootRun } from './take-lock.ts';
 
-/** After these outcomes an administrator has to act. */
+/** The outcomes of `muster up` after which an administrator has to act. */
 const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
 
 /** Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. */
@@ -26,8 +29,8 @@ export async function alertConsole(
 }
 
 /**
- * Saves the run's report, and a copy of the valid muster.yaml for later boots that find it broken. Only a failure to
- * save the report is printed, so a full disk gives one message.
+ * Saves the run's report, and a copy of muster.yaml that later boots use if the original is invalid. A failure to save
+ * that copy is not printed, so that a full disk gives only one message.
  */
 export async function keepRecords(caller: Operator, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = caller.within(diskLimit, addRun(caller.history, report));
@@ -38,8 +41,8 @@ export async function keepRecords(caller: Operator, report: Report, toKeep: File
 }
 
 /**
- * Stops the retries of muster.service if a typed `muster up` has tried to start the cluster and failed. An
- * administrator is then at work.
+ * Stops the retries of muster.service if an administrator's own `muster up` has tried to start the cluster and failed.
+ * Further retries would interfere with that administrator's work.
  */
 export async function leaveToAdministrator(
   caller: Operator,

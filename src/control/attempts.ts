@@ -28,8 +28,8 @@ export function attemptAfter(state: StateDocument | undefined, caller: Operator)
 }
 
 /**
- * Returns the latest time at which the previous run of muster may have stopped corosync. A run at boot that never
- * requested corosync or pacemaker has not stopped them either.
+ * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
+ * somebody else's. For a boot run that only waited, that is the time at which it began.
  */
 export function lastStopBy(state: StateDocument | undefined, { host }: Operator): Milliseconds {
   if (state === undefined) return 0;

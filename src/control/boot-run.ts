@@ -36,8 +36,8 @@ export function giveLastSign({ atBoot, system }: Operator, { exitCode, lostSyste
 }
 
 /**
- * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stopped
- * unit counts as neither failed nor started, so no hook reports a cluster start.
+ * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stop,
+ * unlike a normal exit or a failure, triggers no hook that reports a cluster start.
  */
 export async function endIfDisabled(caller: Operator, config: Config, ports: Ports): Promise<boolean> {
   if (!caller.atBoot || !(await isClusterDisabled(config, ports))) return false;
@@ -69,8 +69,8 @@ export async function announceRefusal(caller: Operator, error: UserError): Promi
   if (!atBoot) throw error;
 
   if (isFile) await system.tellConsole(`muster: ${error.code}: ${reason}`);
-  // At boot this error means that `muster down` holds the lock. Report `ended`, so that muster-fallback.service does
-  // not start the cluster either.
+  // At boot, `run-in-progress` means that `muster down` holds muster's lock. Write the status `ended`, so that
+  // muster-fallback.service does not start the cluster either.
   if (error.code === 'run-in-progress') system.giveSign('ended');
   if (error.code !== 'lock-untried') throw error;
 

@@ -33,12 +33,14 @@ export class FileFollower {
     this.#seen = contentOf(read);
   }
 
-  /** Returns the handler for SIGHUP, which reads the file at once. */
+  /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
   rereader(orders: Orders): () => void {
     return oneAtATime(async () => this.#give(await load(this.#caller), orders, false));
   }
 
-  /** Watches the file and its drop-ins until `over` aborts. */
+  /**
+   * Watches muster.yaml and its drop-ins, and passes each change to the current run, until the signal `over` aborts.
+   */
   follow(orders: Orders, over: AbortSignal): void {
     const { givenFile, host } = this.#caller;
     const changed = oneAtATime(async () => {

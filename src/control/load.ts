@@ -1,4 +1,4 @@
-/** Reads the prerequisites file for a verb that needs a valid one. */
+/** Loads muster.yaml for the commands that cannot work without a valid one. */
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { lastValidPath, readLastValid } from '../config/last-valid.ts';
@@ -33,7 +33,7 @@ function refuse(caller: Operator, { diagnostics = [], sources }: LoadResult): ne
 
 export interface FileToRun {
   readonly config: Config;
-  /** The files as they were read, even if they are invalid. */
+  /** The texts of muster.yaml and its drop-ins as they were read, even if they are invalid. */
   readonly sources: readonly SourceText[];
   /**
    * The texts to save as the last valid muster.yaml, which a boot falls back on. It is missing if the file is invalid,

@@ -30,12 +30,14 @@ export interface Operator extends Observer {
    * systemd.
    */
   withPorts<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
-  /** Waits for `work` under a time limit that no signal cuts short. */
+  /**
+   * Waits for `work`, and returns `timedOut` if it takes longer than `limit`. Ctrl-C and SIGTERM do not end this wait.
+   */
   within<T>(limit: Milliseconds, work: Promise<T>): Promise<T | typeof timedOut>;
 }
 
 export interface OperatorConsole {
-  /** Writes to stderr, which takes everything except results. */
+  /** Writes to stderr. All output except a command's result goes there. */
   readonly err: (text: string) => void;
   /** Asks a question that is answered with yes or no. It is missing if there is no terminal to ask on. */
   readonly confirm?: ((question: string) => Promise<boolean>) | undefined;
@@ -49,8 +51,8 @@ export interface SystemControl {
   /** Calls sd_notify(3), and never rejects. It exists only in a service that systemd listens to. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
   /**
-   * Writes a status word for muster-fallback.service, which starts the cluster if muster cannot. `invocationId` names
-   * the start of muster.service that is meant, by default this process. Never waits or throws.
+   * Writes muster's status, such as `ended`, for muster-fallback.service, which starts the cluster if muster cannot.
+   * `invocationId` is systemd's id of the muster.service run concerned, by default this process. Never waits or throws.
    */
   readonly giveSign: (sign: Sign, invocationId?: string) => void;
   /**

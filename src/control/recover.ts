@@ -16,7 +16,7 @@ export interface RecoverRequest {
   readonly dryRun: boolean;
   /** True if the user has agreed in advance, so that muster does not ask. */
   readonly yes: boolean;
-  /** The prerequisites that the run will not wait for. */
+  /** The prerequisites named with `--without`, which `muster up` does not wait for. */
   readonly without: readonly string[];
 }
 
@@ -56,8 +56,8 @@ async function proposeAndRepair(repair: Repair): Promise<Recovered> {
     return {};
   }
 
-  // Skip the check for harm to the cluster if a service is suspended. muster first only sends it SIGCONT, which is
-  // harmless.
+  // If a service is suspended, postpone the check whether a restart would harm the cluster. muster first tries SIGCONT,
+  // which is harmless and may be enough.
   if (stalled.length === 0 && (await wouldHarm(repair, seen))) return { exitCode: exitStatus.failure };
 
   caller.complain(proposal.join('\n'));
@@ -105,7 +105,10 @@ async function wouldHarm(repair: Repair, { troubles }: recovery.Diagnosed): Prom
   return objections.length > 0;
 }
 
-/** Resumes suspended services, and checks again when corosync has had time to rebuild its membership. */
+/**
+ * Sends SIGCONT to the suspended services, and returns the problems that remain. After resuming corosync or pacemaker,
+ * it first gives corosync time to rebuild its membership.
+ */
 async function resume(
   { caller, config, ports, signal }: Repair,
   units: readonly string[],
@@ -131,7 +134,10 @@ async function resume(
   return left;
 }
 
-/** Returns one line for each problem and each action, and no line if there is nothing to do. */
+/**
+ * Describes what `muster up --recover` found and will do, one line for each problem and action. The list is empty if
+ * nothing needs repair.
+ */
 function describeRepair(
   config: Config,
   { troubles, corosyncIsMissing }: recovery.Diagnosed,

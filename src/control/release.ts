@@ -14,7 +14,10 @@ import { loadOrExplain } from './load.ts';
 import type { Operator } from './operator.ts';
 import { takeLock } from './take-lock.ts';
 
-/** How long systemd may take to stop muster.service, which has no process then. */
+/**
+ * How long `muster release` waits for systemd to stop muster.service. It is short, because that unit has no process
+ * left on a held node.
+ */
 const stopLimit: Milliseconds = 10_000;
 const logLimit: Milliseconds = 5_000;
 
@@ -27,8 +30,8 @@ export type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needle
 export async function releaseGuard(caller: Operator, once: boolean): Promise<ReleaseResult> {
   await refuseWithAbandonedLockspace(caller);
   const guard = guardOf(caller, await loadOrExplain(caller));
-  // Take the lock of `muster up`, so that a run that is just deciding whether to hold the node does not miss the
-  // release.
+  // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
+  // the cluster.
   const lock = await takeLock(caller, 'release');
 
   const releasing = caller.withPorts(async ({ systemd }): Promise<ReleaseResult> => {

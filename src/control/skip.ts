@@ -1,4 +1,4 @@
-/** The protocol of `muster skip`, by which one process asks the run in another to stop waiting. */
+/** Lets `muster skip` ask a running `muster up`, which is another process, to stop waiting for a prerequisite. */
 import type { Orders } from '../engine/context.ts';
 import { oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -64,7 +64,10 @@ function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly s
   return open.map(({ name }) => name);
 }
 
-/** Asks the run to skip prerequisites, and returns its state after that. Throws if the run does not react. */
+/**
+ * Asks the running `muster up` to skip prerequisites, and returns its report once it has done so. Throws if it does not
+ * react in time.
+ */
 export async function requestSkips(
   caller: Operator,
   asked: readonly string[],

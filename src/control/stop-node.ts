@@ -1,4 +1,7 @@
-/** The policy of `muster down`: what it stops, when it refuses, and what becomes of muster.service. */
+/**
+ * Implements `muster down`: stops the cluster services unless that would harm the cluster, and keeps muster.service
+ * from starting them again.
+ */
 import type { Services } from '../boot/behind-the-gate.ts';
 import { keepClusterDown } from '../boot/parking.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
@@ -41,13 +44,13 @@ export interface StopResult {
   readonly nextBoot?: NextBoot | undefined;
 }
 
-/** The services as they are before the stop. */
+/** The states of the cluster services before `muster down` stops them. */
 interface Survey {
   readonly units: readonly string[];
   readonly states: readonly UnitState[];
   /** The units that are not down, in start order. */
   readonly running: readonly string[];
-  /** The first service that is down but may still have processes. */
+  /** The first service that systemd shows as down although some of its processes may still run. */
   readonly stuck: StoppedService | undefined;
   readonly isAllDown: boolean;
 }
@@ -73,13 +76,13 @@ export async function stopNode(
 ): Promise<StopResult> {
   const { dryRun, force } = request;
   const isSystem = caller.bus === 'system';
-  // Remove any start jobs of the cluster that still wait for muster-gate.service, so that they cannot run after this
-  // stop.
+  // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
+  // they could start the cluster after `muster down`.
   if (!dryRun && isSystem) await keepClusterDown(request.services, ports);
 
   const survey = await surveyServices(request.services, ports);
-  // Predicting the next boot may take seconds, so do it first. The check whether a stop harms the cluster must come
-  // right before the stop.
+  // Predict first whether the node would start after a reboot, because that may take seconds. The check for harm to the
+  // cluster must come last, so that it is still true at the stop.
   const nextBoot = survey.isAllDown ? undefined : await forecastBeforeStop(caller, ports, signal);
   const objections = survey.isAllDown || !isSystem ? [] : await objectionsToStop(ports, signal);
 
@@ -87,7 +90,7 @@ export async function stopNode(
   // those from their last command.
   if (objections.length > 0 && !force) {
     printRefusal(caller, objections);
-    // Exit with the status for a failure and not for wrong usage, because the command line was right.
+    // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
     return { exitCode: exitStatus.failure, objections, nextBoot };
   }
   if (objections.length > 0) printObjections(caller, labelled('harm-overridden'), objections);
@@ -161,8 +164,8 @@ async function performStop(caller: Operator, { units }: Survey, ports: Ports, si
 }
 
 /**
- * pcsd-ruby can miss SIGTERM, and a reboot would then wait for its timeout without a word. muster waits for it last, so
- * that it does not delay the stop of the cluster.
+ * Waits for pcsd's helper pcsd-ruby to stop. It can miss SIGTERM, and a reboot would then hang silently until its
+ * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
 async function awaitPcsdRuby(caller: Operator, ports: Ports, signal: AbortSignal): Promise<void> {
   const [state] = await ports.systemd.list([pcsdRuby]);
@@ -192,8 +195,8 @@ function warnOfNextBoot(caller: Operator, nextBoot: NextBoot): void {
 }
 
 /**
- * Returns a failed stop if systemd shows the unit as down but its processes may remain. muster must not stop the
- * services that it depends on then.
+ * Reports a unit's stop as failed if systemd shows the unit as down but its processes may remain. muster must then
+ * leave running the services that those processes depend on.
  */
 async function asStuck(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
   const detail = isDown(state) ? await leftOf(state, ports) : undefined;

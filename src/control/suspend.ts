@@ -35,7 +35,7 @@ export function holdHalfWay(caller: Operator, { services }: Config): EventSink |
   };
 }
 
-/** True if corosync may run without pacemaker from this event on. */
+/** True if this event may leave corosync running without pacemaker, so that muster must ignore Ctrl-Z from now on. */
 function beginsHalfWay(event: RunEvent): boolean {
   switch (event.type) {
     case 'service-stopping':
@@ -49,7 +49,10 @@ function beginsHalfWay(event: RunEvent): boolean {
   }
 }
 
-/** True if pacemaker starts again, everything has stopped, or the run is over. */
+/**
+ * True if this event makes Ctrl-Z safe again: pacemaker is starting or active, all services have stopped, or the run is
+ * over.
+ */
 function endsHalfWay(event: RunEvent): boolean {
   switch (event.type) {
     case 'stack-retry':

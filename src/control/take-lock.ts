@@ -26,7 +26,9 @@ const holderSchema = z.object({
   verb: z.optional(z.string()),
 });
 
-/** A lock that this process holds. `waited` is true if another run came first. */
+/**
+ * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process.
+ */
 type Held = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
@@ -54,21 +56,24 @@ export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
  */
 async function takeOver(caller: Operator, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
-  // While muster-gate.service blocks the daemons, their queued start jobs come from the boot. They do not mean that
-  // muster has started anything.
+  // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
+  // that muster has started a daemon, so this command may still take over.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
   if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
 
   try {
     return await tryRunLock(caller, verb);
   } finally {
-    // Start muster.service again, even if this process did not get the lock. The service then waits until the lock is
-    // free.
+    // Start muster.service again, because it was stopped only to free muster's lock. That is safe even if another
+    // process got the lock, because the service waits for it.
     if (verb !== 'down') await ports.systemd.start(bootUnit);
   }
 }
 
-/** The time between two attempts to take the lock at boot. It is long, because each attempt runs `flock`. */
+/**
+ * How long muster.service waits before it tries again to take muster's lock. The pause is long, because each attempt
+ * starts a `flock` process.
+ */
 const pause: Milliseconds = 5000;
 /** How often a boot tries again if locking itself fails, for example without memory for a new process. */
 const mostFailures = 12;

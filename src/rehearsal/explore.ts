@@ -116,8 +116,8 @@ async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => P
 type Random = () => number;
 
 /**
- * The upper limit for random times in a scenario. It is a minute below the longest duration that a scenario file
- * accepts, so that slightly later events are valid too.
+ * The upper limit for random times in a generated scenario. It is a minute below the maximum of a scenario file, so
+ * that an event shortly after such a time is still valid.
  */
 const longest: Milliseconds = longestDuration - 60_000;
 

@@ -18,7 +18,7 @@ export interface Rehearsal {
   readonly report: Report;
   readonly state: RunState;
   readonly exitCode: number;
-  /** The requests that systemd received, with their times. */
+  /** The requests, such as starts and stops, that muster sent to the simulated systemd, with their times. */
   readonly requests: readonly VirtualRequest[];
   /** The services that are active when the run has ended. */
   readonly active: readonly string[];

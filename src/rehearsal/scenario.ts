@@ -29,7 +29,10 @@ export type Course = readonly Turn[];
 export interface Turn {
   readonly at: Milliseconds;
   readonly met: boolean;
-  /** True if the prerequisite is unmet because its units fail. */
+  /**
+   * True if the simulated prerequisite becomes unmet because the systemd units that it waits for fail, rather than
+   * stop.
+   */
   readonly fails?: true;
 }
 
@@ -55,7 +58,7 @@ export interface ClusterCourse {
   readonly waitForAll: boolean;
   readonly standby: boolean;
   readonly maintenance: boolean;
-  /** True if the peers want this node fenced. */
+  /** True if the simulated node is `unclean` in pacemaker's status, which means that its peers want it fenced. */
   readonly unclean: boolean;
 }
 
@@ -84,8 +87,8 @@ export const fairWeather: Scenario = {
 };
 
 /**
- * Returns the timeline of a prerequisite that flips between met and unmet after each `period`. It stays met the third
- * time.
+ * Returns the timeline of an unstable prerequisite, which changes after each `period`: met, unmet, met, unmet and
+ * finally met.
  */
 export function flapping(period: Milliseconds): Course {
   return [1, 2, 3, 4, 5].map(turn => ({ at: turn * period, met: turn % 2 === 1 }));

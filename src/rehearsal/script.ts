@@ -50,7 +50,8 @@ export function scripted(virtualNode: VirtualNode): FakePorts {
   const findObstacles: FakePorts['examiner']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
     const answers = [...scriptedNode.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
-    // If the other cluster node does not answer, the simulation waits one second for it, as a real `muster up` does.
+    // If the simulated peer does not answer, let one second pass, because a real `muster up` waits that long for its
+    // reply.
     if (!answers) await clock.sleep(1000, signal).catch(nothing);
     return signal.aborted ? [] : withoutQuorum({ name: 'n2', answers }, scenario.cluster.waitForAll);
   };
@@ -108,8 +109,8 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
   };
   const announce = () => void thing.dispatchEvent(new Event('change'));
 
-  // The fake `corosync-config` check notices changes at once. The real one polls, but is also notified when the address
-  // or file that it waits for appears.
+  // The simulation treats the `corosync-config` prerequisite as not polled. Its real check does poll, but also reacts
+  // at once when the awaited address or file appears.
   const isPolled = kind.polled === true && spec.kind !== 'corosync-config';
   return {
     condition: polling =>
@@ -118,8 +119,8 @@ function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works 
       thing.isThere = wanted !== absent;
       if (unit) {
         systemd[wanted ? 'appear' : 'vanish'](unit);
-        // The fake check is notified explicitly, because the mount unit does not change if another prerequisite has
-        // already put it into this state.
+        // Notify the mount prerequisite's fake check directly. If another prerequisite has already put the same .mount
+        // unit into this state, the simulated systemd reports no change.
         systemd.list([unit]).then(announce, nothing);
       } else announce();
     },
@@ -138,9 +139,8 @@ function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> 
 
   for (const { unit } of config.services) {
     const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
-    // The scenario's `ready:` delay applies only to pacemaker and pacemaker_remote. Other services become active only
-    // once they work, so their delay belongs in `takes:`. The exception is `ready: never` for pcsd, which then never
-    // answers.
+    // Only pacemaker and pacemaker_remote can be active before they work, so the scenario's `ready:` delay applies only
+    // to them. For other services it is ignored, except that `ready: never` makes pcsd never answer.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;
     whileActive(unit, delay, isMet => works.set(unit, isMet), scriptedNode);
   }

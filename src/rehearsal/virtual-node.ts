@@ -95,8 +95,8 @@ function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
 }
 
 /**
- * Returns the simulated units that a prerequisite checks. If muster itself starts such a unit (`start: true`), the
- * scenario's timeline `course` sets how long that start takes.
+ * Returns the simulated systemd units that a prerequisite waits for. With `start: true`, the unit's start takes until
+ * the time at which the scenario makes the prerequisite met.
  */
 function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {

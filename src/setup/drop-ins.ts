@@ -48,7 +48,10 @@ export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
   ];
 }
 
-/** Returns the drop-ins that need no answer from systemd, so that a package can write them in a chroot. */
+/**
+ * Returns the drop-ins that muster can generate without querying systemd, so that a package upgrade can write them even
+ * in a chroot.
+ */
 export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, stopLater: readonly string[]): DropIn[] {
   const holds = [
     ...(fallback === 'hold' ? ['always'] : []),
@@ -89,7 +92,10 @@ async function servicesToGate(node: NodeFacts): Promise<string[]> {
   });
 }
 
-/** Each service after pacemaker is ordered after the one before it, so that systemd stops them in reverse order. */
+/**
+ * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
+ * in reverse order, and before the cluster.
+ */
 async function laterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
   const last = lastOfTheCluster(node.services);
   const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
@@ -108,8 +114,8 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
 }
 
 /**
- * Returns the units in `firsts`, plus the services that would start after them. It follows both the existing unit files
- * and `planned`, the After= lines that muster is about to write.
+ * Returns the given units plus all services that systemd would start after them. It considers both the existing unit
+ * files and `planned`, the After= lines that muster is about to write.
  */
 async function unitsBehind(
   firsts: readonly string[],
@@ -123,7 +129,8 @@ async function unitsBehind(
 }
 
 /**
- * Plans the steps that write these drop-ins and remove all other generated ones. A drop-in without lines gets no file.
+ * Plans the steps that write the given systemd drop-ins and delete any others that muster generated earlier. An empty
+ * drop-in gets no file.
  */
 export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Promise<Step[]> {
   const wanted = dropIns.filter(({ lines }) => lines.length > 0);
@@ -150,8 +157,8 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
 }
 
 /**
- * Starts muster-stop-order.service, which makes systemd stop storage and network after pacemaker, if pacemaker already
- * runs without it. pacemaker pulls that unit in only when it starts.
+ * Starts muster-stop-order.service if pacemaker already runs without it, because pacemaker pulls it in only when
+ * starting. While that unit is active, systemd stops storage and network after pacemaker at shutdown.
  */
 export async function enforceStopOrder(config: Config, { systemd }: InstallContext): Promise<void> {
   const [manager, own] = await systemd.list([managerOf(config), stopOrderUnit]);

@@ -73,8 +73,8 @@ export interface Relinking extends Step {
 
 export interface Undoing {
   /**
-   * Removes the drop-ins of earlier muster versions. This must precede `relinking`, because they redirect the links
-   * that `systemctl enable` creates.
+   * The changes that remove the drop-ins of earlier muster versions. They must come before units are enabled again,
+   * because those drop-ins make `systemctl enable` link units into the wrong target.
    */
   readonly removals: readonly FileChange[];
   /**
@@ -83,8 +83,8 @@ export interface Undoing {
    */
   readonly relinking: readonly Relinking[];
   /**
-   * The steps that remove the target of muster 0.2.0 and the links into it. They come last, because after an
-   * interruption only those links show which units were enabled.
+   * The steps that delete the systemd target of muster 0.2.0 and its .wants links. They come last, because an
+   * interrupted migration needs those links to know which units were enabled.
    */
   readonly unlinking: readonly Step[];
 }

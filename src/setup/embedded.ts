@@ -12,7 +12,10 @@ const json = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;
 const inUnits = (names: readonly string[]) => Object.fromEntries(names.map(name => [name, read(`units/${name}`)]));
 const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted();
 
-/** The unit files, by name. `filled` in layout.ts inserts the paths. */
+/**
+ * The texts of muster's systemd unit files, by name. They contain placeholders such as `@command@`, which `filled` in
+ * layout.ts replaces with paths.
+ */
 export const units: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => name.includes('.')));
 /** The shell scripts that muster's systemd units run, by file name. */
 export const unitScripts: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => !name.includes('.')));

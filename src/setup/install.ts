@@ -48,8 +48,8 @@ import { unitFilesOnline, unitStep } from './unit-files.ts';
 const { unitFolder } = byHand;
 
 /**
- * Installs muster, and changes nothing if it is installed already. `config` comes from the node's file, or from the
- * starter file if there is none. Throws InstallError.
+ * Implements `muster install`, and changes nothing if muster is installed already. `config` is the node's muster.yaml,
+ * or the example file if the node has none. Throws InstallError.
  */
 export async function install(config: Config, context: InstallContext): Promise<void> {
   const { files, systemd, say } = context;
@@ -125,8 +125,8 @@ async function noteOldVersions(node: NodeFacts, { commands, say }: InstallContex
 }
 
 /**
- * Adds an output line to the step that writes install.json. It names the timer, path and socket units that muster is
- * about to disable, if any.
+ * Makes the step that writes install.json print which timer, path and socket units it records as enabled. muster is
+ * about to disable those units, because they start the cluster.
  */
 function namingTriggers(recording: Step, triggers: readonly string[]): Step {
   if (triggers.length === 0) return recording;
@@ -136,7 +136,7 @@ function namingTriggers(recording: Step, triggers: readonly string[]): Step {
 
 /**
  * Returns the enabled timer, path and socket units that start a cluster daemon, so that `muster install` can disable
- * them. It skips those linked under /usr, which `muster uninstall` must not enable.
+ * them. It skips units that a link under /usr pulls in, because `muster uninstall` must not enable those later.
  */
 async function enabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
   const node = look(config, context);
@@ -257,15 +257,16 @@ async function refuseOther(layout: Layout, record: InstallRecord, files: Files):
     throw new InstallError('package-here', { file, command: `${packaged.command} install` });
   }
 
-  // A unit in /etc overrides the one of the package. It is fine if it runs the program of the package.
+  // A copy of muster's units in /etc/systemd/system overrides the packaged ones. Accept such a copy only if it runs the
+  // packaged program.
   for (const unit of [guardUnit, bootUnit]) {
     const file = `${unitFolder}/${unit}`;
     const known = record.files.find(({ path }) => path === file);
     if (known?.replaced === null && !(await planRemoval(files, known)).kept) continue;
     const text = await files.read(known?.replaced?.backup ?? file);
     const runs = unit === bootUnit ? packaged.command : packaged.folder;
-    // The path of the program may stand anywhere in the Exec line. Current units run it through a shell, but an older
-    // muster.service runs it directly.
+    // Search the whole Exec…= line for the packaged program's path. Current units run that program through a shell, but
+    // an older muster.service runs it directly.
     const isRun = new RegExp(`^Exec\\w+=(?:.* )?${runs}`, 'm');
     if (text !== undefined && !isRun.test(text)) throw new InstallError('other-unit', { file, unit, runs });
   }

@@ -49,7 +49,10 @@ export async function layoutOf(files: Pick<Files, 'realPath'>, program: Program)
   return isPackaged ? packaged : byHand;
 }
 
-/** Returns the path at which an installation by hand keeps a script of `units/`. */
+/**
+ * Returns the path at which `muster install` puts one of the units' shell scripts if muster does not come from a
+ * package.
+ */
 export function scriptPath(name: string): string {
   return name === 'muster-fallback' ? byHand.fallback : `${byHand.folder}/${name}`;
 }
@@ -79,7 +82,7 @@ export function isStarterFile(text: string, example: string): boolean {
 /** The paths of muster.yaml and of the installation's records are the same with and without a package. */
 export { defaultFile as configPath } from '../config/load-config.ts';
 
-/** An installation by hand puts its man pages into this folder. */
+/** The folder for muster's man pages if muster does not come from a package. */
 export const manFolder = '/usr/local/share/man';
 export const recordPath = '/var/lib/muster/install.json';
 /** `muster install` keeps a backup of each file that it overwrites here, so that `muster uninstall` can restore it. */

@@ -1,6 +1,7 @@
 /**
- * Moves a node over from an earlier version when the package is upgraded. It changes only files and links, because
- * systemd does not answer in a chroot. The next run of muster writes the drop-ins that need systemd.
+ * Converts the setup of an earlier muster version during a package upgrade. It changes only files and links, because
+ * the upgrade may run in a chroot without systemd. muster's next run writes the drop-ins for which it must query
+ * systemd.
  */
 import { bootLink, earlierStartsTarget } from '../boot/enabled.ts';
 import { bootUnit } from '../boot/units.ts';

@@ -27,7 +27,7 @@ export interface InstallContext {
   readonly say: (line: string, change?: Change) => void;
 }
 
-/** The parts of the context that also work in a chroot, where systemd does not run. */
+/** What an installation step may use in a chroot, where systemd does not run: files, commands and output. */
 export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
 
 export interface Step {
@@ -146,7 +146,7 @@ export async function planRemoval(files: Files, known: FileRecord): Promise<File
   const { path, replaced } = known;
   const there = await files.digest(path);
   if (there && isEdited(known, there)) return { path, intent: known, kept: true };
-  // The file is already as it was before muster, either restored or missing.
+  // Nothing needs undoing if the original file is already back, or if there was no original and muster's file is gone.
   if (there?.sha256 === replaced?.sha256) return { path, intent: known };
 
   const restoring: Change = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
@@ -160,12 +160,16 @@ function isEdited({ sha256, replaced }: FileRecord, there: { readonly sha256: st
   return !sha256.includes(there.sha256) && replaced?.sha256 !== there.sha256;
 }
 
-// The record lists what `muster install` did, so that `muster uninstall` can undo exactly that.
+// The schemas below describe install.json, which lists what `muster install` did so that `muster uninstall` can undo
+// exactly that.
 
 const sha256 = z.string().check(z.regex(/^[0-9a-f]{64}$/));
 const fileRecord = z.strictObject({
   path: z.string(),
-  /** The checksums of what muster wrote to the path. During an update, they include what it is about to write. */
+  /**
+   * The checksums of the contents that muster wrote to this file, by which it detects an administrator's edit. During
+   * an update the list includes the new content too.
+   */
   sha256: z.array(sha256),
   /** The checksum, mode and backup path of the file that muster overwrote, or null if there was none. */
   replaced: z.nullable(z.strictObject({ backup: z.string(), sha256, mode: z.number() })),

@@ -1,7 +1,7 @@
 /**
- * Makes the cluster daemons wait for muster at boot, for both `muster install` and a package upgrade. The order lets
- * the node start its whole cluster after an interruption at any step. First muster's units are enabled, then the
- * daemons, and only then does muster begin to respect a disabled pacemaker.
+ * Makes the cluster daemons wait for muster at boot, for `muster install` and for a package upgrade. It enables
+ * muster's units, then the daemons, and last writes the file that makes muster obey `pcs cluster disable`. In this
+ * order, an interruption at any step leaves a node that still starts its whole cluster.
  */
 import { bootLink, enabledMark } from '../boot/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
@@ -83,8 +83,8 @@ export async function planTakeover(
     ...ownUnits.map(unit => unitStep('enable', unit, unitFiles)),
     ...fileSteps(written),
     ...(await dropInSteps(dropIns, files)),
-    // On a disabled cluster, first replace the drop-in of 0.2.0 that keeps muster.service from running. Otherwise
-    // nothing would hold back the units that the next steps enable.
+    // If the administrator has disabled the cluster, first overwrite the drop-in with which muster 0.2.0 then kept
+    // muster.service from running. muster.service must run at boot to hold back the units that the next steps enable.
     ...(isClusterDisabled ? marking : []),
     ...fileSteps(removals),
     ...relinking,
@@ -122,11 +122,13 @@ export function isOfTheCluster(unit: string): boolean {
 }
 
 /**
- * Returns the units to enable: those that an earlier muster disabled, and at the first installation the services too.
+ * Returns the units that `muster install` enables: those that an earlier muster version disabled and, at the first
+ * installation, the `services:` except pcsd.
  */
 function unitsWanted({ services }: Config, record: InstallRecord, isFirst: boolean): string[] {
   if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
   const units = new Set([...services.map(({ unit }) => unit).filter(unit => unit !== pcsd), ...record.units]);
-  // pacemaker is enabled first, so that a package never restarts corosync alone.
+  // Enable pacemaker before corosync. If only corosync were enabled, a package upgrade could restart it without
+  // pacemaker.
   return [...units].sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
 }

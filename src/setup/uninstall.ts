@@ -98,7 +98,10 @@ interface GivenBack {
   readonly toRelink: readonly string[];
 }
 
-/** Chooses the units to enable again, and prints why the others are left out. */
+/**
+ * Chooses which of the units that muster disabled or relinked `muster uninstall` enables again. It prints why it skips
+ * a unit, such as a masked one.
+ */
 async function unitsToGiveBack(
   record: InstallRecord,
   linked: readonly string[],

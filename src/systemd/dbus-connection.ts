@@ -142,8 +142,8 @@ export abstract class BusConnection {
   }
 
   /**
-   * Watches the socket inside dbus-next for `close`, because dbus-next does not report that the bus has hung up.
-   * dbus-next creates that socket a few microtasks after the connection object.
+   * Detects a lost D-Bus connection by watching dbus-next's internal socket for `close`, because the library does not
+   * report it. It first waits a few microtasks, until dbus-next has created that socket.
    */
   async #watchStream(bus: MessageBus): Promise<void> {
     const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
@@ -169,8 +169,8 @@ export abstract class BusConnection {
 
     const serial = bus.newSerial();
     this.#sent.set(serial, pending);
-    // muster uses bus.send() and matches replies itself. With the promise of bus.call(), systemd's JobRemoved signal
-    // could be handled before the earlier reply that names the job.
+    // Use bus.send() and match replies by serial number, so that all messages are handled in order. With the promise of
+    // bus.call(), muster could see a job's end (JobRemoved) before the reply that gives the job's id.
     if (this.#stream?.writable !== false)
       bus.send(new Message({ ...pending.call, body: [...pending.call.body], serial }));
   }
@@ -187,8 +187,8 @@ export abstract class BusConnection {
     this.#sent.delete(serial);
     this.#answered = true;
     this.#everAnswered = true;
-    // The bus has answered, so after a later disconnect muster reconnects without delay. A restarting bus accepts
-    // connections even before its daemon runs.
+    // Reset the reconnect delay only now that D-Bus has answered a call. A successful connect proves nothing, because a
+    // restarting bus accepts connections before its daemon runs.
     this.#delay = 0;
 
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
@@ -268,8 +268,8 @@ export function errorWord(name: string): string {
 }
 
 /**
- * Runs a listener so that its exception, which is a bug, is thrown later in a microtask and cannot stop the caller's
- * loop. dbus-next would otherwise catch the exception and send it to the message's sender as an error.
+ * Calls an event listener, and rethrows any exception later in a microtask, so that the remaining listeners still run.
+ * Without this, dbus-next would catch the exception and send it to the message's sender, which would hide the bug.
  */
 export function contain(work: () => void): void {
   try {

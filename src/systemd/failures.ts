@@ -197,7 +197,10 @@ function describeExit(end: UnitEnd): string {
   return exitStatus === null ? describeSignal(end) : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
 }
 
-/** Explains a unit that is down although its Result names no error. */
+/**
+ * Explains why a unit is down although systemd's Result property shows no error, for example because its process exited
+ * normally.
+ */
 function whyDownWithoutError(name: string, end: UnitEnd): WhyDown {
   const status = describeExit(end);
   if (end.activeState === 'failed') return down('unit-failed', name);
@@ -216,7 +219,7 @@ function whyUnableToRun(name: string, end: UnitEnd): WhyDown | undefined {
   return undefined;
 }
 
-/** Explains a unit that a limit, a crash or a signal has ended. */
+/** Explains a unit that is down because of systemd's start limit, a timeout, the watchdog, a crash or a signal. */
 function whyCutShort(name: string, end: UnitEnd): WhyDown | undefined {
   const { result, signal } = end;
   const bySignal = describeSignal(end);

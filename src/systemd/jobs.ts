@@ -140,9 +140,9 @@ export class Jobs {
     const answer = await promise;
     if (answer !== 'lost') return answer;
 
-    // systemd's reply was lost, and a second start can do harm, so muster repeats the request only if the unit is
-    // unchanged. A queued job counts as muster's own, because systemd would merge the two. A oneshot service that ran
-    // and was unloaded meanwhile looks unchanged, and may run twice.
+    // systemd's reply was lost, so check whether the request arrived, because starting a unit twice can do harm. Send
+    // it again only if the unit has no job and has not changed since. A oneshot service that ran and was unloaded
+    // meanwhile looks unchanged, and may run twice.
     const [unit] = await this.#manager.readUnit(tracked.unit);
     const job = decodeJob(unit['Job']);
     const hasChanged = timestamps.some(key => time(key)(unit) >= tracked.requestedAt);
@@ -173,8 +173,8 @@ export class Jobs {
     for (const tracked of this.#tracked) {
       if (tracked.hasEnded || tracked.jobId === undefined) continue;
       this.#manager.send(getProperty(tracked.path, interfaces.unit, 'Job'), end => {
-        // If the unit no longer has this job, the job ended while muster received no signals, so its result is `lost`.
-        // Otherwise its JobRemoved signal would have arrived before this reply.
+        // A job that ended normally would have sent its JobRemoved signal before this reply. So if the unit no longer
+        // has the job, muster missed that signal and records the result as `lost` (unknown).
         if (end.kind === 'reply' && jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
       });
     }

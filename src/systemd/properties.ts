@@ -37,7 +37,7 @@ export interface UnitCondition {
 }
 
 export interface FailedCommand {
-  /** The line as it stands in the unit file, but without secrets. */
+  /** The Exec…= line of the command that failed, with secrets removed from its arguments. */
   readonly line: string;
   readonly exitStatus: number;
 }
@@ -186,7 +186,7 @@ export function impossibleUnit(name: string): UnitState {
   return { name, id: name, loadState: 'not-found', activeState: 'inactive', subState: 'dead', job: undefined };
 }
 
-/** Returns the state after a PropertiesChanged signal of the Unit interface. */
+/** Returns a unit's state, updated with the properties that a PropertiesChanged signal from systemd reports. */
 export function applyChange(state: UnitState, changed: Properties): UnitState {
   const activeState = (changed['ActiveState'] ?? state.activeState) as ActiveState;
   const subState = (changed['SubState'] ?? state.subState) as string;

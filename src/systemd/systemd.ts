@@ -11,8 +11,8 @@ export type * from './properties.ts';
 /** The timeouts of a D-Bus call to systemd. They include any time spent reconnecting. */
 export interface Patience {
   /**
-   * The timeout of calls until the very first answer arrives, while muster does not know whether systemd is there at
-   * all.
+   * The timeout of D-Bus calls before systemd has answered for the first time, while muster does not know whether
+   * systemd runs at all.
    */
   readonly first: Milliseconds;
   readonly later: Milliseconds;
@@ -106,9 +106,9 @@ export interface Systemd {
   /** Returns the units that this unit is ordered after, or before. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /**
-   * Has systemd keep a few units (not hundreds) loaded until close(), which makes their starts quicker but otherwise
-   * the same. systemd would otherwise load an inactive unit again for each query, which takes 10 ms. It would also
-   * forget that pacemaker exited with status 100, which its unit counts as a success.
+   * Has systemd keep a few units that muster will start loaded until close(). Otherwise each query reloads an inactive
+   * unit, which takes 10 ms. systemd would also forget a stopped unit's exit status, such as the 100 with which
+   * pacemaker stays down.
    */
   expectStarts(units: readonly string[]): void;
   /**

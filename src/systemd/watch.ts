@@ -98,8 +98,8 @@ type WatchedUnit = Watched<UnitState> & { path?: string; readAt?: number };
  */
 const maxPatterns = 10;
 /**
- * Querying a unit makes systemd load it and send UnitNew. muster takes a UnitNew signal within this many milliseconds
- * of its own query for a side effect of that query.
+ * For this many milliseconds after muster queries a unit, it assumes that its own query caused any UnitNew signal for
+ * that unit. It then delays reading the unit again.
  */
 const ownLoads = 500;
 const ownLoadsDelay = 50;
@@ -136,8 +136,8 @@ export class UnitWatch extends Watch<UnitState> {
         if (wasAbsent && watched.state?.activeState !== 'inactive') this.read([watched]);
       }
     });
-    // A unit that systemd has just loaded, such as a mount, may be active without any signal saying so, so muster reads
-    // it again. If muster's own query caused the loading, it waits briefly first.
+    // Read a unit again when systemd loads it, because a new unit such as a mount may be active without a further
+    // signal. Delay that read briefly if muster's own query caused the load.
     manager.events.on('unitLoaded', path => {
       for (const [{ readAt = 0 }, { id }] of this.#knownAt(path)) {
         this.#loaded.add(id);
@@ -239,8 +239,8 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   /**
-   * Yields the watched units at a D-Bus object path whose state muster has already read. Signals for the others can be
-   * ignored, because their first read will include the change.
+   * Yields the watched units that a D-Bus signal from object `path` concerns. It skips units that muster has not read
+   * yet, because their first read will include the change.
    */
   *#knownAt(path: string): Generator<[WatchedUnit, UnitState]> {
     for (const watched of this.#byPath.get(path) ?? []) if (watched.state) yield [watched, watched.state];
@@ -252,8 +252,8 @@ function rowsOf(end: CallEnd): readonly unknown[] {
 }
 
 /**
- * Watches whether D-Bus names have an owner, by asking NameHasOwner, which starts no service. GetNameOwner would answer
- * an unowned name with the error that muster takes for "systemd is not on the bus".
+ * Watches whether programs own given D-Bus names, using NameHasOwner, which starts no service. It avoids GetNameOwner,
+ * whose error for an unowned name looks to muster as if systemd had left the bus.
  */
 export class NameWatch extends Watch<boolean> {
   protected isSame = Object.is;

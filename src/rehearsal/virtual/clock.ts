@@ -1,6 +1,6 @@
 /**
- * The virtual clock stands still until it is run, and then jumps from timer to timer. It moves only after all
- * microtasks and immediates of the present instant have run.
+ * A simulated clock that jumps from one timer to the next, so that waiting takes no real time. Before each jump it lets
+ * all pending promise and setImmediate callbacks run.
  */
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';

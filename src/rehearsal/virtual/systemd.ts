@@ -21,7 +21,7 @@ import type { VirtualUnit } from './unit.ts';
 export interface VirtualRequest {
   readonly at: Milliseconds;
   readonly method: 'start' | 'stop' | 'cancel' | 'resetFailed' | 'enable' | 'disable' | 'reload';
-  /** A unit's name, or a job's number. */
+  /** The unit name or job id that the request refers to. */
   readonly subject: string;
 }
 
@@ -42,7 +42,7 @@ export interface VirtualSystemd extends Systemd {
   appear(unit: string): void;
   vanish(unit: string): void;
   fail(unit: string): void;
-  /** Lets another program take or release a name on the bus. */
+  /** Simulates another program taking or releasing a D-Bus name. */
   readonly names: { set(name: string, owned: boolean): void };
   /** Simulates a D-Bus outage, during which systemd's signals are lost and muster's calls wait. */
   loseBus(): void;
@@ -77,8 +77,8 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   manager.on('changed', unit => unitWatches.changed(name => manager.find(name) === unit, asSignalled));
   manager.on('removed', (id, result) => {
     for (const wait of [...awaited].filter(wait => wait.id === id)) {
-      // A job's result includes the unit's state, read just after the job. If systemd has unloaded the unit in between,
-      // the state from the job's end is used, as in the real D-Bus client.
+      // muster reads a unit's state just after its job ends. If the simulated systemd has unloaded the unit by then and
+      // lost that state, use the copy saved at the job's end.
       const last = details(wait.name);
       bus.deliver(() => {
         awaited.delete(wait);

@@ -40,7 +40,7 @@ export interface VirtualUnit {
   readonly after?: readonly string[];
   readonly requires?: readonly string[];
   readonly wants?: readonly string[];
-  /** The unit's conditions. `type` is a name such as `ConditionPathExists`. */
+  /** The Condition…= lines of the simulated unit file. `type` is a name such as `ConditionPathExists`. */
   readonly conditions?: readonly { readonly type: string; readonly parameter: string; readonly negated?: boolean }[];
   /** The start timeout. By default a oneshot has none, and other units have 90 s. */
   readonly timeoutStart?: Milliseconds;
@@ -147,8 +147,8 @@ export class LiveUnit {
   resetFailed(): void {
     if (this.activeState !== 'failed') return;
     this.process.result = 'success';
-    // The timestamp of reset-failed is moved a microsecond forward, so that it is later than the failure even if no
-    // simulated time has passed.
+    // Date the reset one microsecond later, even if no simulated time has passed. muster recognises `systemctl
+    // reset-failed` by a state change that is later than the failure.
     this.enter('inactive', 'dead', this.stamp() + 0.001);
   }
 

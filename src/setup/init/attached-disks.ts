@@ -1,4 +1,7 @@
-/** Recognises disks that exist only because the cluster runs. A boot that waited for one would wait for itself. */
+/**
+ * Recognises disks that a cluster resource attaches or creates. `muster init` must not make them prerequisites, because
+ * they appear only after the cluster has started.
+ */
 import type { Cib, Resource } from '../../cluster/cib.ts';
 import { isBelow } from '../../findings/cluster-provides.ts';
 import type { NodeEvidence } from './evidence.ts';
@@ -30,7 +33,10 @@ export type Origin =
    * link, does not show which.
    */
   | { readonly is: 'outside' | 'cluster' | 'hidden' }
-  /** A device is `doubtful` if muster does not know whether the resource `suspect` attaches it. */
+  /**
+   * A device is `doubtful` if the cluster resource named in `suspect` might attach it. muster then waits for the device
+   * only briefly.
+   */
   | { readonly is: 'doubtful'; readonly suspect: string };
 
 /**
@@ -45,7 +51,8 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
   const [afterAttaching, afterUnknown] = [followersOf(attaching, cib), followersOf(unknown, cib)];
 
   return (path, { id }) => {
-    // Only other resources can create the device, because this resource needs it in order to start.
+    // Ignore the devices that the resource itself creates. A device that it needs in order to start can only come from
+    // another resource.
     const others = provided.filter(({ by }) => by.id !== id);
     if (afterAttaching.has(id) || path.startsWith('/dev/drbd')) return { is: 'cluster' };
     if (others.some(each => isBelow(path, each) || isInVolumeGroup(path, each.by))) return { is: 'cluster' };
@@ -57,7 +64,8 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
 }
 
 /**
- * True if `path` is in the resource's volume group. The boot activates no volume of a group that the cluster manages.
+ * True if `path` is a logical volume in the volume group that this LVM resource activates. Such a volume does not
+ * appear before the cluster starts.
  */
 function isInVolumeGroup(path: string, { parameters }: Resource): boolean {
   const group = parameters.get('vgname') ?? parameters.get('volgrpname') ?? '';

@@ -1,4 +1,7 @@
-/** Reads the facts about a node from which `muster init` proposes a file. */
+/**
+ * Reads the node's configuration, such as corosync.conf, the CIB and fstab, from which `muster init` writes
+ * muster.yaml.
+ */
 import { cibPath, readCib, type Cib, type Resource } from '../../cluster/cib.ts';
 import { usualConf } from '../../cluster/corosync-conf.ts';
 import { deviceOf, fstabPath, readFstab, serversOf, type Server } from '../../cluster/fstab.ts';
@@ -37,9 +40,14 @@ export interface NodeEvidence {
    * /etc/multipath/wwids.
    */
   readonly usesMultipath: boolean;
-  /** The disks of each volume group that the cluster activates, if LVM names them. */
+  /**
+   * Maps each LVM volume group to the /dev/disk/by-id paths of its disks. It is empty if no cluster resource uses LVM.
+   */
   readonly physicalVolumes: ReadonlyMap<string, readonly string[]>;
-  /** The devices of resources that are missing although the cluster runs on this node. */
+  /**
+   * The devices that cluster resources name, but that are absent although pacemaker runs on this node. `muster init`
+   * does not propose waiting for them.
+   */
   readonly missingDevices: ReadonlySet<string>;
   /**
    * Maps the host name of each file server and iSCSI portal in use to its IP addresses. The list is empty if the name
@@ -156,7 +164,7 @@ async function resolveServers(
   return new Map(await Promise.all(names.map(resolve)));
 }
 
-/** Parses the setting `portal` of the agent iscsi. */
+/** Splits the `portal` parameter of an iscsi cluster resource into host and port, by default 3260. */
 export function portalOf(text: string): Server {
   // An IPv6 address without brackets counts as a host as a whole, so that its last group is not mistaken for a port.
   const [, six, name, port = '3260'] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text) ?? [];
@@ -173,7 +181,8 @@ async function physicalVolumesOf(
   signal: AbortSignal,
 ): Promise<NodeEvidence['physicalVolumes']> {
   if (!resources.some(({ agent }) => /:LVM(-activate)?$/.test(agent))) return new Map();
-  // With these options LVM takes no locks, and shows the groups that are active on other nodes too.
+  // `--readonly` keeps `pvs` from taking LVM locks. `--foreign` and `--shared` include the volume groups that are
+  // active on other nodes.
   const argv = ['pvs', '--readonly', '--foreign', '--shared', '--noheadings', '--options=vg_name,pv_uuid'];
   const { stdout, stderr, exitCode, spawnError } = await commands.run(argv, { timeout: 30_000, signal });
   if (exitCode !== 0) throw new Error(`pvs: ${spawnError ?? (stderr.trim().split('\n')[0] || 'no answer')}`);
@@ -189,7 +198,10 @@ async function physicalVolumesOf(
   return new Map(complete.map(([group, disks]) => [group, disks.map(({ link }) => `/dev/disk/by-id/${link}`)]));
 }
 
-/** Finds the missing devices of resources, but only while the cluster runs. Otherwise a disk may just be late. */
+/**
+ * Returns the device paths that cluster resources name but that do not exist on this node. It returns none while
+ * pacemaker is down, because a disk may then just be late.
+ */
 async function missingDevicesOf(
   resources: readonly Resource[],
   { systemd, files }: EvidencePorts,

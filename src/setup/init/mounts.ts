@@ -75,7 +75,8 @@ function mountProposals(mount: Mount): Proposal[] {
   const name = nameFrom(path.slice(1), 'mount');
   const servers = serverProposals(mount);
   if (servers.length === 0) return [{ name, fields: { mount: path }, limit: limits.otherStorage, reason }];
-  // systemd tries the mount only once, so muster starts it again after the server is there.
+  // systemd tries a network mount only once at boot. `start: true` makes muster start the .mount unit again once the
+  // file server answers.
   return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, reason }];
 }
 

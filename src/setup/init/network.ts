@@ -52,8 +52,8 @@ export function remotePart({ hasAuthkey }: NodeEvidence): Part {
 }
 
 /**
- * Proposes waits for the interfaces and addresses that IP and DRBD resources need. The timeout is short, because such a
- * network often also carries a spare corosync ring, and peers may fence a late node.
+ * Proposes prerequisites for the network interfaces and addresses that IP and DRBD resources need. Their timeout is
+ * short, because peers may fence a node that joins late. Such a network often also carries a spare corosync ring.
  */
 export function interfacePart(evidence: NodeEvidence): Part {
   const heading =

@@ -33,7 +33,10 @@ export interface Proposal {
 export interface Part {
   readonly heading: string;
   readonly proposals: readonly Proposal[];
-  /** Units that muster does not wait for, but that must outlast the resources at shutdown. */
+  /**
+   * The units that systemd must stop after pacemaker at shutdown, because resources need them to stop. muster does not
+   * wait for them at boot.
+   */
   readonly stopAfterPacemaker?: readonly string[];
   /** The facts that the administrator has to know or decide on. They become comments in the file. */
   readonly remarks?: readonly string[];
@@ -46,20 +49,26 @@ export interface Part {
  * wrong guess delays the cluster but cannot keep it down.
  */
 export const limits = {
-  /** A wait has no limit only if pacemaker cannot start without the thing, or the administrator has asked for it. */
+  /**
+   * No timeout. It applies only to prerequisites without which pacemaker cannot start, or that the administrator has
+   * asked to require.
+   */
   required: Infinity,
   /**
    * The timeout for storage that a resource needs. It is long, because a disk array may take minutes to start after a
    * power cut.
    */
   storage: 300_000,
-  /** This limit applies to storage that no resource is known to need. */
+  /** The timeout for storage, such as an fstab mount, that no cluster resource is known to need. */
   otherStorage: 120_000,
   /**
    * The timeout for a network mount. It is short, because a separate prerequisite has already waited for the server.
    */
   mount: 30_000,
-  /** The iSCSI login needs little time, because muster keeps logging in while it waits for a named disk. */
+  /**
+   * The timeout for the iSCSI login if the disks have their own prerequisites. It is short, because muster keeps
+   * retrying the login while it waits for those disks.
+   */
   login: 15_000,
 } satisfies Record<string, Milliseconds>;
 

@@ -1,4 +1,4 @@
-/** Turns the facts about a node into the text of its prerequisites file. It does no I/O. */
+/** Builds the text of muster.yaml for `muster init`, from the configuration found on the node. It does no I/O. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { exists, isRemoteNode, type NodeEvidence } from './evidence.ts';
@@ -73,7 +73,8 @@ function merged(parts: readonly Part[]): Part[] {
   const names = new Set(['corosync-config']);
 
   const named = (proposal: Proposal): Proposal[] => {
-    // Control characters and undecodable bytes would make the file invalid.
+    // Drop a duplicate prerequisite, and one whose path or name has control characters or undecodable bytes. Those
+    // would make muster.yaml invalid.
     if (/\p{Cc}|\ufffd/u.test(thingOf(proposal)) || nameByKey.has(keyOf(proposal))) return [];
     let { name } = proposal;
     for (let number = 2; names.has(name); number += 1) name = `${proposal.name}-${number}`;

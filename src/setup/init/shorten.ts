@@ -74,7 +74,10 @@ function familyOf(path: string): string {
   return `${folder} ${path.split('/').length}`;
 }
 
-/** `/dev/mapper/lun1` and `/dev/mapper/lun2` give `/dev/mapper/lun*`. */
+/**
+ * Returns one wildcard pattern that covers all the paths, such as `/dev/mapper/lun*` for `/dev/mapper/lun1` and
+ * `/dev/mapper/lun2`.
+ */
 function patternFor(paths: readonly string[]): string {
   const split = paths.map(path => path.split('/'));
   const partAt = (depth: number): string => {

@@ -87,8 +87,8 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
   }
 
   function addServer({ host, port, reason }: Need & { is: 'server' }): void {
-    // A server name that does not resolve may be an address of the cluster itself, so the wait for it always gets a
-    // timeout.
+    // A storage server whose name does not resolve always gets a timeout. The cluster itself may provide that server,
+    // and an unlimited wait would then never end.
     const isDoubtful = evidence.resolved.get(host)?.length === 0;
     if (isOfCluster(host)) leaveOut(host, servedByCluster);
     else if (port)

@@ -15,7 +15,10 @@ import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal 
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
-/** These units are no prerequisites, because they belong to the cluster or muster handles them itself. */
+/**
+ * Matches the units that `muster init` never proposes as prerequisites, because they belong to the cluster or muster
+ * handles them itself.
+ */
 const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
 
 /**
@@ -36,7 +39,8 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
     .flatMap(({ path, key, value }) => unitsOf(key, value.split(/\s+/), mounts).map(unit => ({ unit, path, key })))
     .filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, mounts));
   const pulledIn = new Set(named.filter(({ key }) => starting.has(key)).map(({ unit }) => unit));
-  // A disabled unit that only After= names stays down, because After= starts nothing.
+  // Do not wait for a disabled unit that the drop-ins name only in After=. After= starts nothing, so that unit would
+  // never become active.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
   const wanted = named.filter(each => !idle.includes(each));
   const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, evidence, mounts));
