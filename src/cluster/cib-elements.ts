@@ -42,7 +42,7 @@ export function pairs(sets: readonly Element[]): Map<string, string> {
 
 export const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
 
-/** Returns the properties of the cluster. */
+/** Returns Pacemaker's cluster-wide options, such as `stonith-enabled`, as a map from name to value. */
 export function optionsOf(all: readonly Element[]): Map<string, string> {
   return pairs(named(all, 'cluster_property_set').toSorted(byWeight));
 }

@@ -78,8 +78,8 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
 }
 
 /**
- * Returns a resource for a bundle's containers, with the agent that Pacemaker runs them with: `ocf:heartbeat:docker` or
- * `ocf:heartbeat:podman`.
+ * A bundle is Pacemaker's way to run a service in containers. This represents the bundle as an ordinary resource with
+ * the agent `ocf:heartbeat:docker` or `ocf:heartbeat:podman`.
  */
 function containersOf(bundle: Element): Resource[] {
   const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);

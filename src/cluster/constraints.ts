@@ -53,7 +53,10 @@ export function roleOf(word: string): ResourceRole {
   return /^(unpromoted|slave)$/i.test(word) ? 'unpromoted' : 'any';
 }
 
-/** One side of a constraint: the resources that it names together, and their role or action. */
+/**
+ * A Pacemaker constraint relates two sides, as in "start A before B". This is one of them: its resource ids, and the
+ * role that they must have, such as promoted.
+ */
 interface Side {
   readonly ids: readonly string[];
   readonly role: ResourceRole;
@@ -109,7 +112,8 @@ function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly str
 const side = (id: string, role: ResourceRole = 'any'): Side => ({ ids: [id], role });
 
 /**
- * Turns a sequence of resources or resource sets into pairs of neighbours: `[a, b, c]` becomes `[b, a]` and `[c, b]`.
+ * Pairs each resource or resource set of a sequence with the one before it, on which it depends. `[a, b, c]` becomes
+ * `[b, a]` and `[c, b]`.
  */
 function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[] {
   return sides.flatMap((earlier, place) => {
@@ -208,8 +212,8 @@ function ticketsIn(constraint: Element): (readonly [string, TicketNeed])[] {
   const own = side(constraint.get('rsc'), roleOf(constraint.get('rsc-role')));
   const sides = constraint.get('rsc') === '' ? setsOf(constraint) : [own];
   const ticket = constraint.get('ticket');
-  // With the default `loss-policy`, `stop`, a site without the ticket stops the whole clone, even if the constraint
-  // names only the promoted role.
+  // A ticket permits one site of a multi-site cluster to run a resource. With the default `loss-policy=stop`, a site
+  // without it stops all instances, even if the constraint names only the promoted role.
   const stopsAll = ['', 'stop'].includes(constraint.get('loss-policy'));
   return sides.flatMap(({ ids, role }) =>
     ids.map(id => [id, { ticket, onlyToPromote: role === 'promoted' && !stopsAll }] as const),

@@ -93,8 +93,8 @@ export function differingKeys(one: string, other: string): readonly string[] {
 }
 
 /**
- * Prepares corosync.conf for comparison: maps a string of section, key and value to the setting's dotted name. The
- * string includes `nodeid` or the like, to tell sections of the same name apart.
+ * Turns each setting of corosync.conf into one string, so that muster can look it up in another node's copy. Each
+ * string maps to the setting's name, and includes `nodeid` or the like to distinguish repeated sections.
  */
 function lines(conf: string): ReadonlyMap<string, string> {
   const sections = confSections(conf).filter(({ path }) => !path.startsWith('logging'));
@@ -191,7 +191,7 @@ export function nodeNamed(hostname: string, nodes: readonly ClusterNode[]): Clus
 /** The quorum settings of corosync.conf that decide which services start, and whether a node may start alone. */
 export interface QuorumOptions {
   readonly nodes: number;
-  /** The service that counts the votes, or undefined if the file names none. */
+  /** The value of `quorum.provider`, normally `corosync_votequorum`, or undefined if corosync.conf does not set it. */
   readonly provider: string | undefined;
   /** True if a node has no quorum after its start until it has seen all nodes once. `two_node` implies this. */
   readonly waitForAll: boolean;

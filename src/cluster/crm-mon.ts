@@ -52,7 +52,10 @@ const primitive = mapped(
     agent: each.resource_agent.replace('::', ':'),
     /** True if the resource, or its group, clone or bundle, has `target-role: Stopped`. */
     disabled: each.target_role.toLowerCase() === 'stopped',
-    /** True if the resource should run, but not be promoted. Pacemaker said `Slave` before 2.1. */
+    /**
+     * True if the resource's `target-role` is `Unpromoted` (`Slave` before Pacemaker 2.1), so it should run but never
+     * become the primary.
+     */
     demoted: /^(unpromoted|slave)$/i.test(each.target_role),
     /** True if the resource is no longer in the configuration. */
     removed: each.orphaned || each.removed,
@@ -229,7 +232,10 @@ const crmMon = mapped(document, whole => {
     toBeFenced: [...new Set([...wanted, ...pending])],
     /** Nodes that a fence device is switching off or rebooting. Unfencing (`on`) is part of a normal start. */
     beingFenced: fencing('pending').flatMap(({ target = [], action }) => (action === 'on' ? [] : target)),
-    /** Fencing (`off`, `on` or `reboot`) that succeeded or that an administrator confirmed, with its wall time. */
+    /**
+     * The successful fence actions (`off`, `on` or `reboot`), each with its node and completion time. They include
+     * those that an administrator confirmed by hand.
+     */
     fenced: fencing('success').map(({ target: node = '', action, completed, delegate }) => {
       return { node, action, at: millisecondsOf(completed), isByHand: delegate === 'a human' };
     }),
@@ -279,7 +285,7 @@ export async function askNodeName(ports: Tools, signal: AbortSignal, timeout = 1
   return exitCode === 0 ? stdout.trim() : undefined;
 }
 
-/** Waiting does not help after these exit statuses of crm_mon. */
+/** Maps the exit statuses of crm_mon that a retry cannot fix, such as missing permission, to a message and a remedy. */
 const refusals: Readonly<Partial<Record<number, { readonly reason: string; readonly hint: string }>>> = {
   4: { reason: 'crm_mon is not allowed to ask pacemaker', hint: 'run muster as root' },
   64: { reason: 'crm_mon does not know --output-as=xml', hint: 'muster needs pacemaker 2.0.3 or newer' },

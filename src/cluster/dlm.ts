@@ -46,8 +46,8 @@ async function mayControldRun(files: Files): Promise<boolean> {
 }
 
 /**
- * Lists the users of cluster locks on this node that would remain after pacemaker has stopped the active `resources`.
- * Throws if the node cannot be read.
+ * Lists the mounts and volumes that would still hold dlm locks after pacemaker has stopped the active `resources`.
+ * Throws if muster cannot read this node's lockspaces or mounts.
  */
 export async function lockUsersBeside(resources: readonly Resource[], files: Files): Promise<string[]> {
   const lockspaces = (await files.list(lockspaceFolder)) ?? [];
@@ -58,8 +58,8 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   const directories = await Promise.all(
     ofAgent('Filesystem').map(({ parameters }) => files.realPath(parameters.get('directory') ?? '/')),
   );
-  // Every GFS2 or OCFS2 mount that is not the directory of a Filesystem resource would remain. That includes bind
-  // mounts, because only newer agents unmount them.
+  // Pacemaker unmounts only the directories of its Filesystem resources, so any other GFS2 or OCFS2 mount would keep
+  // its dlm locks. That includes bind mounts, which only newer resource agents unmount.
   const users = mounts.filter(({ path }) => !directories.includes(path)).map(({ path }) => `the mount ${path}`);
 
   const ofMounts = await lockspacesOf(mounts, files);

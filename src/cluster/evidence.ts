@@ -21,8 +21,8 @@ export interface Evidence {
 }
 
 /**
- * The collected evidence, with extra fields for recognising the cause of a failure. muster's own errors are recognised
- * by `reasonCode`, so their wording can change.
+ * The input from which muster recognises the cause of a failed start: logs, unit states and tool output. It adds
+ * `reasonCode`, so that recognition does not depend on the wording of muster's own errors.
  */
 export interface Case extends Evidence {
   /** The stable code for why `muster up` failed, such as `not-quorate`. */
@@ -96,12 +96,16 @@ export interface Repair {
 }
 
 /**
- * The step after the remedy. With `up`, the administrator runs muster again. With `restart`, a running pacemaker must
- * be stopped first, because muster does not restart it. With `none`, the node recovers by itself if its services run.
+ * Says what the administrator must do after fixing the cause of a failed start. `up`: run `muster up` again. `restart`:
+ * first stop a running pacemaker, which muster does not restart. `none`: nothing, because the node recovers by itself
+ * if its services run.
  */
 export type Rerun = 'up' | 'restart' | 'none';
 
-/** What muster already knows when it looks for remaining problems on a node whose services all run. */
+/**
+ * Describes a node whose services have all started. muster uses it to look for remaining problems, such as missing
+ * peers or stopped resources.
+ */
 export interface Running {
   readonly units: readonly string[];
   /** The cluster state that crm_mon reported at the last check, if any. */

@@ -17,7 +17,8 @@ export function addressesInHosts(name: string, hosts: string): string[] {
 
 /** Returns `host` itself if it is an address, or else its addresses in /etc/hosts, in canonical form. */
 export function knownAddresses(host: string, hosts: string): string[] {
-  // Drop the zone of an IPv6 address, such as `%2`, because the number of an interface may change with the next boot.
+  // Drop the interface suffix of an IPv6 address, such as the `%2` in `fe80::1%2`, because interface numbers may change
+  // with the next boot.
   const literal = canonicalAddress(host.replace(/%.*/, ''));
   if (literal !== undefined) return [literal];
   return addressesInHosts(host, hosts).flatMap(address => canonicalAddress(address) ?? []);

@@ -1,7 +1,7 @@
 /** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
 import type { Files } from '../ports.ts';
 
-/** Debian and Ubuntu log in with open-iscsi.service, and all other distributions with iscsi.service. */
+/** The units that log in to iSCSI targets: open-iscsi.service on Debian and Ubuntu, and iscsi.service elsewhere. */
 export const loginUnits = ['open-iscsi.service', 'iscsi.service'];
 /**
  * The units that, if enabled, log in to iSCSI targets at boot. RHEL enables iscsi-starter.service, which starts

@@ -35,8 +35,8 @@ export interface LiveCib extends Constraints {
   /** The nodes whose standby lasts only until their next boot. */
   readonly inStandbyUntilReboot: ReadonlySet<string>;
   /**
-   * Pacemaker's initial checks of a resource (probes) that failed so that the resource may not run on that node. Since
-   * Pacemaker 2.1.3, crm_mon does not list them as failures.
+   * The failed probes that keep a resource off a node. A probe is Pacemaker's first check of whether a resource already
+   * runs there. Since Pacemaker 2.1.3, crm_mon omits these failures, so they come from the CIB.
    */
   readonly failedProbes: readonly Failure[];
   /**

@@ -12,7 +12,7 @@ const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 export function isSince(line: string, since: Date): boolean {
   const [, month = '', day = '', time = ''] = /^(\w{3}) +(\d+) ([\d:]{8})/.exec(line) ?? [];
   if (!months.includes(month)) return false;
-  // The log line has no year, so months are compared modulo 12. Up to five months after `since` counts as later, also
+  // The log line has no year. So a month up to five months after that of the start time `since` counts as later, even
   // across New Year.
   const monthsLater = (months.indexOf(month) - since.getMonth() + 12) % 12;
   if (monthsLater > 0) return monthsLater < 6;
@@ -44,7 +44,10 @@ interface OwnFile {
   readonly isSince: typeof isSince;
 }
 
-/** These daemons log the reason for their exit only in a file of their own. */
+/**
+ * Lists the log file and line format of each daemon that may log the reason for its exit there instead of in the
+ * journal.
+ */
 const ownFiles: Readonly<Record<string, OwnFile>> = {
   // A line of corosync's log file reads `Dec 21 09:14:03 [412] n1 corosync error [MAIN ] parse error`. corosync 3 adds
   // fractions of a second to the time.
@@ -74,8 +77,8 @@ export interface Invocation {
   /** The id of the main process, which may have exited, or 0 if it is unknown. */
   readonly pid?: number;
   /**
-   * Log lines before this time belong to an earlier run and are skipped, in the journal only if `id` is unknown.
-   * Without `since`, muster does not read the daemon's own log file.
+   * The time from which muster reads the unit's log, to exclude earlier runs. It filters the journal only if the
+   * invocation id is unknown. If it is unset, muster skips the daemon's own log file.
    */
   readonly since?: Date;
   /**
@@ -85,7 +88,10 @@ export interface Invocation {
   readonly hasFailed?: boolean;
 }
 
-/** Describes the last invocation of a unit. */
+/**
+ * Picks from a unit's systemd properties what muster needs to find the log of its last run, such as invocation id and
+ * PID.
+ */
 export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId?: string): Invocation {
   return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0, hasFailed: activeState === 'failed' };
 }
@@ -189,8 +195,8 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
  */
 export function strayLinesCommand(unit: UnitDetails, since: Date, clock: Clock): string[] {
   const { id, subState, inactiveExitAt, service } = unit;
-  // Search only from the unit's last start, because an earlier attempt may have failed for another reason. After an
-  // automatic restart, systemd's timestamp is that of the last exit, so it is not used.
+  // Search the journal only from the unit's last start, because an earlier attempt may have failed for another reason.
+  // After an automatic restart that time is unknown, because InactiveExitTimestamp then marks the last exit.
   const isStartKnown = inactiveExitAt > 0 && service?.restarts === 0 && !subState.startsWith('auto-restart');
   const started = isStartKnown ? clock.wallTime().getTime() - (clock.now() - inactiveExitAt) : 0;
   // If corosync's main process has not exited, do not search by the syslog name `corosync`, because the check `corosync
@@ -251,9 +257,8 @@ export async function askLastWords(
 }
 
 /**
- * True if a daemon's reason for exiting may still reach the journal, so that reading again is worthwhile. False if the
- * daemon was killed. For pacemaker it is false once systemd logs a failed exit, because pacemaker gives a reason only
- * with status 100, a success to systemd.
+ * True if a daemon's reason for exiting may still reach the journal, so muster should read it again. A killed daemon
+ * gives no reason. pacemaker gives one only with exit status 100, for which systemd logs no `Main process exited` line.
  */
 export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
   if (known[unit] === undefined || ownWords(unit, log) !== undefined) return false;
@@ -273,7 +278,8 @@ const pcsdError = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
 const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 
 const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
-  // corosync logs the cause just before the line about its exit. Lines of systemd may be between them.
+  // corosync logs why it exits just before its line `exiting with status`. muster first drops systemd's lines, which
+  // may lie between the two.
   [corosync]: log => {
     const own = log.filter(line => !systemdSays.test(line));
     const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));

@@ -6,7 +6,10 @@
 export const corosync = 'corosync.service';
 export const pacemaker = 'pacemaker.service';
 export const pcsd = 'pcsd.service';
-/** The Ruby part of pcsd. systemd stops it after pcsd, in a job of its own. */
+/**
+ * pcsd's helper service, which runs its Ruby code. systemd stops it separately after pcsd, so muster waits for that
+ * stop too.
+ */
 export const pcsdRuby = 'pcsd-ruby.service';
 /**
  * The service that a remote node runs instead of corosync and pacemaker. Full cluster nodes connect to it to run
@@ -15,7 +18,10 @@ export const pcsdRuby = 'pcsd-ruby.service';
 export const pacemakerRemote = 'pacemaker_remote.service';
 /** This service casts the vote of the quorum device. A node works without it, but has one vote less. */
 export const qdevice = 'corosync-qdevice.service';
-/** A member of the cluster runs sbd.service, and a remote node runs sbd_remote.service. */
+/**
+ * The units of sbd, the daemon that fences its own node by a watchdog. Full cluster nodes run sbd.service, and
+ * pacemaker_remote nodes run sbd_remote.service.
+ */
 export const sbds = ['sbd.service', 'sbd_remote.service'];
 
 /** Starting any of these units makes the node part of its cluster. */

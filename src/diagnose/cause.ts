@@ -84,8 +84,8 @@ export function endsFor(...codes: readonly ReasonCode[]): Find {
 export const endsWithoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-member');
 
 /**
- * Builds a matcher that passes the state of the unit at fault to the callback `test`. It fits if `test` returns a text,
- * such as `exited with status 127`.
+ * Builds a matcher that recognises a cause of failure from the systemd state of the failed unit. The callback `test`
+ * returns the proof, such as `exited with status 127`, or false.
  */
 export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {
   return ({ culprit, units }) => {
@@ -103,8 +103,8 @@ export function anyOf(...finds: readonly Find[]): Find {
 }
 
 /**
- * A condition on the collected evidence, for `when` and `unless`. It holds if it returns true or a match, so any
- * matcher can serve as one.
+ * A condition on the logs and unit states of a failed start. The helpers `when` and `unless` use it to limit when a
+ * cause applies. Both true and a match count as fulfilled.
  */
 type Test = (evidence: Case) => boolean | Sign | undefined;
 

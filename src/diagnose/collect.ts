@@ -10,15 +10,18 @@ import { quorumStatus } from '../services/corosync.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 
 /**
- * The time limit for asking systemd for the state of a unit. Tools get `toolLimit`, because those of corosync hang
- * while the daemon is suspended.
+ * How long muster waits for systemd to report a unit's state after a failed start. Programs such as
+ * corosync-quorumtool, which hang while corosync is suspended, have their own limit, `toolLimit`.
  */
 const answerLimit: Milliseconds = 1500;
 export const toolLimit: Milliseconds = 3000;
 const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
 
 const mostLines = 40;
-/** muster reads many more lines than it keeps, because a daemon that keeps restarting repeats its messages. */
+/**
+ * The limits for reading a unit's log after a failed start. muster reads far more lines than the report keeps, because
+ * a restarting daemon fills its log with repeats.
+ */
 const logLimits = { timeout: toolLimit, lines: 400 };
 const noLog: { readonly lines: readonly string[] } = { lines: [] };
 const longestLine = 240;
@@ -110,8 +113,8 @@ async function collectUnit(search: Search, unit: string): Promise<UnitEvidence |
   if (details === undefined) return { ...state, log: [] };
 
   const [{ lines: log }, stray] = await Promise.all([
-    // The invocation id may be empty, so `since` limits the log too. systemd forgets the id after a successful exit,
-    // and pacemaker's fatal status 100 counts as one.
+    // Limit the log by start time too, because the unit's invocation id may be empty. systemd forgets that id after a
+    // successful exit, and counts pacemaker's fatal status 100 as a success.
     readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
     state.activeState === 'active' ? undefined : run(search, strayLinesCommand(details, since, ports.clock)),
   ]);

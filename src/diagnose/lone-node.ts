@@ -1,6 +1,6 @@
 /**
- * Explains why a node is alone although no peer is at fault. corosync may use a loopback address, the quorum server may
- * drop it, or no cluster connects to its pacemaker_remote.
+ * Explains why a node is cut off although no peer is at fault. It covers corosync on a loopback address, a quorum
+ * server that drops this node's connection, and a pacemaker_remote that no cluster connects to.
  */
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../cluster/corosync-conf.ts';
 import type { CrmView } from '../cluster/crm-mon.ts';

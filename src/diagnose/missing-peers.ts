@@ -147,7 +147,10 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
   return Promise.all(asked);
 }
 
-/** Builds the no-quorum warning for a simulated boot of a two-node cluster in which the other node is absent. */
+/**
+ * Builds the warning that a two-node cluster lacks quorum because `peer` is absent. Only muster's simulation of a boot
+ * uses it, so the vote counts are made up.
+ */
 export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boolean): Obstacle[] {
   const alone = { own: 1, address: '', staying: [], totalVotes: 1, remainingVotes: 0, isQuorateNow: false };
   const votes = { ...alone, expectedVotes: 2, quorum: 2, hasTieBreaker: false };
@@ -236,8 +239,8 @@ function unfenced(nodes: CrmView['nodes']): Obstacle {
 }
 
 /**
- * Warns about a node that pacemaker shows as online while its fencing is still pending. The warning does not block,
- * because the fencing history can keep a stale pending entry.
+ * Warns about a node that pacemaker shows as online while its fencing is still pending. muster does not count this as
+ * keeping resources from starting, because pacemaker's fencing history can hold a stale entry.
  */
 function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
   const names = namesOf(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
@@ -272,8 +275,8 @@ function silent({ peers, view, conf }: Scene): Found {
 }
 
 /**
- * The codes of faults that make a peer look blocked by a firewall. If corosync's log or the interfaces prove one, its
- * remedy replaces the firewall advice.
+ * The codes of faults, such as a different authkey, whose symptoms resemble a firewall between the nodes. If muster
+ * finds proof of one, it gives that fault's remedy instead of advising to open ports.
  */
 const exactCauses = [
   'peers-have-another-key',

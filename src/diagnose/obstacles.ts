@@ -65,8 +65,8 @@ async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstac
 
 /**
  * Warns if pacemaker no longer saves its configuration (CIB): it logged `Disabling disk writes`, and cib.xml has an
- * older epoch than the live CIB. Either sign alone misleads, because the line outlasts a repair and `cibadmin --bump`
- * raises the epoch without a write.
+ * older version than the running cluster. muster requires both signs, because the log line remains after a repair, and
+ * `cibadmin --bump` raises the version without saving.
  */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;

@@ -40,8 +40,8 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
       return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
     }
 
-    // A mount, address or unit that a resource provides on this node cannot exist before the cluster starts here. A
-    // server address is less of a problem, because a peer may already run its resource.
+    // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
+    // Connecting to a server that the cluster runs may work, because a peer may already run it.
     const here = provided.find(one => isProvidedHere(spec, one));
     const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
     if (!by || (here && (await systemdStarts(spec, node)))) return [];
@@ -59,8 +59,8 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
 }
 
 /**
- * Builds the finding for a prerequisite that waits for the cluster, which in turn waits for it. It is an error if
- * `needed` says that the cluster cannot start without it.
+ * Builds the finding for a prerequisite that only the running cluster can meet. It is an error if the cluster cannot
+ * start without the prerequisite (`needed`), and otherwise a warning.
  */
 function circle(name: string, needed: boolean, what: string, advice: string): Finding[] {
   const message = `prerequisite ${name} waits for ${what}`;
@@ -160,7 +160,8 @@ async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
 
   const names = prerequisites.map(({ unit }) => unit);
   const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
-  // To save requests to systemd, skip the prerequisite units that are running and that no cluster daemon pulls in.
+  // A running unit that no cluster daemon wants or requires evidently starts without the cluster. muster skips it, to
+  // save requests to systemd.
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
 

@@ -22,7 +22,7 @@ export async function checkGap(node: NodeFacts): Promise<Finding[]> {
   const [from, to] = [node.services.indexOf(corosync), node.services.indexOf(pacemaker)];
   if (from < 0 || to < 0) return [];
 
-  // `checkSleeps` reports the sleeps, so this check leaves them out.
+  // Leave out `sleep` commands among pacemaker's ExecStartPre= lines, because `checkSleeps` reports those separately.
   const programs = ((await node.settings(pacemaker))?.mustSucceed ?? []).filter(argv => !isSleep(argv));
   // The message names the ExecStartPre= program without its arguments, because they may hold a password.
   const found = programs.map(([program = '']): Finding => {
@@ -75,8 +75,9 @@ export function isSleep([program = '', ...words]: readonly string[]): boolean {
 }
 
 /**
- * Explains the effect of `requires:` on services that start after corosync. Up to pacemaker, muster waits for those
- * prerequisites before corosync instead. A later service waits by itself, and delays the services listed after it.
+ * Reports when muster really waits for a service's `requires:` prerequisites in muster.yaml. For services up to and
+ * including pacemaker, it waits before corosync starts. For a later service, it waits just before that service, which
+ * delays those listed after it.
  */
 export function checkRequires({ config, services }: NodeFacts): Finding[] {
   const behind = servicesBehindTheCluster(config);
@@ -102,7 +103,10 @@ export function checkRequires({ config, services }: NodeFacts): Finding[] {
   });
 }
 
-/** Optional prerequisites without a `timeout` can delay corosync until the deadline. */
+/**
+ * Reports optional prerequisites without a `timeout`, because an unmet one delays the cluster's start until the
+ * deadline.
+ */
 export function checkOptional({ config }: NodeFacts): Finding[] {
   const behind = behindTheGate(config);
   const patient = config.prerequisites.filter(({ required, timeout }) => !required && timeout === undefined);

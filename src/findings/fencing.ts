@@ -43,8 +43,9 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
   const isAnyRequired = awaited.some(({ required }) => required);
   const { stagger, followPeers } = config.stack;
 
-  // muster waits without a limit for a required prerequisite, which normally deserves a warning about fencing. An
-  // administrator who has raised pacemaker's `dc-deadtime` to muster's deadline has already weighed that risk.
+  // Peers may fence a node that joins later than `dc-deadtime`, so muster warns about the unlimited wait for a required
+  // prerequisite. It assumes that an administrator who raised `dc-deadtime` to at least muster's deadline accepts that
+  // wait.
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
   const planned = Math.max(0, ...limits.map(({ latest }) => latest));
@@ -106,8 +107,8 @@ function sbdGap(waits: string, place: string, waitForAll: boolean): Finding {
   const danger = waitForAll ? '' : ', so this node may be fenced';
   const andWait = waitForAll ? '' : `, and ${addWaitForAll}`;
   const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
-  // The advice keeps SBD_DELAY_START on a virtual machine, which may reboot before its peers know that it was fenced.
-  // crmsh sets and checks the delay there.
+  // muster advises keeping SBD_DELAY_START on a virtual machine, which may reboot before its peers know that it was
+  // fenced. crmsh also sets that option on virtual machines, and checks it.
   const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
   return { code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy };
 }

@@ -85,7 +85,8 @@ export function findingsByHand(node: NodeFacts, commands: Ports['commands'], sig
   const byHand: typeof checks = [
     starsAsErrors,
     [checkGuesses, 'entries of an earlier muster init'],
-    // `muster up` needs no check of the order in which units stop at shutdown, because it writes that order itself.
+    // `muster up` skips the checks that storage and network units stop after pacemaker at shutdown, because it writes
+    // the drop-in for that order itself.
     [checkStopOrder, 'the stop order'],
     [checkWrittenOrder, 'the stop order that is installed'],
     [({ services, files }) => fullDisk(services, files), 'free space'],
@@ -141,8 +142,8 @@ async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Merges the reasons why the cluster would not start at the next boot into the findings of the checks. If both have the
- * same code, only the check's finding stays, because it is often more severe.
+ * Merges two lists of problems: those from the configuration checks (`found`), and those predicted to keep the cluster
+ * down after a reboot (`reasons`). If a code is in both, the entry in `found` wins, because it is often more severe.
  */
 export function withReasons(found: readonly Finding[], reasons: readonly Finding[]): Finding[] {
   return worstFirst([...found, ...reasons.filter(({ code }) => !found.some(one => one.code === code))]);

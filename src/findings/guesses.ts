@@ -14,8 +14,8 @@ const earlierHead = /^# What .+ needs before its cluster (?:.|\n# )*?muster(?:\s
  */
 const entry = /((?:^ {2}#.*\n)+?)(?<=:\n) {2}"?([\w.-]+)"?: (\{.*\})$/gm;
 /**
- * Matches the names that an earlier `muster init` gave to prerequisites that a node can work without. Waiting a minute
- * for one of them can get the node fenced.
+ * Matches the names that an earlier `muster init` gave to optional prerequisites, such as `clock` or `ring1`. It gave
+ * them a timeout of one minute, a delay that can get the node fenced.
  */
 const spare = /^(ring\d+|qdevice-host|clock|time-daemon|(fence|link|replication)-.+|sbd-disk-\d+)$/;
 

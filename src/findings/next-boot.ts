@@ -100,8 +100,8 @@ async function forecast(question: NextBootQuestion): Promise<NextBoot> {
       unknown,
     };
 
-  // If systemd starts the cluster without muster, the listed prerequisites do not matter. muster's built-in
-  // prerequisite still does, because it checks what corosync itself needs.
+  // If systemd starts the cluster without muster, nothing waits for the prerequisites in muster.yaml. The one that
+  // muster adds by itself still predicts a failure, because corosync cannot start without what it checks.
   const lacksOwn = losses.some(({ prerequisite }) =>
     config.prerequisites.some(one => one.implicit && one.name === prerequisite),
   );
@@ -166,8 +166,8 @@ async function reasonsToStayDown({ config, guard }: NextBootQuestion, node: Runn
 
 async function holdOf(guard: RejoinGuard, node: RunningNode): Promise<Lost | undefined> {
   const { held, trouble } = await guard.look();
-  // While muster-guard.service runs, the node looks as if it had crashed. An orderly reboot clears that state, unless
-  // the unit cannot use its state folder.
+  // muster-guard.service records a clean shutdown only when it stops, so a running node looks as if it had crashed.
+  // muster ignores that, unless the unit cannot use its state folder and so could not record the shutdown.
   if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return undefined;
   return lost('would-be-held', `the rejoin guard would hold this node: ${held.reason}`, held.advice);
 }
@@ -194,8 +194,8 @@ async function prerequisiteOutlooks(facts: NodeFacts, nodeFor: (of: Prerequisite
       ? undefined
       : (await circles).find(one => one.prerequisite === prerequisite.name);
     if (circle === undefined) return outlookOf(prerequisite, node);
-    // This prerequisite waits for the cluster itself, so report that. The usual advice, to provide the missing thing at
-    // boot, would be wrong for a cluster resource.
+    // Only the running cluster can meet this prerequisite, so report the circular wait. The usual advice, to set up the
+    // missing mount or unit at boot, would be wrong for a cluster resource.
     const reason = circle.message.replace(`prerequisite ${prerequisite.name} `, 'it ');
     return circle.severity === 'error' ? lost(circle.code, reason, circle.remedy) : notKnown(reason);
   }

@@ -115,8 +115,8 @@ export async function collect<Item, Found = Finding>(
 }
 
 /**
- * Reads the full systemd properties of only those `units` that are not active. An active unit needs no request of its
- * own, because other units' Before= and After= show its order. So 1,000 prerequisites cost 30 calls instead of 2,029.
+ * Reads the full systemd properties of only those `units` that are not active, which cuts 2,029 requests to 30 for
+ * 1,000 prerequisites. The start order of an active unit already shows in the Before= and After= of other units.
  */
 export async function factsOfThoseDown(units: readonly string[], node: NodeFacts): Promise<Map<string, UnitFacts>> {
   const states = await node.states(units);
@@ -141,8 +141,8 @@ export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>):
 const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|soft-reboot)\.target$/;
 
 /**
- * Returns those `units` that systemd starts only after one of the units in `firsts`. Each maps to the shortest chain of
- * ordered units that leads to it.
+ * Finds the `units` that systemd starts after one of the units in `firsts`, directly or through others. Maps each to
+ * the shortest chain of Before= dependencies that leads to it.
  */
 export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
   const found: Ways = new Map();

@@ -25,8 +25,8 @@ export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isTho
 const unattended: Milliseconds = 120_000;
 
 /**
- * Returns a function that builds, for one prerequisite, the facts needed to predict its next boot, such as its result
- * at the last boot. All prerequisites share one cache.
+ * Returns a function that gathers the facts for predicting whether a prerequisite is met after a reboot, such as its
+ * result at the last boot. All prerequisites share one cache of lookups.
  */
 export function runningNodeFor({ config, lastBootRun, ...situation }: Situation): (of?: Prerequisite) => RunningNode {
   const answers = new Map<string, Promise<unknown>>();
@@ -81,8 +81,8 @@ export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNo
 
     const { status, reason, hint } = await conditionOf(own, polling, node.ports).look(node.signal);
     if (status === 'met') return outlook;
-    // An unmet prerequisite predicts a failed boot only if the cluster runs now. Otherwise it may just be late, or this
-    // may be a system image that is built without its storage.
+    // If the prerequisite is unmet although the cluster runs, muster predicts a failed boot. If the cluster is down,
+    // muster cannot tell, because the prerequisite may just be late, or this may be an image build without storage.
     if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
     const remedy = orRemove(hint ?? `repair that, and check it: muster check ${node.name}`, node);
     return lost('unmet-now', `${reason}, although the cluster runs`, remedy);

@@ -74,7 +74,7 @@ async function ask(peer: string, commands: Commands, signal: AbortSignal): Promi
   if (exitCode === 0) return { peer, conf: stdout };
   if (timedOut) return { problem: `no answer from ${peer}` };
 
-  // muster keeps only the first half of pcs's error, because the second half is advice.
+  // muster cuts pcs's error message at its first comma, because the rest is only advice.
   const error = /^Error: (.*?)(, |\n|$)/m.exec(stderr)?.[1];
   return { problem: error ?? `pcs failed for ${peer}: ${spawnError ?? `exit status ${exitCode ?? 'unknown'}`}` };
 }

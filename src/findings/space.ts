@@ -25,7 +25,8 @@ const cibLoss = 'pacemaker cannot save changes of the configuration, and this no
 const ringLoss = 'corosync may exit when a node joins or leaves, because it cannot save its ring ID';
 const folders = [
   { unit: pacemaker, folder: '/var/lib/pacemaker', loss: cibLoss, then: `; ${saveCib}` },
-  // The folder of the CIB may be a file system of its own, but only root can check it.
+  // /var/lib/pacemaker/cib is checked in addition to its parent, because it may be a separate file system. Only root
+  // can read its free space.
   { unit: pacemaker, folder: '/var/lib/pacemaker/cib', loss: cibLoss, then: `; ${saveCib}` },
   { unit: corosync, folder: '/var/lib/corosync', loss: ringLoss, then: '' },
 ];

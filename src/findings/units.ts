@@ -78,9 +78,8 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
 }
 
 /**
- * Finds prerequisites that wait for a unit that starts only after muster's wait has ended, such as one in `services:`.
- * A unit that merely has After= on such a service is fine, because muster takes that service's start job off systemd's
- * queue.
+ * Finds deadlocks: prerequisites that wait for a unit that itself waits for muster, such as one in `services:`. After=
+ * on such a service is no deadlock, because muster takes the service's start job off systemd's queue while it waits.
  */
 export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const prerequisites = prerequisiteUnits(node.config).filter(({ state }) => state !== 'inactive');
@@ -97,8 +96,8 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
     const severity = alternative || !required ? 'warning' : 'error';
     const found = (deadlock: Deadlock): Finding[] => [{ code: 'deadlock', prerequisite: name, ...deadlock, severity }];
 
-    // If only a later entry of `services:` requires the prerequisite, it may wait for an earlier entry without a
-    // deadlock.
+    // A prerequisite may wait for service A in `services:` if only a later service B requires it. That is no deadlock,
+    // because muster starts A first.
     const [first = ''] = behind.get(name) ?? services;
     if (services.slice(0, services.indexOf(first)).includes(unit)) return [];
     if (services.includes(unit)) return found(waitsForService(name, unit, behind.has(name) ? first : undefined));
@@ -141,7 +140,10 @@ function waitsForMuster(name: string, unit: string, way: readonly string[]): Dea
   };
 }
 
-/** Maps each of the `units` to the daemon that it requires and is ordered after, directly or through other units. */
+/**
+ * Finds the `units` that cannot start before a cluster daemon, such as corosync, because they require it and are
+ * ordered after it. Maps each to that daemon, and follows indirect dependencies too.
+ */
 async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   if (units.length === 0) return found;

@@ -37,8 +37,8 @@ export async function deviceOutlook(path: string, node: RunningNode): Promise<Ou
 }
 
 /**
- * Predicts whether the block device that the kernel calls `name`, such as `dm-3`, exists after a reboot. It is the
- * device at `path`, or one that `path` is built on.
+ * Predicts whether the block device with the kernel name `name`, such as `dm-3`, exists after a reboot. `path` is the
+ * device that the node needs: either the same one, or one stacked on it, such as a logical volume.
  */
 async function kernelDeviceOutlook(name: string, path: string, node: RunningNode): Promise<Outlook> {
   const { files } = node.ports;
@@ -101,8 +101,8 @@ async function loginOutlook(target: string, node: RunningNode): Promise<Outlook>
     );
   }
 
-  // If open-iscsi has no record of the target, the firmware or an iSCSI adapter may log in. So muster predicts by the
-  // last boot.
+  // If open-iscsi has no record of the iSCSI target, the firmware or an iSCSI adapter may log in. muster cannot read
+  // their settings, so it expects the same result as at the last boot.
   if (record === undefined) return byLastBoot(node, `open-iscsi has no record of ${target}`, recordFolders);
 
   const loss = lost('login-not-at-boot', `the iSCSI login to ${target} is not automatic`, toLogInAtBoot(target, true));

@@ -16,8 +16,8 @@ export async function listenerOutlook(socket: Socket, node: RunningNode): Promis
   if (!unit.endsWith('.scope')) return unitOutlook(unit, node);
 
   const reason = `the program that listens on ${name} does not belong to a service (${unit})`;
-  // The listening process runs in a systemd scope. Unless that is a login session, some program may create it again at
-  // boot, so muster predicts by the last boot.
+  // The listening process runs in a systemd scope, so muster cannot see what starts it. Unless the scope is a login
+  // session, muster expects the same result as at the last boot.
   if (!unit.startsWith('session-')) return byLastBoot(node, reason, [unitFolder]);
   return lostUnlessSeen(node, lost('made-by-hand', reason, 'start it in a unit, and enable that'), [unitFolder]);
 }

@@ -118,8 +118,8 @@ async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
   if ((await node.ports.files.type(needed)) !== undefined) return device ? deviceOutlook(device, node) : returns;
 
   const reason = `${fstabPath} mounts ${path} from ${source}, which does not exist`;
-  // If neither the cluster nor the mount is up, this may be an image build without its storage. A missing device then
-  // says nothing about the next boot.
+  // The source of this fstab line is missing. If the cluster and the mount are down too, muster makes no prediction,
+  // because this may be an image build without its storage.
   if (!node.isClusterUp && !isUp(await node.unit(line.unit ?? ''))) return notKnown(reason);
   return lost('mount-not-at-boot', reason, 'correct its line');
 }
@@ -154,7 +154,7 @@ async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: 
   // muster also looks at the kernel's mount table, because the .mount unit may lag. After many mounts, systemd reads
   // that table only once a second.
   const isMounted = isUp(unit) || mountsOfPath.some(mount => mount.path === path);
-  // If the path is not mounted now, the daemon that mounts it may be down too. So muster predicts by the last boot, and
-  // does not report the mount as lost.
+  // If the path is not mounted now, a daemon that mounts it may just be down. So muster expects the same result as at
+  // the last boot, instead of predicting a missing mount.
   return hasOtherSource || !isMounted ? byLastBoot(node, reason, dependsOn) : lostUnlessSeen(node, loss, dependsOn);
 }

@@ -43,14 +43,15 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
 }
 
 /**
- * True if the file on disk agrees with the active profile. NetworkManager notices an edited or deleted file only at a
- * reload. The file is a keyfile, or an ifcfg file.
+ * True if a connection's file (keyfile or ifcfg) still has the addresses and autoconnect setting that NetworkManager
+ * reports. They can differ, because NetworkManager notices an edited or deleted file only at a reload.
  */
 function agrees(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
   if (text === undefined) return false;
   if (isAutomatic && /^(autoconnect\s*=\s*false|ONBOOT=["']?(no|false))/im.test(text)) return false;
   const written: readonly string[] = text.replaceAll(/^\s*#.*/gm, '').match(/\d+(?:\.\d+){3}/g) ?? [];
-  // IPv6 addresses are not compared, because each has too many spellings.
+  // muster looks only for IPv4 addresses in the connection's file, because an IPv6 address has too many spellings for a
+  // text comparison.
   return addresses.every(address => address.includes(':') || written.includes(address));
 }
 

@@ -12,7 +12,7 @@ export const nextBootOutcomes = ['starts', 'unknown', 'waits', 'stays-down', 'di
 
 export interface NextBoot {
   readonly outcome: (typeof nextBootOutcomes)[number];
-  /** The words that follow `After a reboot` in a report. */
+  /** The prediction in words, such as `this node would stay down`. Reports print it after `After a reboot`. */
   readonly summary: string;
   readonly reasons: readonly Finding[];
   /** One line for each thing that muster cannot predict. */

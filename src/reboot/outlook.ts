@@ -10,8 +10,9 @@ export type Outlook = Returns | Unknown | Lost;
 
 interface NotLost {
   /**
-   * Says what to conclude if the prerequisite is unmet right now although the cluster runs. By default, muster warns
-   * about the next boot. With `harmless` it keeps this prediction, and with `doubtful` the prediction becomes unknown.
+   * Says how the prediction for the next boot changes if the prerequisite is unmet now although the cluster runs.
+   * `harmless` leaves it unchanged, and `doubtful` makes it unknown. By default, muster predicts that the prerequisite
+   * will be unmet.
    */
   readonly ifUnmetNow?: 'harmless' | 'doubtful';
 }
@@ -73,7 +74,10 @@ export interface RunningNode {
   readonly isClusterUp: boolean;
   /** The units that the prerequisites file names with `start: true`. */
   readonly startedByMuster: ReadonlySet<string>;
-  /** The values of the file's `iscsi` prerequisites, in lower case. */
+  /**
+   * The iSCSI targets that `iscsi:` prerequisites in muster.yaml name, in lower case. `any` stands for all targets with
+   * automatic login.
+   */
   readonly iscsiLogins: ReadonlySet<string>;
   unit(name: string): Promise<UnitFacts>;
   /**
@@ -82,8 +86,8 @@ export interface RunningNode {
    */
   once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer>;
   /**
-   * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but one of
-   * these paths has changed since. `never` means that the boot did not have this prerequisite.
+   * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but a
+   * configuration file in `dependsOn` has changed since. `never` means that muster has no result for it from that boot.
    */
   lastBoot(dependsOn: readonly string[]): Promise<'met' | 'changed' | 'late' | 'missed' | 'never'>;
 }
@@ -101,8 +105,8 @@ export async function byLastBoot(node: RunningNode, reason: string, dependsOn: r
 }
 
 /**
- * Predicts that a prerequisite is missing after a reboot, because the configuration in `settings` does not provide it.
- * The exception is a last boot that met it with the same configuration, because then something else provides it.
+ * Predicts that a prerequisite is unmet after a reboot, because the configuration files in `settings` do not set it up.
+ * If the last boot met it with the same files, something else must set it up, so muster goes by that boot instead.
  */
 export async function lostUnlessUnchanged(
   node: RunningNode,
@@ -115,8 +119,8 @@ export async function lostUnlessUnchanged(
 }
 
 /**
- * Predicts that something that seems to be made by hand, such as a loop device, is gone after a reboot. The exception
- * is a prerequisite that was met in the last boot.
+ * Predicts that something apparently made by hand, such as a loop device, is gone after a reboot. If it was there at
+ * the last boot, something may create it automatically, so muster goes by that boot instead.
  */
 export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: readonly string[]): Promise<Outlook> {
   const lastResult = await node.lastBoot([]);

@@ -43,8 +43,8 @@ async function volatileOutlook(path: string, folder: string, node: RunningNode):
   const doubt = `a reboot empties ${folder}, and muster cannot tell what makes ${path} again`;
   if (entry === undefined || (await hasOwner(path, folder, made, node))) return byLastBoot(node, doubt, makers);
 
-  // Converts the file's change time to the monotonic clock. The extra 20 ms allow for file timestamps, which lag by up
-  // to one kernel tick.
+  // Convert the file's change time to the monotonic clock, to compare it with the start times of services. The extra 20
+  // ms allow for file timestamps, which lag by up to one kernel tick.
   const madeAt = clock.now() - (clock.wallTime().getTime() - entry.changedAt) + 20;
   if ((await serviceStartingAt(madeAt, node)) !== undefined) return byLastBoot(node, doubt, makers);
 
@@ -54,8 +54,8 @@ async function volatileOutlook(path: string, folder: string, node: RunningNode):
 }
 
 /**
- * True if the path lies in the folder of a daemon, which may write there at any time. Such a folder is made by
- * tmpfiles, or is named after a service.
+ * True if the path lies in a daemon's folder, so that the daemon may create it again after a reboot. muster recognises
+ * such a folder because systemd-tmpfiles creates it, or because it is named after an enabled service.
  */
 async function hasOwner(path: string, folder: string, made: readonly string[], node: RunningNode): Promise<boolean> {
   if (dirname(path) !== folder && made.includes(dirname(path))) return true;

@@ -39,8 +39,8 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
 
   if (sbds.includes(unit.id)) return byLastBoot(node, `${name} starts only together with the cluster`, [unitFolder]);
   if (node.startedByMuster.has(name) || (await startsAtBoot(unit.id, node))) {
-    // If the unit is down but has neither failed nor been skipped, it was merely stopped or not started yet. That is no
-    // reason to warn about the next boot.
+    // The next boot will start this unit. So muster does not warn if it is merely stopped now, as long as it has not
+    // failed or been skipped by a `Condition…=` line.
     const isJustDown = unit.activeState !== 'failed' && unmetConditions(unit) === '';
     if (isUp(unit) || !isJustDown) return returns;
     return unlessLost(
@@ -76,8 +76,8 @@ export async function idleUnitOutlook(name: string, node: RunningNode): Promise<
   if (service?.type === 'oneshot' && !service.remainAfterExit) return unlessLost(returns, 'harmless');
 
   const reason = `${name} must not run, but systemd starts it at boot`;
-  // The unit starts at boot but is not running now, so its program may end by itself. muster then predicts by the last
-  // boot.
+  // The prerequisite needs this unit to be inactive. It starts at boot but is not running now, so it may exit by
+  // itself. muster then expects the same result as at the last boot.
   if (!isUp(unit)) return unlessLost(await byLastBoot(node, reason, [unitFolder]), 'harmless');
 
   const loss = lost('unit-at-boot', reason, `leave its start to the cluster: systemctl disable ${shellQuote(name)}`);
@@ -168,8 +168,8 @@ function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
 export const afterStart: Milliseconds = 2000;
 
 /**
- * Returns a service of the boot that was starting at that time of the monotonic clock. It may have made a file or a
- * mount that appeared then.
+ * Guesses which service created a file or mount that appeared at `time` on the monotonic clock. Returns a service that
+ * starts at boot and was starting at that moment, if any.
  */
 export async function serviceStartingAt(time: Milliseconds, node: RunningNode): Promise<string | undefined> {
   for (const { name, from, until } of await node.once('starts', () => readStarts(node))) {
@@ -184,7 +184,10 @@ interface Start {
   readonly until: Milliseconds;
 }
 
-/** Reads when each service started. One call of systemctl is cheaper than a question about each service. */
+/**
+ * Reads when each service began and finished starting. It uses one `systemctl show '*.service'`, which is cheaper than
+ * a request to systemd for each service.
+ */
 async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
   const times = ['InactiveExit', 'ActiveEnter', 'InactiveEnter'].map(name => `${name}TimestampMonotonic`);
   const argv = ['systemctl', 'show', '--all', `--property=Id,${times.join(',')}`, '*.service'];

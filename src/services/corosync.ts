@@ -42,8 +42,8 @@ async function hasNoLink({ commands }: Tools, signal: AbortSignal): Promise<bool
 }
 
 /**
- * True if corosync still waits to see all nodes. The option wait_for_all alone does not show that, because a cluster
- * that has lost quorum has it too.
+ * True if corosync still withholds quorum until it has seen all nodes once (wait_for_all). muster reads corosync's
+ * runtime status, because the option also stays set in a cluster that had quorum and lost it.
  */
 export async function waitsForAll({ commands }: Tools, signal: AbortSignal): Promise<boolean> {
   const argv = ['corosync-cmapctl', '-g', 'runtime.votequorum.wait_for_all_status'];

@@ -29,9 +29,9 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
 
   return {
     /**
-     * The pause between checks grows with the number of nodes, to keep crm_mon below a quarter of a core. One check
-     * costs about 50 ms of CPU, plus 3 to 4 ms per further node. `--exclude` saves only a third, because reading the
-     * CIB dominates. A check's duration is no measure of its cost, because crm_mon waits while pacemaker starts.
+     * The pause between runs of crm_mon grows with the number of nodes, to keep it below a quarter of a CPU core. A run
+     * costs about 50 ms of CPU plus 3 to 4 ms per further node, and `--exclude` would save only a third. muster cannot
+     * use a run's duration instead, because crm_mon blocks while pacemaker starts.
      */
     get every() {
       return Math.max(shortestPause, Math.min(nodes * pausePerNode, longestPause));
@@ -53,8 +53,8 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
       if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
 
       const result: ReadinessLook = { ...judgeNode(view, nodeName), view };
-      // muster caches the result only if pacemaker reported a state for this node. A daemon that was silent may begin
-      // to answer without writing to pacemaker.log.
+      // muster reuses a result of crm_mon while pacemaker.log is unchanged, but only a result that includes this node's
+      // state. An unresponsive pacemaker may begin to answer without logging anything.
       if (result.cluster !== undefined) last = { at, result };
       return result;
     },
@@ -62,10 +62,9 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
 }
 
 /**
- * Returns a function that is true if pacemaker.log has not changed since its last call. muster can then skip crm_mon,
- * because pacemaker logs each change of the CIB at once. It is false until the log has grown once, because pacemaker
- * may log elsewhere (PCMK_logfile) or not at all. muster does not use a daemonised crm_mon instead, because that lagged
- * by 1.75 s.
+ * Returns a function that is true if pacemaker.log is unchanged since its last call. muster can then skip crm_mon,
+ * because pacemaker logs each change of the cluster state at once, whereas a daemonised crm_mon lags by 1.75 s. The
+ * function stays false until the log has grown once, because pacemaker may log elsewhere or not at all.
  */
 function silenceOf({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
   let last: Milliseconds | undefined;
@@ -109,7 +108,8 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
   // just after it a node can be online for some milliseconds before the CIB has a DC.
   if (dc === undefined) {
     const state = node.online ? 'online' : 'not online';
-    // The peers may well have a DC. A node that has just started shows none until that DC has answered it.
+    // The message says that this node has not found a coordinator (DC), because the peers may well have one. A newly
+    // started node shows no DC until that DC has answered it.
     const reason = `node ${name} is ${state}, and has not found a DC yet (election after dc-deadtime, 20s by default)`;
     return notReady(reason, { reasonCode: 'no-dc', cluster });
   }

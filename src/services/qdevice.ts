@@ -57,6 +57,7 @@ export function judgeVote({ reason }: ReadinessLook, { stdout }: CommandResult):
   if (!votes || !flags?.includes('A')) return notReady(`${reason}, but corosync does not count it as alive yet`);
   if (flags.includes('V') && votes !== '0')
     return { status: 'met', reason: `${reason}, ${count(Number(votes), 'vote')}` };
-  // A quorum device may give its vote to another part of the cluster. That is normal, so this counts as met.
+  // In a split cluster, the quorum device may vote for the other nodes instead of this one. It still works, so
+  // corosync-qdevice counts as ready.
   return { status: 'met', reason: `${reason}; it gives its vote to another part of the cluster` };
 }

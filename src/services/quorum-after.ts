@@ -3,7 +3,7 @@ import type { CommandResult } from '../ports.ts';
 import { notQuorate, numberIn } from './corosync.ts';
 
 export interface QuorumAfter {
-  /** The ids of the nodes that stay. If there are none, no quorum can be lost. */
+  /** The corosync ids of the other nodes in the membership, which remain when this node leaves. */
   readonly staying: readonly number[];
   readonly own: number;
   /** The first ring address that corosync uses for this node. */
@@ -11,7 +11,7 @@ export interface QuorumAfter {
   readonly totalVotes: number;
   readonly remainingVotes: number;
   readonly expectedVotes: number;
-  /** The votes needed for quorum. 1 with `two_node`. */
+  /** The number of votes that the cluster needs for quorum. With corosync's option `two_node`, it is 1. */
   readonly quorum: number;
   readonly isQuorateNow: boolean;
   /**
@@ -22,12 +22,9 @@ export interface QuorumAfter {
 }
 
 /**
- * Counts the votes that remain when this node leaves. Returns undefined if corosync did not answer.
- *
- * Votequorum counts expected votes, not present ones, so an orderly stop costs the others the same votes as a crash.
- * `two_node` appears as a quorum of 1, and `last_man_standing` lowers the expected votes after its window. Each node
- * counts the votes of a quorum device for itself while its own corosync-qdevice casts them (`A,V`), so those of this
- * node leave with it.
+ * Counts the votes that remain when this node leaves, or returns undefined if corosync-quorumtool did not answer. An
+ * orderly stop costs as many votes as a crash, because quorum depends on the expected votes, which `last_man_standing`
+ * lowers only later. The quorum device counts only if it votes for every remaining node.
  */
 export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumAfter | undefined {
   if (exitCode !== 0 && exitCode !== notQuorate) return undefined;

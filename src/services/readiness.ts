@@ -31,7 +31,7 @@ export function notReady(reason: string, more?: Pick<ReadinessLook, 'reasonCode'
 export interface Readiness {
   /** Checks the daemon once, within a time limit. Rejects only on abort. */
   look(signal: AbortSignal): Promise<ReadinessLook>;
-  /** The pause after a check. */
+  /** The pause between two checks of whether the daemon is ready. */
   readonly every: Milliseconds;
 }
 

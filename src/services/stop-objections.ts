@@ -24,7 +24,9 @@ import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from './quorum-after.ts
 
 export interface Objection {
   readonly code: ObjectionCode;
-  /** The objection in words, with the effect that a stop would have. */
+  /**
+   * The text that tells the administrator why the cluster should not stop on this node, and what a stop would cause.
+   */
   readonly message: string;
   readonly remedy: string;
 }
@@ -113,7 +115,10 @@ async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSig
   return id === undefined ? undefined : nodes.find(node => node.id === id)?.name;
 }
 
-/** Says which votes the other nodes would lack. Returns undefined if they keep quorum. */
+/**
+ * Describes how many votes the other nodes would lack for quorum if this node stopped. Returns undefined if they would
+ * keep quorum.
+ */
 async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<QuorumLoss | Unseen | undefined> {
   const result = await quorumLook(ports, signal, timeout);
   const after = quorumAfterLeaving(result);

@@ -227,8 +227,8 @@ const peerDisconnected = printed('corosync-cfgtool', /nodeid:?\s+\d+:\s+disconne
 const alone = anyOf(peerDisconnected, unless(peerConnected, printed('corosync-quorumtool', /^Nodes:\s+1$/)));
 
 /**
- * Matches `invalid digest` in corosync's log, which suggests that a peer has another authkey. It does not count beside
- * `message is too short`, because corosync 2 logs both for muster's own empty probe packets.
+ * Matches `invalid digest` in corosync's log, which suggests that a peer has another authkey. muster ignores it if the
+ * log also has `message is too short`, because muster's own empty UDP probes make corosync 2 log both.
  */
 const badDigest = unless(logged(corosync, /message is too short/), logged(corosync, /invalid digest/));
 
@@ -305,8 +305,8 @@ export const quorumCauses = causes(ofCluster, {
 
 function lostAddress(evidence: Evidence): ReturnType<Find> {
   const links = outputOf(evidence, 'corosync-cfgtool')?.lines ?? [];
-  // With the transports udp and udpu, corosync-cfgtool shows a peer's address instead of this node's, so muster cannot
-  // check it. The output names the transport since 3.1.1.
+  // muster can check whether this node has lost its ring address only with the transport knet. With udp and udpu,
+  // corosync-cfgtool shows a peer's address instead. It prints the transport since corosync 3.1.1.
   if (links.some(line => /^Local node ID \d+, transport (?!knet\b)/.test(line))) return undefined;
 
   // corosync-cfgtool prints this node's ring address as `addr = …`, or in corosync 2 as `id = …`.

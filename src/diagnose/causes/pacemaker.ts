@@ -25,8 +25,8 @@ const cib = '/var/lib/pacemaker/cib';
  */
 const killPacemaker = 'systemctl stop --no-block pacemaker corosync && systemctl kill -s KILL pacemaker';
 /**
- * The command that suspends a pacemaker with a wrong node name before it is killed. Otherwise it would announce its
- * shutdown, and the peers would shut it down after its next start.
+ * The command that suspends pacemaker. The remedy for a wrong node name runs it before killing pacemaker. Otherwise
+ * pacemaker would request a shutdown, which the peers would carry out after its next start.
  */
 const freezePacemaker = 'systemctl kill -s STOP pacemaker';
 const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no resources (its peers may fence this node): ${freezePacemaker} && ${killPacemaker} && systemctl stop corosync`;
@@ -43,7 +43,10 @@ function exited(unit: string, status: number, note = ''): Find {
   return culpritIs(each => each.unit === unit && each.exitStatus === status && `exited with status ${status}${note}`);
 }
 
-/** These causes lie in pacemaker's installation and files. */
+/**
+ * The causes of a failed pacemaker start that lie in its installation or files, such as a missing user hacluster or an
+ * unreadable cib.xml.
+ */
 export const pacemakerFileCauses = causes(notOnline, {
   'hacluster-missing': {
     message: 'the user hacluster does not exist',
@@ -82,7 +85,10 @@ export const pacemakerFileCauses = causes(notOnline, {
   },
 });
 
-/** These causes appear after pacemaker has started. */
+/**
+ * The causes of a pacemaker that starts but then exits or does not come online, for example because its node was
+ * fenced.
+ */
 export const pacemakerCauses = causes(notOnline, {
   fenced: {
     message: 'pacemaker was told that its node had been fenced',
@@ -161,7 +167,8 @@ export const pacemakerCauses = causes(notOnline, {
         anyOf(endsWithoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
         pacemakerSays(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
-      // A working pacemaker-controld lists the nodes two seconds after its start, so an empty list means that it hangs.
+      // If crm_mon still lists no nodes, the daemon pacemaker-controld hangs, because a working one lists them two
+      // seconds after its start.
       endsFor('no-nodes'),
     ),
   },

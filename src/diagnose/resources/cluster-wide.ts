@@ -42,8 +42,8 @@ export function isInStandby({ standby, pending, standby_onfail }: CrmNode): bool
 }
 
 /**
- * Returns the command that ends the standby of these nodes. pcs cannot end a standby that lasts until reboot, so
- * crm_standby then frees one node, which lets resources start.
+ * Returns the command that ends the standby of these nodes, normally `pcs node unstandby --all`. pcs cannot end a
+ * standby set with `--lifetime reboot`. If all nodes have that kind, it returns a crm_standby command for the first.
  */
 function leaveStandby(names: readonly string[], { cib }: Scene): string {
   const [first = ''] = names;

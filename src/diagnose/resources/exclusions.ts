@@ -10,8 +10,8 @@ import { factsOf, primariesOf, type Scene } from './scene.ts';
 export type Exclusion = { readonly node: string } & (
   | { readonly by: 'failure'; readonly failure: Failure }
   /**
-   * A location constraint bans the node. `move` comes from `pcs resource ban` or `move`, `plan` depends on the time or
-   * site, `rule` on a changing node attribute, and `location` is fixed.
+   * A location constraint keeps the resource off the node. The kind `move` comes from `pcs resource ban` or `move`, and
+   * `plan` depends on the time or site. `rule` tests a changing node attribute, and `location` never changes by itself.
    */
   | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
   /**
@@ -38,8 +38,8 @@ export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene
   const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
   const failure = failures.find(({ action }) => action === 'start' || action === 'probe' || host.standby_onfail);
   if (failure) return { node, by: 'failure', failure };
-  // The node's state is checked before colocations and attribute rules. Standby stops the node's clones and removes
-  // their attributes, so those constraints would wrongly get the blame.
+  // muster blames the node's state, such as standby, before it blames a constraint. Standby also stops the resources
+  // and removes the node attributes that constraints depend on, so these would only be a symptom.
   return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
 }
 
@@ -60,8 +60,8 @@ function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[
 function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 'rule' | 'plan' | 'location' {
   if (id.startsWith('cli-')) return 'move';
   if (hasDates || attributes.some(name => siteAttributes.includes(name))) return 'plan';
-  // A rule is a fixed ban if it tests only built-in node attributes, such as `#uname`, or permanent ones. Neither kind
-  // changes by itself.
+  // A location rule counts as a permanent ban if it tests only node attributes that never change by themselves. Those
+  // are built-in ones, such as `#uname`, and ones that last through a reboot.
   const isFixed = (name: string) => name.startsWith('#') || cib.permanentAttributes.has(name);
   return attributes.every(isFixed) ? 'location' : 'rule';
 }
@@ -81,8 +81,8 @@ function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): bool
 function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
   const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
-    // For a resource in a bundle, any role counts. crm_mon shows its role on the container's own node, not on the host
-    // that runs the container.
+    // muster ignores the required role, such as promoted, for a resource in a container (bundle). crm_mon lists each
+    // container as a separate node and shows the role there, not on its host.
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
   };
 

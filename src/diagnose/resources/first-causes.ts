@@ -63,8 +63,8 @@ export function firstCauses(scene: Scene): FirstCause[] {
 type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
 
 /**
- * Returns a function that removes resources, and all that depend on them, from `open`, the set of stopped resources
- * still to explain. That function returns how many it removed.
+ * Returns a function that marks stopped resources, and all that depend on them, as explained by removing them from the
+ * set `open`. That function returns how many it removed.
  */
 function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));

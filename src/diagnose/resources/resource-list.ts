@@ -9,7 +9,8 @@ export interface WholeResource {
   /** The id of the primitive, or of the bundle. */
   readonly id: string;
   /**
-   * All ids by which a constraint or failure may name the resource: its own, and those of its groups, clones and parts.
+   * All ids by which a constraint or failure may name the resource. They are its own id, those of enclosing groups and
+   * clones, and for a bundle those of the resources inside it.
    */
   readonly names: readonly string[];
   readonly instances: readonly ClusterResource[];

@@ -55,9 +55,9 @@ export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (r
 }
 
 /**
- * Says when muster may report why a resource is stopped: `always`, or only once Pacemaker has no actions pending
- * (`idle`). `settled` also waits a minute after a clone has started, because its agent may still set attributes and
- * promotion scores.
+ * Says how early muster may report a reason for a stopped resource without a false alarm. `always`: at once. `idle`:
+ * once Pacemaker has no actions pending. `settled`: also a minute after a clone has started, because its agent may
+ * still set node attributes and promotion scores.
  */
 export type Proof = 'always' | 'idle' | 'settled';
 

@@ -34,8 +34,8 @@ export async function stoppedResources(
   const now = ports.clock.wallTime().getTime();
   if (obstaclesOf(view, cib, { isIdle, now }).length === 0) return [];
 
-  // Pacemaker may be idle because it has just started the resource. So muster runs crm_mon again, and trusts the idle
-  // state only if the same resources are still stopped.
+  // A resource that crm_mon showed as stopped may have started before Pacemaker reported that no actions are pending.
+  // To avoid a false warning, muster runs crm_mon again and checks that the same resources are still stopped.
   const again = await askCrmMon(ports, signal, 4000);
   if ('reason' in again) return [];
   return obstaclesOf(again, cib, { isIdle: isIdle && stoppedIds(again) === stopped, now });
