@@ -23,7 +23,10 @@ export interface QueuedUnit extends ParkedUnit {
   readonly comesWithDaemon: boolean;
   /** True if the unit's job waits directly for muster-gate.service, and not only through another waiting job. */
   readonly isAtGate: boolean;
-  /** The running units that systemd stops when this one loses its job (BindsTo= without After=). */
+  /**
+   * The running units that systemd stops if muster removes this unit's start job, because they have BindsTo= on it
+   * without After=.
+   */
   readonly boundBy: readonly string[];
 }
 
@@ -81,8 +84,8 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
   const ownDaemons = clusterDaemons.filter(unit => own.has(unit));
   const withDaemons = await reach(ownDaemons, factsOf, pulledIn);
 
-  // Some services of muster.yaml start only after pacemaker. Mark a unit as late if it pulls in such a service, or
-  // waits for a unit that does.
+  // Some services of muster.yaml start only after pacemaker. Set `isLate` on each unit that pulls in such a service or
+  // waits for one that does. muster then delays that unit too.
   const withLater = [...pullingLater].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
   const late = new Set([...withLater, ...inStartOrder(graph, withLater).map(({ unit }) => unit)]);
 
@@ -111,8 +114,8 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
 }
 
 /**
- * True if muster itself requests the start of this service. pcsd starts by itself, and corosync always pulls in
- * corosync-qdevice.
+ * True if muster itself asks systemd to start this service at boot. It is false for pcsd, which starts without muster,
+ * and for corosync-qdevice, which corosync pulls in.
  */
 export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
   return !evenIfHeld && unit !== qdevice;

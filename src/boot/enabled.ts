@@ -12,8 +12,8 @@ const unitFolder = '/etc/systemd/system';
 export const enabledMark = `${unitFolder}/${bootUnit}.d/50-enabled.conf`;
 
 /**
- * Installations of muster 0.2.0 have the cluster daemons enabled in this target, which no boot reaches, instead of
- * multi-user.target.
+ * muster 0.2.0 enabled corosync and pacemaker in this target instead of multi-user.target, so that a boot did not start
+ * them directly. muster needs the name to recognise and convert such an installation.
  */
 export const earlierStartsTarget = 'muster-starts.target';
 

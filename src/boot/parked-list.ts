@@ -29,8 +29,8 @@ export interface ParkedUnit {
 type ListPorts = Pick<Ports, 'files' | 'systemd'>;
 
 /**
- * This file exists while postponed units wait to be requested again. muster-unpark.service has it as a condition, so it
- * otherwise adds no delay to a cluster start.
+ * This file exists while units wait whose start jobs muster has removed. muster-unpark.service, which starts those
+ * units, runs only if the file exists, so it delays no other start of the cluster.
  */
 const unparkMark = `${runFolder}/unpark`;
 

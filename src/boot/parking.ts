@@ -54,8 +54,8 @@ async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPort
   const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
   for (const { name } of stopping) {
     const job = await systemd.follow(name);
-    // Wait only if the job is still the stop job. A start job that somebody has requested meanwhile would block on
-    // muster-gate.service.
+    // Wait for the unit's job only if it is still the stop job. Somebody may have replaced it with a start job, which
+    // would not end while muster-gate.service blocks it.
     if (stopping.some(state => state.job?.id === job.id)) await job.ended;
   }
 }

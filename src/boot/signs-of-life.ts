@@ -49,8 +49,8 @@ export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports,
   try {
     const first = ask();
     await clock.sleep(firstAfter, signal);
-    // Report `unable` at once if systemd has not answered the first query yet. Later queries wait the usual time, so
-    // that D-Bus can restart.
+    // If systemd has not answered muster's first query by now, write `unable` (muster cannot reach systemd) to the
+    // heartbeat file. Later queries get more time, so that D-Bus can restart.
     const answer = await within(first, 1, clock, signal);
     giveUnlessOver(answer === timedOut ? 'unable' : answer);
 

@@ -1,4 +1,7 @@
-/** Names muster's own units. Each file in units/ explains its lines. */
+/**
+ * Defines the names of the systemd units that muster installs, and the paths of their files. The unit files are in
+ * units/.
+ */
 
 export const bootUnit = 'muster.service';
 /** At boot, the start jobs of the cluster daemons wait for this unit until muster stops it. */
@@ -15,9 +18,14 @@ export const unparkUnit = 'muster-unpark.service';
  * running.
  */
 export const waitingTarget = 'muster-waiting.target';
-/** This unit starts muster-stop-order.target when pacemaker is up. */
+/**
+ * This unit starts muster-stop-order.target once pacemaker is up. That target makes systemd stop pacemaker before
+ * storage and network at shutdown.
+ */
 export const stopOrderUnit = 'muster-stop-order.service';
-/** systemd stops pacemaker before every unit that this target is ordered after. */
+/**
+ * While this target is active, a shutdown stops pacemaker before the storage and network units in the target's After=.
+ */
 export const stopOrderTarget = 'muster-stop-order.target';
 
 /** muster and units/muster-fallback exchange their files here. */

@@ -84,7 +84,10 @@ export class BootQueue {
     this.#review();
   }
 
-  /** Call this before another attempt to start corosync, so that muster does not cancel the jobs of that attempt. */
+  /**
+   * Call this before another attempt to start corosync. It keeps muster from postponing the new start jobs, as it would
+   * during a long wait for prerequisites.
+   */
   startAgain(): void {
     this.#isStarting = true;
     this.#changes.poke();
@@ -108,9 +111,9 @@ export class BootQueue {
   }
 
   /**
-   * Releases the start jobs that wait behind muster-gate.service, but postpones services whose turn comes later. With
-   * `daemonsFirst`, the jobs of corosync and pacemaker stay queued and merge with muster's request. The caller must
-   * then request those daemons without awaiting anything else.
+   * Stops muster-gate.service, so that the start jobs behind it run, but first postpones the services whose turn comes
+   * later. With `daemonsFirst`, corosync and pacemaker are not postponed. The caller must then ask systemd to start
+   * them before it awaits anything else.
    */
   async letThrough(daemonsFirst: boolean): Promise<void> {
     this.#isStarting = true;
@@ -133,8 +136,8 @@ export class BootQueue {
       await park(queued.filter(mustWait), ports);
       stop.signal.throwIfAborted();
       const opening = openGate(ports);
-      // With `daemonsFirst`, do not await systemd's answer. corosync could start before it arrives, and muster would
-      // think that somebody else had started corosync.
+      // With `daemonsFirst`, do not wait for systemd to confirm the stop of muster-gate.service. corosync could start
+      // meanwhile, and muster would think that somebody else had started it.
       if (daemonsFirst) opening.catch(() => undefined);
       else await opening;
     });
@@ -155,7 +158,8 @@ export class BootQueue {
   /** Starts all units whose start muster has postponed. Call this after the last service of muster.yaml has started. */
   async finish(): Promise<void> {
     const { ports, unitStates } = this.#context;
-    // A manual `muster up` may use another file that starts no cluster. The postponed units must then continue to wait.
+    // A manual `muster up` may use a configuration without corosync and pacemaker. The units that muster postponed at
+    // boot must then continue to wait for the cluster.
     const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
 
@@ -165,8 +169,8 @@ export class BootQueue {
       // units now.
       for (const [unit, role] of this.#seen) {
         const facts = await ports.systemd.unit(unit);
-        // systemd forgets that a unit has run if no other unit pulls it in. Leave such a unit out, because it might run
-        // twice.
+        // systemd forgets that a unit has run if no other unit pulls it in. So do not start such a unit merely because
+        // it seems never to have run, or it might run twice.
         const isUntried = facts.conditionAt === 0 && startersOf(facts).length > 0;
         const wasTakenDown = this.#hasStoppedStack && role === 'needs' && !isUp(facts);
         if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
@@ -175,8 +179,8 @@ export class BootQueue {
   }
 
   /**
-   * Stops muster-gate.service without asking systemd first, and returns true, if no job can need postponing. That is so
-   * if muster starts only the cluster daemons. The questions would delay corosync, so they come afterwards.
+   * Saves time by stopping muster-gate.service before it reads the units that wait behind it, and returns true if it
+   * did. It does so only if muster starts nothing but the cluster daemons, because no job needs postponing then.
    */
   #openAtOnce(): boolean {
     const { config, ports } = this.#context;
@@ -240,8 +244,8 @@ export class BootQueue {
     }
 
     if (this.#isStarting) {
-      // muster is already starting the cluster, so muster-gate.service has got a new job since. Release the jobs behind
-      // it again.
+      // muster-gate.service blocks jobs again although muster is already starting the cluster. Stop that unit again, so
+      // that the jobs can run.
       if (this.#context.progress.handled.size > 0) await this.letThrough(true);
       return undefined;
     }
@@ -255,8 +259,9 @@ export class BootQueue {
   }
 
   /**
-   * True if corosync or pacemaker waits for a job that does not itself wait for muster-gate.service. That job would
-   * delay the boot without muster too. Always false once systemd has restarted muster, so that the boot continues.
+   * True if corosync or pacemaker waits for a systemd job that muster-gate.service does not block. muster then
+   * postpones nothing yet, because that job would delay the boot anyway. Always false once systemd has restarted
+   * muster, so that the boot continues.
    */
   async #hasJobsAhead(): Promise<boolean> {
     if (isRestarted(this.#context)) return false;
@@ -289,8 +294,8 @@ export class BootQueue {
     const { config, ports } = this.#context;
     const awaited = this.#awaitedUnits();
     const found = await unitsBehindTheGate(graph, config.services, ports.systemd);
-    // A service may wait for the unit of a prerequisite. That unit must not wait for the last services in turn, or
-    // neither would start.
+    // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
+    // for that unit, so neither would start.
     const queued = found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
     this.#remember(queued.filter(({ comesWithDaemon }) => !comesWithDaemon));
     return queued;

@@ -58,8 +58,8 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
 
     const { stuck, stopped } = await rollBack(context, stack);
     if (stuck !== undefined) return giveUp(`left as it is: ${stuck}`);
-    // If DLM has left a lockspace in the kernel, another start of the cluster would reboot the node. muster accepts
-    // that only at boot.
+    // If DLM (the kernel's cluster lock manager) still has a lockspace after the stop, starting the cluster again would
+    // reboot the node. So muster retries in that case only at boot.
     const wouldReset = !isLast && !isBoot(context) && (await abandonedLockspace(context.ports.files)) !== undefined;
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
@@ -69,8 +69,8 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
 }
 
 /**
- * True if pacemaker or a service before it has failed, and this run has requested all of those that are up. Only then
- * may muster stop them.
+ * True if pacemaker or a service before it has failed, and this run has started every one of those services that is up.
+ * Only then may muster stop them, because it never stops what somebody else started.
  */
 function hasOwnStackFailed(context: RunContext, stack: readonly string[], { outcome, culprit = '' }: Ending): boolean {
   const { dryRun, progress, unitStates } = context;
@@ -96,7 +96,7 @@ function prepareRetry(context: RunContext, queue: BootQueue, retry: Retry): void
   if (retry.hasStoppedStack) queue.noteStoppedStack();
   emit({ type: 'stack-retry', attempt: retry.attempt, of: config.stack.attempts, reason: retry.reason });
 
-  // A service that is still up, such as pcsd, stays known as started by this run.
+  // Clear the records of all services, except those that this run has started and that are still up, such as pcsd.
   for (const unit of unitsOf(config)) {
     if (!isUp(unitStates.get(unit)) || !progress.started.has(unit)) progress.forget(unit);
   }

@@ -26,21 +26,27 @@ export interface RunSettings {
   readonly examiner: Examiner;
   readonly identity: Identity;
   readonly dryRun: boolean;
-  /** The latest time at which an earlier run may have stopped corosync. Any later stop is somebody else's. */
+  /**
+   * The latest time at which an earlier run of muster may itself have stopped corosync. muster treats any later stop as
+   * an administrator's request to keep the cluster down.
+   */
   readonly lastOwnStop?: Milliseconds;
-  /** True if the run starts a corosync that is down below an active pacemaker. */
+  /**
+   * True with `muster up --recover`. The run then starts corosync even if it is down while pacemaker is still active.
+   */
   readonly recover?: boolean;
   /** Decides whether this node may rejoin the cluster by itself after a crash. It is unset under `systemd --user`. */
   readonly guard?: RejoinGuard | undefined;
   /**
-   * Finds problems in the node's set-up, without delaying the start. `known` holds the services that the run has read.
+   * Finds problems in the node's set-up, without delaying the start. `known` holds the unit properties that the run has
+   * already read from systemd.
    */
   readonly findings?: (known: ReadonlyMap<string, UnitFacts>) => Promise<readonly Finding[]>;
 }
 
 /**
- * Explains at the end of a run why the cluster does not work. It affects only the messages, never the outcome, so the
- * caller supplies it.
+ * Finds out at the end of a run why the cluster does not work. Its answers change only the messages, never the run's
+ * outcome.
  */
 export interface Examiner {
   /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
@@ -78,7 +84,10 @@ export class Progress {
    * did so itself.
    */
   readonly leftOut = new Map<string, { readonly reason: string; readonly by?: string }>();
-  /** Units that were requested or found active. The end of the run reports all others as skipped. */
+  /**
+   * The services that muster has asked systemd to start, or has found active. At its end, the run reports all other
+   * services as skipped.
+   */
   readonly handled = new Set<string>();
   /** Units that this run has requested, and that are not known to have failed. */
   readonly requested = new Set<string>();
@@ -86,14 +95,14 @@ export class Progress {
   readonly started = new Set<string>();
   /** Units that this run started and stopped again. */
   readonly stopped = new Set<string>();
-  /** Units that were proved to work. */
+  /** The services that have passed their readiness check. */
   readonly ready = new Set<string>();
   /** The number of times that this run has requested each unit. */
   readonly attempts = new Map<string, number>();
 
   /**
-   * True until the run asks systemd to start a service. Until then, a boot may safely retry by itself, without an
-   * administrator.
+   * True until the run asks systemd to start a service. If a run at boot fails before that, systemd can safely restart
+   * muster, because no service is half started.
    */
   get isUntouched(): boolean {
     return this.attempts.size === 0;
@@ -108,10 +117,13 @@ export class Progress {
   }
 }
 
-/** Returns the units of the file's services, in their order. */
+/** Returns the unit names of the services in muster.yaml, in start order. */
 export const unitsOf = ({ services }: Config): string[] => services.map(({ unit }) => unit);
 
-/** True for a real run at boot. systemd restarts such a run if it was late or could not continue. */
+/**
+ * True if systemd has started this run at boot, and it is no dry run. systemd restarts such a run if it misses its
+ * deadline or cannot continue.
+ */
 export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
 /**
@@ -232,8 +244,8 @@ export class Orders {
   }
 
   /**
-   * Accepts only these kinds of command from now on. Commands of another kind are refused, even if they are already
-   * queued.
+   * Sets whether the run currently accepts `muster skip`, a reload of muster.yaml, both or neither. It refuses the
+   * other commands, even those already queued.
    */
   accept(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
@@ -250,7 +262,10 @@ interface UnitStates {
   get(unit: string): UnitState | undefined;
   /** Calls back at each change of a followed unit, until `signal` aborts or the run is over. */
   onChange(unit: string, listener: Listener, signal?: AbortSignal): void;
-  /** Works like `onChange`, but calls back only in states that pass `test`, including the present one. */
+  /**
+   * Calls `listener` whenever the unit changes to a state for which `test` returns true, and at once if it is in such a
+   * state.
+   */
   when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 

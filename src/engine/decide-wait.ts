@@ -35,7 +35,10 @@ export interface PrerequisiteSnapshot {
 }
 
 export type WaitStatus =
-  /** A `pending` prerequisite waits for those in its `after`. A `skipped` one is left out, and delays nothing. */
+  /**
+   * A `pending` prerequisite is not checked yet, because it waits for those in its `after`. `holds` means met. muster
+   * does not wait for a `skipped` one.
+   */
   | { readonly is: 'pending' | 'holds' | 'broken' | 'skipped' }
   /** A `settling` prerequisite is met, but not yet for as long as `stable` asks. */
   | { readonly is: 'waiting' | 'settling'; readonly until: Milliseconds }
@@ -54,7 +57,10 @@ export interface WaitDecision {
   readonly statuses: WaitStatuses;
 }
 
-/** Required prerequisites get this long for their first check, so that all broken ones are reported together. */
+/**
+ * muster waits up to this long for the first check of every required prerequisite before it fails. So it can report all
+ * broken ones together.
+ */
 const firstChecksWithin: Milliseconds = 2000;
 
 export const isOpen = (is?: WaitStatus['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
@@ -111,8 +117,8 @@ function culpritsOf(
 }
 
 /**
- * Returns the prerequisites that muster waits for, and those in their `after` lists, recursively. An `after` list stops
- * counting once the checks of its prerequisite have begun.
+ * Returns the names of the prerequisites that can delay the start: those that muster waits for, and recursively those
+ * in their `after` lists. It ignores the `after` list of a prerequisite whose checks have already begun.
  */
 function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
   const unwatched = all.filter(({ watchedAt, leftOut }) => watchedAt === undefined && !leftOut);

@@ -35,7 +35,7 @@ export interface Ending {
   readonly reasonCode?: ReasonCode | undefined;
   /** True if another start cannot help. */
   readonly hopeless?: boolean;
-  /** A note that comes before the advice if the cluster works nevertheless. */
+  /** Tells the administrator that the cluster works although the run has failed. muster prints it before the advice. */
   readonly clusterNote?: string;
   /**
    * The command to run after following the advice, such as `muster up`. It is unset if the node recovers by itself, or
@@ -53,8 +53,8 @@ export interface Ending {
    */
   readonly retriesAtBoot?: boolean;
   /**
-   * The unmet prerequisites that the advice offers for `muster skip`, because muster waits for them again after its
-   * restart.
+   * The names of the unmet prerequisites for which muster suggests `muster skip`. It does so if systemd will restart
+   * muster, which then waits for them again.
    */
   readonly skippable?: readonly string[];
   /**
@@ -148,7 +148,10 @@ export class Inquiry {
     return (this.#findings ??= reportFindings(this.#context, known));
   }
 
-  /** Call this at the moment of the failure. Resolves with better advice if the cause is known. */
+  /**
+   * Looks for the cause of a failed start, and resolves with advice for that cause if it finds one. Call it as soon as
+   * the start has failed.
+   */
   diagnose(ending: Ending): Promise<Partial<Ending>> {
     return (this.#diagnosis ??= diagnose(this.#context, ending));
   }
@@ -182,8 +185,8 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   if (!found.repair) return {};
 
   const { remedy: advice, rerun } = found.repair;
-  // The cause needs no new start, as with a lack of quorum. But advise `muster up` if a required service is down,
-  // because nothing else starts it.
+  // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
+  // service is down, because nothing else starts it.
   const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
   return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };

@@ -94,12 +94,12 @@ type Verdict = { reason: string; advice: string; step?: string | undefined };
 
 /** The fields of each type of event. */
 interface Events {
-  /** `startedAt` is ISO 8601 with offset. */
+  /** The run has begun. `startedAt` is the time in ISO 8601, with the offset from UTC. */
   'run-started': Identity & RunPlan & { dryRun: boolean; startedAt: string; services: readonly string[] };
   finding: { finding: Finding };
   /** The first check of a prerequisite begins. Its timeout runs from here. */
   'prerequisite-watched': { name: string };
-  /** A check found something new. The same status with the same reason is reported once. */
+  /** A check of a prerequisite has given a different status or reason than the check before. */
   'prerequisite-observed': { name: string; status: ObservationStatus; reason: string; hint?: string };
   'prerequisite-met': { name: string };
   /** The prerequisite is no longer met, so the run waits for it again. */
@@ -112,16 +112,22 @@ interface Events {
    * (`by`) skipped it.
    */
   'prerequisite-skipped': { name: string; reason: string; by?: string };
-  /** The file was read again during the wait. Changed prerequisites are checked again, removed ones are skipped. */
+  /** muster has reloaded muster.yaml during the wait. It checks changed prerequisites again, and skips removed ones. */
   'config-reloaded': RunPlan & Record<'added' | 'changed' | 'removed', readonly string[]>;
-  /** The file was read again but does not apply, because of its `problems`. The run keeps its settings. */
+  /**
+   * muster has reloaded muster.yaml, but rejects it because of the listed `problems`. The run keeps its previous
+   * settings.
+   */
   'config-kept': { reason: string; problems: readonly string[] };
   /**
    * systemd has queued jobs that must end before the cluster's units can start. The event comes again when the list
    * changes.
    */
   'gate-blocked': { jobs: readonly string[] };
-  /** The node has crashed, so the start and the deadline wait for the rest of `rejoin: pause`. */
+  /**
+   * The node has crashed, so muster waits for the rest of `rejoin: pause` before it starts the cluster. That time does
+   * not count towards the deadline.
+   */
   'stack-paused': { delay: Milliseconds };
   /**
    * All prerequisites are met. muster now waits a random time of up to `stack.stagger`, so that nodes do not start

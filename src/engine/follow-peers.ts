@@ -19,8 +19,8 @@ import { unitsOf, type RunContext } from './context.ts';
  */
 const pause: Milliseconds = 1500;
 /**
- * Optional prerequisites get at least this long, which is enough for one check. A probe needs as long to conclude that
- * a peer's corosync may be running.
+ * muster waits at least this long for optional prerequisites, even if peers already run. That is enough for one check
+ * of a prerequisite, and for one UDP probe of a peer's corosync.
  */
 const oneCheck: Milliseconds = 1000;
 
@@ -68,8 +68,8 @@ async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<bo
   const cib = await readCib(files).catch(() => undefined);
   if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
 
-  // The safe delay counts from when muster last saw that no peer ran corosync. Until muster has seen that, a peer may
-  // be about to fence this node.
+  // To avoid fencing, this node must start within `safeDelay` of when muster last saw corosync down on all peers. Until
+  // muster has seen that once, it assumes that a peer may fence this node at any moment.
   let startBy = began + oneCheck;
   for (;;) {
     const askedAt = clock.now();

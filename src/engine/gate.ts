@@ -53,8 +53,8 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
 
   const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
-  // systemd answers a start request before it signals the new job. So muster itself remembers each requested target
-  // until its job ends.
+  // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
+  // jobs only after it has answered, so they would briefly seem finished.
   const starting = new Set<string>();
   const targets = pulledIn.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
@@ -70,8 +70,8 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
     ],
     async giveUp(isDeadline) {
       const spare = notNeeded(context, isDeadline);
-      // Keep waiting for a unit that a service names directly in After=, because systemd would delay that service
-      // anyway.
+      // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
+      // After=. systemd would delay that service anyway.
       for (const unit of after) spare.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
       if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
@@ -91,8 +91,9 @@ function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<s
 }
 
 /**
- * Starts resource-agents-deps.target without its dependencies. A site may have ordered it after a unit that the file
- * calls optional, or that somebody has skipped. Once the target is active, pacemaker does not wait for that unit.
+ * Starts resource-agents-deps.target, which pacemaker waits for, without its dependencies. An administrator may have
+ * ordered it after the unit of an optional or skipped prerequisite. Once the target is active, that unit no longer
+ * delays pacemaker.
  */
 async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
   const { unitStates, ports, stop, dryRun } = context;
@@ -151,7 +152,8 @@ export async function blockedEnding(
   { config, unitStates, ports, stop }: RunContext,
   blockers: string[],
 ): Promise<Ending> {
-  // A target does nothing itself, so the administrator needs the service that it waits for.
+  // Name what each blocking job itself waits for. The job often belongs to a systemd target, whose name does not show
+  // which service hangs.
   const asked = blockers.map(async job => {
     const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
     const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);

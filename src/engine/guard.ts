@@ -131,8 +131,8 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
   const end = markOf(running, clean);
   const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
-  // The marker file normally holds an id of the cluster's start. On a full disk it is empty, so its modification time
-  // serves as the id.
+  // The marker file (`running` or `clean`) normally holds an id that tells one start of the cluster from another. On a
+  // full disk the file is empty, so its modification time serves as the id.
   const run = (running ?? clean ?? '').trim() || (at ?? '');
   return { lastRun: end && { run, end, at }, record: record ?? emptyGuardRecord, damaged: record === undefined };
 }
@@ -262,13 +262,19 @@ const schema = z.looseObject({
   seen: z.nullable(z.looseObject({ run: z.string(), end: z.enum(['running', 'clean']) })),
   /** Crashes since the last orderly stop or release, oldest first, with the time when each was found. */
   unclean: z.array(z.looseObject({ at: z.string(), what: z.enum(['stack', 'waiting']) })),
-  /** The boot in which a run of muster is in progress, or null if there is none. */
+  /**
+   * The id of the boot in which muster is waiting to start the cluster, or null. If a later boot still finds it here,
+   * the node was reset during that wait.
+   */
   waiting: z.nullable(z.string()),
   /** True if there were more crashes than `rejoin.maxUncleanBoots`, and the node was not released since. */
   tooMany: z.boolean(),
   /** The id, from the marker file, of the crash that `muster release` has cleared. */
   released: run,
-  /** The release by `muster release --once`. It counts until the cluster starts or this boot ends. */
+  /**
+   * Set by `muster release --once`, which lets the node rejoin but keeps its count of crashes. It applies until the
+   * cluster starts or this boot ends.
+   */
   once: z.nullable(z.looseObject({ run, boot: z.string() })),
 });
 

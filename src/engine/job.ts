@@ -69,7 +69,7 @@ export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd):
   return states.filter(state => !isUp(state));
 }
 
-/** After a job has been queued for this time, the report says what it waits for. */
+/** If a service's start job stays in systemd's queue for this long, muster reports which other jobs it waits for. */
 const queueNotice: Milliseconds = 1000;
 /**
  * muster waits only this long for systemd to cancel a job, because an unreachable systemd must not keep muster from
@@ -88,7 +88,10 @@ const startTimeoutWithoutLimit: Milliseconds = 300_000;
 export interface Starting {
   readonly service: Service;
   readonly attempt: number;
-  /** The remaining time for which the service's jobs may be queued, for all attempts together. */
+  /**
+   * How much longer muster lets this service's start job wait in systemd's queue. All attempts to start the service
+   * share this time.
+   */
   queueTime: Milliseconds;
 }
 
@@ -155,8 +158,8 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
     const inFront = waitsInFront.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;
 
-    // This unit waits for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the wait to sbd's own
-    // TimeoutStartSec=, if that is finite.
+    // pacemaker and pacemaker_remote wait for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the
+    // wait for the queued job to sbd's TimeoutStartSec=, if that is finite.
     const { activeState, service } = await ports.systemd.details(inFront);
     const longer = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGrace - limit : 0;
     return longer > 0 && Number.isFinite(longer) ? await within(left, longer, ports.clock, stop.signal) : timedOut;
@@ -175,7 +178,8 @@ async function cancelQueued({ ports, emit, progress, finished }: RunContext, uni
   // One request has queued both daemons, so cancelling corosync's job has ended pacemaker's job too.
   if (unit === corosync) progress.requested.delete(pacemaker);
 
-  // The job may have left the queue meanwhile. A unit whose start is cancelled half-way continues to start.
+  // Check whether the unit is really inactive. Its start may have begun just before muster cancelled the job, and then
+  // it continues.
   const [state] = await ports.systemd.list([unit]).catch(() => [undefined]);
   if (isInactive(state)) {
     progress.requested.delete(unit);
@@ -191,8 +195,9 @@ async function describeQueue({ ports }: RunContext, job: Job): Promise<string> {
 }
 
 /**
- * Returns the unit whose stop makes systemd refuse a start, or undefined for any other refusal. muster does not wait
- * for the start of a conflicting unit, because somebody wants that unit up. Rejects with `Stopped` at a shutdown.
+ * If systemd has refused a start because another unit is still stopping, returns that unit, so that muster can wait for
+ * it. Returns undefined for any other refusal, including a conflict with a unit that somebody is starting. Rejects with
+ * `Stopped` at a shutdown.
  */
 export async function stopInTheWay(context: RunContext, refused: Refusal): Promise<string | undefined> {
   if (refused.error !== 'TransactionIsDestructive') return undefined;

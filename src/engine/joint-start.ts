@@ -14,12 +14,15 @@ import { dependenciesDown, requestStart } from './job.ts';
 const settles: Milliseconds = 30_000;
 
 /**
- * Starts both daemons by requesting only pacemaker, which requires corosync. So both come up or neither does, even if
- * muster is killed meanwhile. A separate request would start corosync alone if systemd refuses pacemaker.
- * `Wants=pacemaker` on corosync would start a pacemaker that somebody has stopped.
+ * Starts corosync and pacemaker by asking systemd only for pacemaker, which requires corosync. So both come up or
+ * neither does, even if muster is killed or systemd refuses pacemaker. `Wants=pacemaker` on corosync is no alternative,
+ * because it would start a pacemaker that somebody has stopped.
  */
 export class JointStart {
-  /** True if both daemons were already starting, so their start is somebody else's or that of an earlier run. */
+  /**
+   * True if corosync and pacemaker were already starting when muster requested them. Somebody else or an earlier run
+   * has then started them.
+   */
   joined = false;
   readonly #context: RunContext;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
@@ -89,14 +92,17 @@ export class JointStart {
   }
 
   /**
-   * True if the unit is pacemaker or corosync-qdevice, and was started along with corosync. Such a unit does not count
-   * as found running.
+   * True if the unit is pacemaker or corosync-qdevice, and muster has started it along with corosync. muster then does
+   * not report it as already running.
    */
   holds(unit: string): boolean {
     return (unit === pacemaker && this.#job !== undefined) || (unit === qdevice && this.#bringsDevice);
   }
 
-  /** Returns pacemaker's start job at the first call, and undefined after that. */
+  /**
+   * Hands over the start job that systemd has queued for pacemaker along with corosync's, so that the caller can wait
+   * for it. Later calls return undefined.
+   */
   take(): Job | undefined {
     const job = this.#job;
     this.#job = undefined;

@@ -20,9 +20,9 @@ export interface Probes {
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
   waitsForAll(signal: AbortSignal): Promise<boolean>;
   /**
-   * Returns a reason not to stop corosync and pacemaker for a retry. Unlike with `muster down`, any running resource
-   * except a fence device is a reason. A hanging pacemaker may exit without an orderly stop, and its peers then call
-   * the node unclean.
+   * Returns a reason not to stop corosync and pacemaker for a retry. This is stricter than `muster down`: it objects if
+   * any resource except a fence device runs here. A hanging pacemaker may exit without an orderly stop, and its peers
+   * would then consider the node unclean.
    */
   objectionToStop(signal: AbortSignal): Promise<string | undefined>;
   /** Takes this node out of standby. Returns undefined if it was not in standby. */

@@ -1,6 +1,6 @@
 /**
- * Helps a prerequisite to become met. It starts units that have `start: true`, and repeats the helping actions that
- * some kinds of prerequisite define.
+ * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
+ * such as an iSCSI login.
  */
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
@@ -31,8 +31,8 @@ const longestPause: Milliseconds = 10_000;
 const betweenActions: Milliseconds = 5000;
 
 /**
- * Repeats a prerequisite's helping action until the signal aborts. It continues after the prerequisite is met, because
- * something else, such as a LUN, may still be missing.
+ * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
+ * after the prerequisite is met, because a LUN may still be missing.
  */
 export async function repeatAction(
   { ports }: RunContext,
@@ -48,8 +48,9 @@ export async function repeatAction(
 }
 
 /**
- * Starts a unit with `start: true`, unless it is met already or would pull in the cluster. Resolves when the start is
- * requested or given up. At boot, further starts follow for as long as it fails.
+ * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit would pull in the
+ * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
+ * after each failure.
  */
 export async function startPrerequisite(
   context: RunContext,
@@ -76,7 +77,8 @@ async function startAfterFailures(
     // The start job was cancelled, so somebody has stopped the unit. Do not start it again, although a oneshot unit now
     // shows as failed.
     if (end?.result === 'canceled') return;
-    // A unit whose device did not come is inactive, so only the result of its job shows the failure.
+    // Wait for the unit to fail, unless its job has already shown a failure. A unit whose device never appeared stays
+    // `inactive`, and never shows as `failed`.
     if (end?.result !== 'dependency' && end?.result !== 'timeout') await untilFailed(context, toStart.unit, signal);
 
     do await context.ports.clock.sleep(pause, signal);
@@ -146,7 +148,8 @@ async function startUnit(context: RunContext, unit: string, { note, signal }: Pr
   }
 
   const noteEnd = (end: JobEnd) => {
-    // A failed unit needs no note, because its own state says so.
+    // Explain a failed start only if the unit is `inactive`. If it is `failed`, the prerequisite's check already
+    // reports that.
     if (end.unit.activeState !== 'inactive') return;
     const verdict = judgeJobEnd(end);
     if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);

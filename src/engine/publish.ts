@@ -36,7 +36,10 @@ export class Publisher {
     this.#finished = finished;
   }
 
-  /** Takes every event of the run. When pacemaker becomes active, this publishes that the node is `starting`. */
+  /**
+   * Call this with every event of the run. When pacemaker becomes active, it sets the node attribute `muster-outcome`
+   * to `starting`.
+   */
   hear(event: RunEvent): void {
     this.#state = apply(this.#state, event);
     if (event.type !== 'service-active' || event.unit !== pacemaker) return;
@@ -45,7 +48,10 @@ export class Publisher {
     this.#writing = this.#publish('starting', patienceAtStart, this.#starting.signal);
   }
 
-  /** Publishes the outcome if pacemaker runs, within 5 s. Call it once. */
+  /**
+   * Writes the run's outcome to pacemaker's node attributes if pacemaker runs, and gives up after 5 s. Call it once, at
+   * the end of the run.
+   */
   async end(context: RunContext, outcome: Outcome): Promise<void> {
     const { unitStates, stop } = context;
     this.#starting?.abort(new Error('the run ends'));
@@ -81,8 +87,8 @@ export class Publisher {
   /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
-    // Only prerequisites of corosync mark the node as degraded. A cluster resource may provide those of later services,
-    // and a degraded node might never get that resource.
+    // An unmet prerequisite sets the attribute `muster-degraded` only if it comes before corosync. A later service's
+    // prerequisite may depend on a cluster resource, which location rules might keep off a degraded node.
     const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
     const values = {

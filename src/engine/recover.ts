@@ -1,4 +1,7 @@
-/** Before its run, `up --recover` resumes or stops active services that do not work. A boot never does that. */
+/**
+ * Implements `muster up --recover`, which finds services that are active but do not work. It resumes the suspended ones
+ * or stops them, so that the run can start them again. muster never does that at boot.
+ */
 import { pacemakerTime, readCib } from '../cluster/cib.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { behindTheGate } from '../config/behind-the-gate.ts';
@@ -90,7 +93,7 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
  */
 export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
   const isBroken = ({ unit }: Service) => troubles.some(trouble => trouble.unit === unit);
-  // Nothing depends on a service that is not required.
+  // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
   const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
   const goesAlong = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
   return services.filter((service, index) => isBroken(service) || goesAlong(service, index)).map(({ unit }) => unit);

@@ -52,8 +52,8 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
     warn(context, 'guard-failed', message, remedy);
   }
 
-  // Apply `rejoin: pause` even if it is unknown whether the node crashed, because a fenced node that is back too soon
-  // stays down.
+  // Delay the start by `rejoin: pause` even if it is unknown whether the node crashed. If a fenced node returns before
+  // its peers have confirmed the fencing, its pacemaker shuts down again.
   if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
   const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
   if (delay > 0) {
@@ -111,8 +111,8 @@ export async function watchOver(context: RunContext): Promise<void> {
   const { guard, config, unitStates, dryRun, ports, emit, stop } = context;
   if (!guard || dryRun || stop.signal.aborted || !isUp(unitStates.get(corosync))) return;
 
-  // Remove the note that muster itself stopped the cluster, which remains if a new start overtook that stop. The next
-  // stop must count as an orderly one.
+  // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
+  // muster-guard.service would not record the next stop as a clean one.
   if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
 
   const unit = await ports.systemd.unit(guardUnit);

@@ -1,6 +1,6 @@
 /**
- * Sets up a run of muster, and ends it. bring-up.ts finds the outcome through wait.ts, start-in-order.ts and verify.ts.
- * All of them reject with `Stopped` when the run gets an order to stop.
+ * Sets up one `muster up`, and cleans up after it. The steps between are in bring-up.ts, wait.ts, start-in-order.ts and
+ * verify.ts. They all reject with `Stopped` after SIGINT, SIGTERM or the start of a shutdown.
  */
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { clauses, listing, mostNamed } from '../lib/text.ts';
@@ -36,7 +36,10 @@ export interface RunRequest extends RunSettings {
    */
   readonly probes?: Probes;
   readonly sinks: readonly EventSink[];
-  /** The run calls this once it has begun, so that signal handlers can stop it or give it orders. */
+  /**
+   * The run calls this once it has begun. The caller can then stop it on a signal, and pass it skip and reload
+   * commands.
+   */
   readonly onBegin?: (stop: Stop, orders: Orders) => void;
   /** The prerequisites that `--without` skips, and the user who ran the command. */
   readonly without?: { readonly names: readonly string[]; readonly by: string };
@@ -163,7 +166,10 @@ function expected(error: unknown): void {
   if (!(error instanceof Stopped) && !(error instanceof SystemdError)) throw error;
 }
 
-/** Turns an order to stop or an unreachable systemd into an ending. Throws any other error again. */
+/**
+ * Returns the run's result for an error that means SIGINT, SIGTERM, a shutdown or an unreachable systemd. Throws any
+ * other error again.
+ */
 async function endingOf(context: RunContext, error: unknown): Promise<Ending> {
   if (error instanceof Stopped) {
     if (error.cause === 'SIGTERM' && !context.stop.shuttingDown) await noticeShutdown(context);

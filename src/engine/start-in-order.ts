@@ -115,8 +115,8 @@ class StartResults {
     const context = this.#context;
     const required = context.config.services.filter(service => service.required).map(({ unit }) => unit);
 
-    // Report a service that started but does not work in preference to a failed start, because it kept later services
-    // from starting.
+    // If one service has failed its readiness check and another did not start, report the first. It may be the reason
+    // why the later one did not start.
     const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
     if (failure) return besideTheCluster(context, failure);
     return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
@@ -130,8 +130,8 @@ function comesFirst({ config, unitStates }: RunContext, unit: string): boolean {
 }
 
 /**
- * True if everything before the last cluster daemon is up, so that systemd may start that daemon at once. That applies
- * to a remote node, a node without pacemaker, or a running cluster.
+ * True if all services before the last cluster daemon in muster.yaml are up, so that systemd may start that daemon at
+ * once. That is usual if the node has only one daemon, such as pacemaker_remote, or the cluster already runs.
  */
 function isOneDaemonLeft(context: RunContext): boolean {
   const daemons = unitsOf(context.config).filter(unit => clusterDaemons.includes(unit));
@@ -205,7 +205,10 @@ async function downBelowPacemaker(context: RunContext): Promise<Ending | undefin
 const qdeviceAdvice =
   'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
 
-/** Returns the ending of a run whose required services all work. `lacking` are the optional ones that do not. */
+/**
+ * Returns the result (`ready` or `degraded`) of a run whose required services all work. `lacking` lists the optional
+ * services that do not work.
+ */
 function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
   const { progress, config, unitStates } = context;
   const works = (unit: string) => isUp(unitStates.get(unit)) && !lacking.some(other => other.unit === unit);
@@ -224,7 +227,7 @@ function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly F
   return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
 }
 
-/** Returns the names of the skipped prerequisites, in the order of the file. */
+/** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
 export function namesLeftOut({ config, progress }: RunContext): string[] {
   return config.prerequisites.map(({ name }) => name).filter(name => progress.leftOut.has(name));
 }

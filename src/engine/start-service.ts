@@ -69,14 +69,14 @@ export class Start {
   }
 
   /**
-   * Starts the service unless it is up. The first request has been written to systemd by the time this returns its
-   * promise.
+   * Starts the service unless it is up, and retries after a failure. The first start request goes to systemd
+   * synchronously, before this returns its promise.
    */
   async run(): Promise<StartResult> {
     const { unitStates, ports, emit, stop, progress } = this.#context;
     const { unit, attempts, readyTimeout } = this.service;
 
-    // This run has started the service before it retried the cluster, and the service is still up.
+    // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
     if (isUp(unitStates.get(unit)) && !this.#joint?.holds(unit)) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
@@ -187,8 +187,8 @@ export class Start {
 
     if (both?.joined) progress.attempts.delete(unit);
     else progress.started.add(unit);
-    // If the start was already under way, it is somebody else's. But after a restart of muster.service it comes from
-    // muster's earlier run.
+    // corosync and pacemaker were already starting, so do not record their start as muster's request. The exception is
+    // a restarted muster.service, whose earlier run has made that request.
     if (both?.joined && !isRestarted(this.#context)) progress.requested.delete(unit);
     return { is: isUp(end.unit) ? 'active' : 'finished' };
   }
@@ -256,7 +256,10 @@ export class Start {
       : undefined;
   }
 
-  /** Reports the end of the attempt. An `AbortError` makes p-retry give up. */
+  /**
+   * Reports a failed attempt to start the service, and throws. If a retry cannot help, it throws an `AbortError`, which
+   * makes p-retry give up.
+   */
   #fail(jobResult: string, failure: StartFailure, log: readonly string[]): never {
     const ended = { unit: this.service.unit, attempt: this.attempt, jobResult, log };
     this.#context.emit({ type: 'service-attempt-ended', ...ended, active: false, detail: failure.detail });
@@ -274,7 +277,8 @@ export function backoffDelay(backoff: Backoff, attempt: number, random: () => nu
 }
 
 function endingOf(unit: string, { is, detail, outcome = 'failed', reasonCode }: StartFailure, unmet?: Ending): Ending {
-  // A lost prerequisite is the reason to report, because it may have caused the failure.
+  // If an unmet prerequisite has prevented the retry, report that prerequisite first, because it may also have caused
+  // the failed start.
   const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
   if (unmet) return { ...unmet, reason: `${unmet.reason}, so ${notAgain}` };
   if (outcome !== 'late')

@@ -16,7 +16,10 @@ import type { ClusterView, EventOf, Finding, AnnouncedPrerequisite, RunEvent } f
 interface Table<Row> {
   readonly size: number;
   get(name: string): Row | undefined;
-  /** Returns a table with that row replaced. Throws a RangeError for an unknown name. */
+  /**
+   * Returns a copy of this map in which the named prerequisite or service has a new state. Throws a RangeError for an
+   * unknown name.
+   */
   with(name: string, row: Row): Table<Row>;
   rows(): Row[];
 }
@@ -123,8 +126,8 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
     const row = state.services.get(event.unit);
     if (!row) return {};
     const services = state.services.with(row.unit, changed(row, serviceChanges(row, event), at));
-    // A request for any service ends the wait for prerequisites, because muster starts pcsd even if they were never
-    // met.
+    // The first start request for any service marks the end of the wait for prerequisites. That includes pcsd, which
+    // muster starts even if they were never met.
     return event.type === 'service-requested' ? { services, waitEndedAt } : { services };
   }
 
@@ -167,7 +170,8 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       return { stop: state.stop ?? event };
     case 'run-ended':
       return { end: event, gateBlockedBy: [], staggeredUntil: undefined, waitEndedAt };
-    // Nothing changes for `config-kept`, or for an unknown event from a file that another version has written.
+    // The state stays the same after a rejected reload (`config-kept`), and after an unknown event that another version
+    // of muster has saved.
     default:
       return {};
   }
@@ -188,13 +192,16 @@ function withPrerequisite(state: RunState, event: PrerequisiteEvent): Partial<Ru
   const prerequisites = state.prerequisites.with(event.name, next);
   if (event.type !== 'prerequisite-observed')
     return { prerequisites, waitBeganAt: state.waitBeganAt ?? next.watchedAt };
-  // If a prerequisite flaps too often, the event list keeps its `lost` and `met` events, but drops the check results
-  // behind them.
+  // If a prerequisite flaps too often, leave its check results out of the run's event list. The events that say it was
+  // lost or met stay in the list.
   const isSuppressed = (isToldByAnother(row, event.status) ? next.losses : next.told).untold > 0;
   return isSuppressed ? { prerequisites, lastEvent: state.lastEvent } : { prerequisites };
 }
 
-/** Applies a reloaded file. Unchanged prerequisites keep their rows. Removed ones come last. */
+/**
+ * Updates the run's state after a reload of muster.yaml. Unchanged prerequisites keep their state, and removed ones
+ * move to the end of the list.
+ */
 function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config-reloaded'>): Partial<RunState> {
   const { sources, deadline, prerequisites } = event;
   const anew = new Set([...event.added, ...event.changed]);
@@ -333,7 +340,7 @@ export interface ServiceState {
   readonly readyLimit?: Milliseconds | undefined;
   /** The prerequisites that delay the service's start at this moment. */
   readonly waitsFor: readonly string[];
-  /** The latest news of the service, in one line. */
+  /** The latest message about the service, such as the result of its readiness check, in one line. */
   readonly detail: string;
   readonly log: readonly string[];
   readonly observed?: ObservationStatus;
@@ -365,7 +372,8 @@ function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<Service
     log: [],
   });
   const withAttempt = (number: number, changes: Partial<ServiceAttempt>) => {
-    // An attempt may end without a job, if systemd refused the request.
+    // Add a record for a start attempt that has none yet. An attempt can end without a start job, if systemd refused
+    // the request.
     if (!row.attempts.some(one => one.number === number))
       return [...row.attempts, { ...newAttempt(number), ...changes }];
     return row.attempts.map(one => (one.number === number ? { ...one, ...changes } : one));
@@ -403,7 +411,7 @@ function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<Service
       return row.status === 'stopped' ? {} : { status: 'failed', waitsFor: [], detail: event.detail, log: event.log };
     case 'service-skipped':
       return { status: 'skipped', retryAt: undefined, waitsFor: [], detail: event.detail };
-    // Keep the detail, because it says why the service is stopped.
+    // Leave the service's `detail` text unchanged, because it names the failure for which muster stops the service.
     case 'service-stopping':
       return { status: 'stopping' };
     case 'service-stopped':

@@ -39,9 +39,9 @@ const grace: Milliseconds = 5000;
 const checkEvery: Milliseconds = 2000;
 
 /**
- * Stops `units`, which are given in the order of their start. Each has its own TimeoutStopSec=, and if one does not
- * stop, the rest is left running. Never kills, never cancels, and never stops corosync under a pacemaker that is not
- * surely down. Rejects on abort, but systemd still finishes what was requested.
+ * Stops `units`, given in start order, in reverse. If one does not stop within its TimeoutStopSec=, the rest keeps
+ * running. It never kills a process or cancels a job, and never stops corosync while pacemaker may still run. It
+ * rejects on abort, but systemd still finishes a stop that was already requested.
  */
 export async function stopInOrder(
   units: readonly string[],
@@ -110,11 +110,15 @@ function resultOfStop(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: 
   const how = `its stop failed (${service?.result ?? ''})`;
   if (isManager(unit)) return failedStop(unit, `${how}: resources may still run here, and processes of it may be left`);
   if (service?.result !== 'timeout') return { ...stopped, detail: `systemd calls ${how}` };
-  // The pcsd of Debian 12 (pcs 0.11.5) sometimes hangs when it is told to stop, however long one waits.
+  // A unit other than pacemaker counts as stopped even if its stop has timed out. The pcsd of Debian 12 (pcs 0.11.5)
+  // sometimes hangs at its stop, however long systemd waits.
   return { ...stopped, detail: `it did not end by itself within ${formatDuration(limit)}` };
 }
 
-/** Returns a reason if corosync must not be stopped now. This applies even if pacemaker is not among the services. */
+/**
+ * Returns an objection to stopping corosync while pacemaker may still run, and otherwise undefined. It checks pacemaker
+ * even if muster.yaml does not list it.
+ */
 async function pacemakerAbove(ports: Ports): Promise<string | undefined> {
   const [state] = await ports.systemd.list([pacemaker]);
   if (!state || isDown(state)) return state && leftOf(state, ports);
@@ -207,7 +211,7 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
 
-/** Stops the lone corosync, and resolves with the reason if it did not stop. */
+/** Stops a corosync that runs without pacemaker, and resolves with the reason if it did not stop. */
 async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
   const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
@@ -253,13 +257,16 @@ async function askWhenSettled({
   }
 }
 
-/** True if corosync is up or on its way up. A unit that is already stopping is left to whoever stops it. */
+/**
+ * True if corosync is up or starting, and so may vote for quorum. It is false if corosync is already stopping, because
+ * muster need not stop it then.
+ */
 function mayVote(state: UnitState): boolean {
   return state.job ? state.job.type !== 'stop' : isUp(state) || state.activeState === 'activating';
 }
 
 /**
- * True if pacemaker is not surely down. A unit that only waits for its restart is down, because the stop of corosync
- * cancels that.
+ * True if pacemaker may be running or about to run. A pacemaker that only waits for its automatic restart (Restart=)
+ * counts as down, because stopping corosync cancels that restart.
  */
 const mayRun = (state: UnitState): boolean => state.job !== undefined || !(isInactive(state) || restartIsDue(state));

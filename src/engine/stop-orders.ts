@@ -81,13 +81,13 @@ export async function heedStops(context: RunContext): Promise<HeldByStop> {
  */
 async function hasMissedStop(context: RunContext, isTargetUp: boolean): Promise<boolean> {
   const { ports, lastOwnStop = 0 } = context;
-  // Starting muster.service also starts muster-waiting.target, whose stop is the sign of `pcs cluster stop`. Unless
-  // that start was an automatic restart, it overrules an earlier stop.
+  // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
+  // overrules the stop. An automatic restart also starts that target, but overrules nothing.
   if (isTargetUp && !isRestarted(context)) return false;
   const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
   if (target.activeExitAt <= lastOwnStop) return false;
-  // muster's fallback unit ends when the cluster is stopped. If it became active after that stop, somebody has started
-  // muster again, and the stop no longer counts.
+  // Stopping the cluster also ends muster-fallback.service. If that unit became active after the stop, somebody has
+  // started muster again, so muster ignores the stop.
   return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
 }
 

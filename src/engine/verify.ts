@@ -52,7 +52,7 @@ interface ServiceCheck extends Service {
   result?: CheckResult;
   /** True if the service went down since it was last ready. */
   wentDown?: boolean;
-  /** True while the start of the next service is under way. */
+  /** True while muster is starting the service that follows this one in muster.yaml. */
   readonly isNextStarting: () => boolean;
 }
 
@@ -86,7 +86,7 @@ export class Verification {
   #view: ReadinessLook['view'];
   #cluster: ClusterView = unknown;
 
-  /** The signal `abandoned` ends all checks, and nothing is reported after it. */
+  /** When the signal `abandoned` aborts, all readiness checks end, and this object reports no more events. */
   constructor(context: RunContext, abandoned: AbortSignal) {
     this.#context = context;
     this.#abandoned = abandoned;
@@ -155,8 +155,8 @@ export class Verification {
 
     const reason = messageOf(lost.reason);
     if (isReady(check)) return { detail: `it was ready, but ${reason}` };
-    // Starting pacemaker may have restarted the failed corosync, so that no service seems to have failed. Report
-    // pacemaker as failed then.
+    // If corosync went down but no earlier service shows a failure, report pacemaker as failed. The start of pacemaker
+    // may have restarted corosync, and so hidden its failure.
     if (check.result?.is === 'abandoned' && earlier.length === 0) return { detail: reason };
     return undefined;
   }
@@ -239,8 +239,8 @@ export class Verification {
   }
 
   /**
-   * Leaves out the first checks of pacemaker while the next service, usually pcsd, starts. pacemaker needs seconds to
-   * come online, and crm_mon would only take the CPU from that start.
+   * Delays the first readiness check of pacemaker while the next service, usually pcsd, starts. pacemaker needs seconds
+   * to come online anyway, and running crm_mon would only slow that service's start.
    */
   async #letNextStart(check: ServiceCheck, every: Milliseconds, signal: AbortSignal): Promise<void> {
     const { clock } = this.#context.ports;
@@ -263,7 +263,10 @@ export class Verification {
     if (unit === pacemaker) this.#view = view;
   }
 
-  /** Resolves with the result of `work`, or with false as soon as the unit goes down. */
+  /**
+   * Runs the callback `work` and resolves with its result. If the systemd unit goes down first, it aborts the callback
+   * and resolves with false.
+   */
   async #untilFall<T>(unit: string, signal: AbortSignal, work: (until: AbortSignal) => Promise<T>): Promise<T | false> {
     signal.throwIfAborted();
     using listening = scope();
@@ -279,7 +282,7 @@ export class Verification {
     }
   }
 
-  /** Reports at once when a ready service goes down, because its proof no longer holds. */
+  /** Watches a service that has passed its readiness check, and reports at once if it goes down again. */
   #watchForFall(check: ServiceCheck): void {
     const report = (state: UnitState) => {
       check.wentDown = true;

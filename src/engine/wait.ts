@@ -31,7 +31,7 @@ type WaitResult =
   /** The run ends without a start. */
   | { readonly is: 'ended'; readonly ending: Ending };
 
-/** The file was read again, so the wait begins again. */
+/** muster.yaml was reloaded, so the wait for prerequisites begins again. */
 type Reloaded = { readonly is: 'reloaded' };
 
 /** The prerequisites that muster waits for before it starts corosync. */
@@ -41,8 +41,8 @@ interface GatePrerequisites {
   /** The names of the prerequisites that this wait is for. A retry of corosync waits only for the required ones. */
   readonly awaited: ReadonlySet<string>;
   /**
-   * The awaited prerequisites in reverse order. In a chain of `after` the last one is met last, so a search for an
-   * unmet one ends at once.
+   * The awaited prerequisites in reverse order, which speeds up the search for an unmet one. In a chain of `after`, the
+   * last one stays unmet longest.
    */
   readonly lastFirst: readonly Prerequisite[];
   /** The awaited prerequisites that have `required: false`, in reverse order. */
@@ -61,8 +61,8 @@ export class Waits {
   readonly #context: RunContext;
   readonly #peers: PeerFollower;
   /**
-   * Set when the first wait before corosync has succeeded. It keeps the tracker of systemd's jobs and the prerequisites
-   * missing then, for a retry of corosync.
+   * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
+   * jobs, and its list of the prerequisites that were not met.
    */
   #passed: { readonly gate: Gate; readonly missing: readonly string[] } | undefined;
   /**
@@ -176,8 +176,8 @@ export class Waits {
   }
 
   /**
-   * Decides whether the prerequisites allow corosync to start. The unmet ones also determine whether muster probes its
-   * peers, starts postponed units or reports a wait.
+   * Decides whether the prerequisites allow corosync to start. While some are unmet, it may also probe the peers'
+   * corosync, start units that muster has postponed, and report the wait.
    */
   #decideAtTheGate({ awaited, lastFirst, optional }: GatePrerequisites, deadlineAt: Milliseconds): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
@@ -207,7 +207,10 @@ export class Waits {
     this.#reportedJobs = jobs.join();
   }
 
-  /** Records which prerequisites the start does without, and stops reporting those that come before corosync. */
+  /**
+   * Ends the wait before corosync. Records the optional and skipped prerequisites that are not met, and stops reporting
+   * changes of corosync's prerequisites.
+   */
   #passGate(gate: Gate, all: ReadonlySet<string>, statuses: WaitStatuses, deadlineAt: Milliseconds): void {
     const isFirst = !this.#passed;
     if (isFirst) this.#context.emit({ type: 'gate-passed' });
@@ -225,7 +228,7 @@ export class Waits {
    * ring address counts only after the first deadline, because it is often just late.
    */
   #cannotStartAnyway(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
-    // An optional prerequisite that the run has given up, or one that is skipped, keeps nothing waiting.
+    // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
     const isMissing = ({ name, required }: Prerequisite) => {
       const is = statuses.get(name)?.is;
       return required ? is !== 'holds' && is !== 'skipped' : isOpen(is);
@@ -292,14 +295,20 @@ export class Waits {
     }
   }
 
-  /** Call this when a service is up. After corosync, only prerequisites of later services are still watched. */
+  /**
+   * Call this when a service is up. Once corosync is up, it stops checking all prerequisites except those that later
+   * services need.
+   */
   afterStart(service: Service): void {
     const { services } = this.#context.config;
     const later = services.slice(services.indexOf(service) + 1);
     if (!later.some(({ unit }) => unit === corosync)) this.watchlist.keepOnly(this.awaitedBy(later));
   }
 
-  /** Returns the prerequisites that these services will wait for, and all that those come after. */
+  /**
+   * Returns the prerequisites that these services will wait for (`requires`), and recursively those in their `after`
+   * lists.
+   */
   awaitedBy(services: readonly Service[]): ReadonlySet<string> {
     const earlierOf = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
     const names = new Set(services.flatMap(service => (this.waitsFor(service) ? service.requires : [])));

@@ -59,8 +59,9 @@ export class Watch {
     this.prerequisite = prerequisite;
     this.#context = context;
     const { spec, polling, required } = prerequisite;
-    // At boot, muster restarts a failed unit, so the failure does not count as `broken`. An optional prerequisite that
-    // combines several checks is an exception, so that muster gives it up.
+    // At boot, muster starts a prerequisite's failed unit again, so the check reports it as unmet instead of `broken`.
+    // An optional prerequisite that combines several checks still becomes `broken`, so that muster stops waiting for
+    // it.
     const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain });
   }
@@ -83,8 +84,8 @@ export class Watch {
   }
 
   /**
-   * Starts the prerequisite's units, if it has any, and begins its checks. `unproved` names an entry of its `after`
-   * that a dry run has skipped.
+   * Starts the prerequisite's units, if it has any, and begins its checks. In a dry run, `unproved` names a skipped
+   * prerequisite in this one's `after`, so this one may be skipped too.
    */
   begin(unproved: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
@@ -182,8 +183,8 @@ export class Watch {
     const { status, reason } = this.observation;
     this.reportedStatus = waitStatus.is;
 
-    // With `stable`, a prerequisite may be reported as lost although it is met again. Give the reason for the brief
-    // failure then.
+    // A prerequisite with `stable` may fail briefly and be met again before muster reports the loss. In that case,
+    // report the reason for the brief failure.
     const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
     if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
     if (waitStatus.is === 'holds') emit({ type: 'prerequisite-met', name });
@@ -211,7 +212,8 @@ export class Watch {
 
   #isOld(): boolean {
     const { freshFor } = this.#condition;
-    // A single check cannot prove that something is `stable`.
+    // If a prerequisite with `stable` has passed only one check, check it again, because one result cannot show that it
+    // stayed met.
     const isSingle = this.prerequisite.stable > 0 && this.#seen.at <= (this.#metSince ?? 0);
     return freshFor !== undefined && (this.#context.ports.clock.now() - this.#seen.at > freshFor || isSingle);
   }

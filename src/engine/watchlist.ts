@@ -73,8 +73,8 @@ export class Watchlist {
     if (this.#beginDue(all, decision.statuses).length > 0) {
       const before = decision.statuses;
       decision = decideNow();
-      // A timeout may have passed between the two evaluations. Mark the changed prerequisites, so that the next round
-      // begins to check those that come `after` them.
+      // A prerequisite's timeout may have passed since the first `decideNow` call. Mark those whose status has changed,
+      // so that the next decision begins to check the prerequisites that come `after` them.
       for (const watch of all)
         if (before.get(watch.name)?.is !== decision.statuses.get(watch.name)?.is) this.#moving.add(watch);
     }
@@ -138,7 +138,8 @@ export class Watchlist {
     for (const watch of watches) {
       const status = statuses.get(watch.name);
       if (!watch.hushed && !watch.isOver) watch.reportStatus(status);
-      // This status ends at a time limit, even without a new check result, so evaluate it again in the next round.
+      // A `waiting` or `settling` prerequisite changes its status when its time is up, even without a new check result.
+      // So evaluate it again at the next decision.
       if (status && 'until' in status) this.#moving.add(watch);
     }
   }
@@ -158,8 +159,8 @@ export class Watchlist {
   }
 
   /**
-   * For a cluster that is already up, stops monitoring all but the `awaited` prerequisites, and checks each of them
-   * once. Returns those that are unmet.
+   * Checks the prerequisites only once, because the cluster is already up, and returns the unmet ones. It leaves out
+   * the `awaited` ones, which later services need and muster continues to watch.
    */
   async lookOnce(awaited: ReadonlySet<string>): Promise<string[]> {
     const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
@@ -170,7 +171,7 @@ export class Watchlist {
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
   }
 
-  /** Reports nothing about these prerequisites until they are awaited again. */
+  /** Stops reporting changes of these prerequisites until muster waits for them again. Their checks continue. */
   hush(names: ReadonlySet<string>): void {
     for (const [name, watch] of this.#watches) watch.hushed ||= names.has(name);
     this.#wait = undefined;
