@@ -86,8 +86,8 @@ async function hasMissedStop(context: RunContext, isTargetUp: boolean): Promise<
   if (isTargetUp && !isRestarted(context)) return false;
   const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
   if (target.activeExitAt <= lastOwnStop) return false;
-  // Stopping the cluster also ends muster-fallback.service. If that unit became active after the stop, somebody has
-  // started muster again, so muster ignores the stop.
+  // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
+  // started after the last stop, that start has overruled the stop.
   return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
 }
 

@@ -4,7 +4,10 @@
  */
 
 interface Fault {
-  /** The pattern that finds the fault. If a single character causes the fault, the match ends with it. */
+  /**
+   * Finds a fault of encoding, such as a no-break space, in the file's text. The match must end with the faulty
+   * character, because the suggested sed command replaces that one.
+   */
   readonly pattern: RegExp;
   /** The description of the fault, such as `is not UTF-8`. It follows "line 3 of FILE" in the message. */
   readonly is: string;
