@@ -9,7 +9,8 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
-import { isUp, restartIsDue, type JobEnd, type UnitState } from '../systemd/systemd.ts';
+import { jobInTheWay } from '../systemd/failures.ts';
+import { isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
 import { isInactive, unitsOf, type RunContext } from './context.ts';
 import { usesGuard } from './guard.ts';
 
@@ -37,6 +38,8 @@ type ReportStep = (step: StopStep) => void;
 /** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
 const grace: Milliseconds = 5000;
 const checkEvery: Milliseconds = 2000;
+/** muster waits at most this long for start jobs that make systemd refuse a stop. */
+const startsInTheWay: Milliseconds = 10_000;
 
 /**
  * Stops `units`, given in start order, in reverse. If one does not stop within its TimeoutStopSec=, the rest keeps
@@ -87,7 +90,7 @@ async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: A
   const beganAt = clock.now();
   report({ is: 'stopping', unit, limit });
   signal.throwIfAborted();
-  const request = await systemd.stop(unit);
+  const request = await requestStop(unit, ports, signal);
   if ('refused' in request) return failedStop(unit, `systemd refused: ${request.refused.message}`);
 
   using checking = scope(signal);
@@ -96,6 +99,26 @@ async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: A
   if (ended === timedOut)
     return failedStop(unit, `it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
   return resultOfStop(unit, ended, limit, Math.round(clock.now() - beganAt));
+}
+
+/**
+ * systemd refuses a stop while the unit, or one that requires it, has a start job. A unit that fails and restarts, as
+ * corosync-qdevice does, has one half of the time. So muster lets such a job end, and asks again.
+ */
+async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequest> {
+  const { systemd, clock } = ports;
+  const giveUpAt = clock.now() + startsInTheWay;
+
+  for (;;) {
+    const request = await systemd.stop(unit);
+    const other = 'refused' in request ? jobInTheWay(request.refused) : undefined;
+    // If somebody starts pacemaker, the stop must not follow, because resources may then run here.
+    if (other === undefined || isManager(other.unit) || clock.now() >= giveUpAt) return request;
+
+    const job = await systemd.follow(other.unit);
+    if ((await within(job.ended, giveUpAt - clock.now(), clock, signal)) === timedOut) return request;
+    if (unit === corosync && (await pacemakerAbove(ports)) !== undefined) return request;
+  }
 }
 
 /** Decides from the end of a stop job whether the unit is surely down. */
@@ -219,7 +242,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
-  const request = await ports.systemd.stop(corosync);
+  const request = await requestStop(corosync, ports, finished);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
 
   const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;

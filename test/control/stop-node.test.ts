@@ -125,6 +125,13 @@ describe('muster down', () => {
     expect(one.requests()).toEqual(['stop pacemaker', 'stop corosync']);
   });
 
+  test('lets a short start end, and then stops the service', async () => {
+    const one = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 2000 }] } } });
+    one.world.systemd.administrator.start('pcsd.service');
+    const { code } = await one.run('down');
+    expect([code, one.requests()]).toEqual([0, ['stop pcsd', 'stop pcsd', 'stop pacemaker', 'stop corosync']]);
+  });
+
   test('overrides no start that is on its way, and goes no further', async () => {
     const one = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 60_000 }] } } });
     one.world.systemd.administrator.start('pcsd.service');

@@ -103,6 +103,23 @@ describe.each(suites)('two nodes with a quorum device on a third, %s', suite => 
     },
   );
 
+  it('stops a node whose corosync-qdevice fails and restarts', async () => {
+    const dropIn = '/run/systemd/system/corosync-qdevice.service.d/fail.conf';
+    const lines =
+      '[Unit]\\nStartLimitIntervalSec=0\\n[Service]\\nRestartSec=1\\nExecStart=\\nExecStart=/bin/timeout 3 sleep 9\\n';
+    await node.execChecked(['sh', '-c', `mkdir -p $(dirname ${dropIn}); printf '${lines}' >${dropIn}`]);
+    await node.systemctl('daemon-reload');
+    await node.systemctl('start', 'corosync');
+    await node.systemctl('start', '--no-block', 'corosync-qdevice');
+
+    const { exitCode, stderr } = await node.muster(['down']);
+    expect(exitCode, stderr).toBe(0);
+    expect((await node.unit('corosync.service')).activeState).toBe('inactive');
+    await node.execChecked(['rm', dropIn]);
+    await node.systemctl('daemon-reload');
+    await down();
+  });
+
   it.runIf(isFull)('proves the vote of a device that wants certificates, and ends degraded without one', async () => {
     const server = lab.node('n3');
     const shell = (one: LabNode, script: string) => one.execChecked(['sh', '-c', script], { timeout: 60_000 });

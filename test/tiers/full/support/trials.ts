@@ -89,7 +89,10 @@ const withDevice =
       ),
     );
 const startQnetd = on('n3', 'systemctl start corosync-qnetd');
+/** A test follows the advice within the 10 s of the start limit, and a person does not. */
+const noStartLimit = override('corosync-qdevice', 'StartLimitInterval=0');
 const pcsEverywhere = [
+  noStartLimit,
   withDevice('on'),
   startQnetd,
   onAll('echo hacluster:lab | chpasswd; systemctl start pcsd'),
