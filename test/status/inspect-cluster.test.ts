@@ -35,6 +35,16 @@ describe('muster status --cluster', () => {
     });
   });
 
+  test('is no empty table while pacemaker knows no node yet', async () => {
+    const one = node(running);
+    const stdout = '<pacemaker-result><summary/><nodes/><status code="0"/></pacemaker-result>';
+    one.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], { stdout });
+    expect(await one.run('status', '--cluster')).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('its controller has not joined yet'),
+    });
+  });
+
   test('is of no use with --user', async () => {
     expect(await node().run('status', '--cluster', '--user')).toMatchObject({ code: 2 });
   });

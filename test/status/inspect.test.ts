@@ -166,3 +166,19 @@ test('a oneshot that has done its work is not missed', async () => {
   expect(out).toMatch(/^READY on n1: /);
   expect(out).toContain('volumes: inactive/');
 });
+
+test.each<[string, NodeOptions, string[]]>([
+  ['while the cluster is down', {}, []],
+  ['to a user who is not root', { daemons: { corosync: up, pacemaker: up }, system: { userId: 1000 } }, []],
+  ["for a user's own manager", { daemons: { corosync: up, pacemaker: up } }, ['--user', '--config', configFile]],
+])('the next boot is not predicted %s', async (_, options, more) => {
+  const { out } = await node(options).run('status', '--format', 'json', ...more);
+  expect(JSON.parse(out)).toMatchObject({ nextBoot: null });
+});
+
+test('a daemon that never worked in this boot is not explained as one that fell after a good run', async () => {
+  const one = await rebooted({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
+  one.world.journal = 'crit: We were allegedly just fenced by n2 for n2!';
+  const { out } = await one.run('status', '--format', 'json');
+  expect(JSON.parse(out)).toMatchObject({ headline: { word: 'STRANDED', why: '' } });
+});

@@ -1,4 +1,5 @@
-import type { StatusView } from '../../../src/status/view.ts';
+import type { Obstacle } from '../../../src/messages/findings.ts';
+import type { LiveDaemon, StatusView } from '../../../src/status/view.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 
@@ -22,4 +23,41 @@ export const unknownNode: StatusView = {
   obstacles: [],
   rechecks: [],
   cluster: undefined,
+};
+
+/** Returns a daemon that runs and answers, unless `changes` says otherwise. */
+export function daemon(name: string, changes: Partial<LiveDaemon> = {}): LiveDaemon {
+  return { unit: `${name}.service`, active: 'active', enabled: 'enabled', ready: true, detail: 'works', ...changes };
+}
+
+/** Returns a daemon that is not asked, because systemd has it in another state than `active`. */
+export function notRunning(name: string, active = 'inactive'): LiveDaemon {
+  return daemon(name, { active, ready: undefined, detail: '' });
+}
+
+/** A node on which a good run has started three daemons that still work. */
+export const workingNode: StatusView = {
+  ...unknownNode,
+  report: reportOf(goodBoot()),
+  daemons: [daemon('corosync'), daemon('pacemaker'), daemon('pcsd')],
+};
+
+export const fullDisk: Obstacle = {
+  code: 'disk-full',
+  severity: 'warning',
+  effect: '/var is full',
+  blocks: false,
+  message: 'pacemaker cannot save',
+  remedy: 'free some space',
+};
+
+export const stoppedResource: Obstacle = {
+  code: 'resource-failed',
+  severity: 'warning',
+  effect: 'db runs nowhere',
+  blocks: false,
+  message: 'db failed to start on n1',
+  remedy: 'repair it; then: pcs resource cleanup db',
+  resources: ['db'],
+  command: 'pcs resource cleanup db',
 };

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { renderStatus } from '../../src/status/text.ts';
-import type { BootUnit, LiveDaemon, StatusView } from '../../src/status/view.ts';
-import * as runs from '../report/support/runs.ts';
-import { shownAs } from '../support/steps.ts';
-import { unknownNode } from './support/view.ts';
-import { reportOf } from '../report/support/stream.ts';
+import { renderStatus } from '../../../src/status/text.ts';
+import type { BootUnit, LiveDaemon, StatusView } from '../../../src/status/view.ts';
+import * as runs from '../../report/support/runs.ts';
+import { shownAs } from '../../support/steps.ts';
+import { unknownNode } from '../support/view.ts';
+import { reportOf } from '../../report/support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
 const up: readonly LiveDaemon[] = ['corosync.service', 'pacemaker.service'].map(unit => ({

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { liveFrame } from '../../src/report/live/frame.ts';
-import { renderStatus } from '../../src/status/text.ts';
-import type { BootUnit, LiveDaemon, StatusView } from '../../src/status/view.ts';
-import * as runs from '../report/support/runs.ts';
-import { unknownNode } from './support/view.ts';
-import { corosync, fold, gate, pacemaker, pcsd, prerequisite, reportOf, stream } from '../report/support/stream.ts';
+import { liveFrame } from '../../../src/report/live/frame.ts';
+import { renderStatus } from '../../../src/status/text.ts';
+import type { BootUnit, LiveDaemon, StatusView } from '../../../src/status/view.ts';
+import * as runs from '../../report/support/runs.ts';
+import { unknownNode } from '../support/view.ts';
+import { corosync, fold, gate, pacemaker, pcsd, prerequisite, reportOf, stream } from '../../report/support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: true };
 const daemons: readonly LiveDaemon[] = [

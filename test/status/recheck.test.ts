@@ -1,0 +1,113 @@
+/** `muster status` repeats the cause of a failed run only as long as it is true. */
+import { describe, expect, test } from 'vitest';
+import type { StatusDocument } from '../../src/status/for-programs.ts';
+import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
+
+async function headlineOn(one: CliNode): Promise<StatusDocument['headline']> {
+  return (JSON.parse((await one.run('status', '--format', 'json')).out) as StatusDocument).headline;
+}
+
+function setFree({ world }: CliNode, folder: string, free: number): void {
+  world.host.files.setSpace(folder, { free, size: 2 ** 31, hasInodes: true });
+}
+
+const gone = (fact: string): Record<'why' | 'remedy', string> => ({
+  why: `what stopped the last run is gone: ${fact}`,
+  remedy: 'muster up',
+});
+
+describe('the cause of the last run stays until it is repaired', () => {
+  test.each(['masked', 'not-found', 'bad-setting', 'error'] as const)('a unit that is %s', async loadState => {
+    const file = 'version: 1\nservices: [corosync, pacemaker, app]\n';
+    const one = node({ file, units: [{ name: 'app.service', loadState }] });
+    await one.run('up');
+    expect(await headlineOn(one)).toMatchObject({ word: 'BROKEN', why: expect.stringContaining('app.service') });
+
+    one.world.systemd.write({ name: 'app.service' });
+    one.world.systemd.daemonReload();
+    expect(await headlineOn(one)).toMatchObject({ word: 'NOT WORKING', ...gone('systemd can load app.service now') });
+  });
+
+  test('a service that does not pass its own ready', async () => {
+    const one = node({ file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /x } }]\n' });
+    await one.run('up');
+    expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('/x') });
+
+    one.world.host.files.put('/x');
+    expect(await headlineOn(one)).toMatchObject({ word: 'WORKING' });
+  });
+
+  test('a full disk', async () => {
+    const one = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
+    one.world.journal = '[MAIN  ] Could not store new ring id in /var/lib/corosync/ringid_1: No space left on device';
+    for (const folder of ['/var/log', '/var/lib/pacemaker']) setFree(one, folder, 2 ** 30);
+    setFree(one, '/var/lib/corosync', 0);
+    await one.run('up');
+    expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('[disk-full]') });
+
+    setFree(one, '/var/lib/corosync', 2 ** 30);
+    expect(await headlineOn(one)).toMatchObject(gone('there is free space now'));
+  });
+
+  test('a disabled cluster', async () => {
+    const identity = () => ({ host: 'n1', bootId: 'this', trigger: 'boot', pid: 1, version: '1' }) as const;
+    const one = node({ system: { identity } });
+    one.world.host.files.put('/etc/systemd/system/muster.service.d/50-enabled.conf');
+    await one.run('up');
+    expect(await headlineOn(one)).toMatchObject({ word: 'HELD', why: expect.stringContaining('disabled') });
+
+    await one.world.systemd.enable(['corosync.service', 'pacemaker.service']);
+    expect(await headlineOn(one)).toMatchObject({ word: 'DOWN', ...gone('the cluster is enabled again') });
+  });
+});
+
+test('nocluster on the kernel command line holds for the whole boot', async () => {
+  const conditions = [{ type: 'ConditionKernelCommandLine', negated: true, parameter: 'nocluster' }];
+  const one = node({ cmdline: 'quiet nocluster', daemons: { corosync: { conditions } } });
+  await one.run('up');
+  expect(await headlineOn(one)).toMatchObject({ word: 'HELD', why: expect.stringContaining('nocluster') });
+});
+
+test('a service that did not start is not called ready because its own ready is met', async () => {
+  const file = 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /srv/ready } }]\n';
+  const one = node({ file, daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
+  await one.run('up');
+  expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringMatching(/^in the last run, /) });
+});
+
+test('a prerequisite that gives no answer now is not taken for met', async () => {
+  const one = node({ file: 'version: 1\nprerequisites: { san: { command: [/bin/probe], timeout: 5s } }\n' });
+  one.world.host.files.put('/bin/probe', { mode: 0o755 });
+  one.world.host.commands.answer(['/bin/probe'], { exitCode: 1 });
+  await one.run('up');
+  one.world.host.commands.answer(['/bin/probe'], { takes: Infinity });
+  expect(await headlineOn(one)).toMatchObject({
+    word: 'LATE',
+    why: expect.stringMatching(/^san gave no answer now, and was not met in the last run: /),
+  });
+});
+
+describe('an old line in the journal is no cause', () => {
+  const fenced = 'crit: We were allegedly just fenced by n2 for n2!';
+  const dying: NodeOptions['daemons'] = { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } };
+
+  test('of a cluster that was stopped in order', async () => {
+    const one = node();
+    await one.run('up');
+    await one.run('down');
+    one.world.journal = fenced;
+    expect(await headlineOn(one)).toMatchObject({ word: 'DOWN', why: '', remedy: 'muster up' });
+  });
+
+  test('of a stranded node whose only failed service never worked', async () => {
+    const one = node({
+      file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, required: false }]\n',
+      daemons: dying,
+    });
+    await one.run('up');
+    one.world.systemd.administrator.stop('pacemaker.service');
+    await one.world.host.clock.advance(1000);
+    one.world.journal = fenced;
+    expect(await headlineOn(one)).toMatchObject({ word: 'STRANDED', why: '' });
+  });
+});
