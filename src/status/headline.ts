@@ -76,7 +76,7 @@ const asRoot = 'as root: muster status';
  * its progress instead.
  */
 export function headlineOf(view: StatusView): Headline {
-  const { daemons, running, obstacles, optional } = view;
+  const { daemons, running, obstacles, optional, finished } = view;
   const lockspace = needsReboot(view);
   // If dlm (the cluster's lock manager) has left a lockspace in the kernel, the node needs a reboot, and that overrides
   // all other advice. Starting the cluster instead would make dlm reset the node.
@@ -98,7 +98,9 @@ export function headlineOf(view: StatusView): Headline {
   if (obstacles.length === 0 || running) return head;
 
   const { effect, reason, remedy } = obstacleWords(obstacles);
-  const isImpeded = allWork(daemons.filter(({ unit }) => !optional.includes(unit)));
+  const mustRun = daemons.filter(({ unit }) => !optional.includes(unit) && !finished.includes(unit));
+  // A headline that names a stopped optional service keeps its message, so that the obstacle does not hide it.
+  const isImpeded = allWork(mustRun) && head.state !== 'not-working';
   return {
     ...head,
     isImpeded: isImpeded && head.state !== 'no-run',

@@ -83,6 +83,16 @@ describe('an obstacle', () => {
       { report: without('pcsd'), daemons: [corosync, pacemaker, notRunning('pcsd')], optional: ['pcsd.service'] },
       { state: 'degraded', isImpeded: true, message: '/var is full' },
     ],
+    [
+      'does not hide an optional service that has stopped since the run',
+      { daemons: [corosync, pacemaker, notRunning('pcsd')], optional: ['pcsd.service'] },
+      { isImpeded: false, message: 'pcsd is inactive; /var is full' },
+    ],
+    [
+      'limits a node whose oneshot has finished',
+      { daemons: [corosync, pacemaker, notRunning('pcsd')], finished: ['pcsd.service'] },
+      { state: 'ready', isImpeded: true, message: '/var is full' },
+    ],
     ['is no "but" to a boot without a run', { report: undefined }, { state: 'no-run', isImpeded: false }],
   ])('%s', (title, changes, expected) => expectHeadline(title, { obstacles: [fullDisk], ...changes }, expected));
 });
