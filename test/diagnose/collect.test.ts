@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { UnitEvidence } from '../../src/cluster/evidence.ts';
 import { collectEvidence, digest, toolLimit } from '../../src/diagnose/collect.ts';
 import type { CommandResult, Ports } from '../../src/ports.ts';
+import type { UnitDetails } from '../../src/systemd/systemd.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
 
@@ -47,7 +49,8 @@ function node(
 describe('a look at the node', () => {
   it('asks everything at the same time: tools that hang cost 3 s together, and are told as such', async () => {
     const { clock, look } = node(() => ({ takes: Infinity }));
-    const { outputs } = await look();
+    const { outputs, silent } = await look();
+    expect(silent).toEqual(outputs.map(({ command }) => command));
     expect(clock.now()).toBe(toolLimit);
     expect(outputs.length).toBeGreaterThan(4);
     expect(new Set(outputs.map(({ problem, exitCode }) => `${exitCode} ${problem}`))).toEqual(
@@ -129,6 +132,14 @@ describe('a look at the node', () => {
     });
   });
 
+  it.each([
+    [{ exitCode: 1 }, ''],
+    [{ exitCode: undefined, signal: 'SIGSEGV' }, 'killed by SIGSEGV'],
+  ])('does not call a tool silent that ends with %j', async (end, problem) => {
+    const { outputs, silent } = await node(() => end).look();
+    expect([outputs[0]?.problem, silent]).toEqual([problem, []]);
+  });
+
   it('is not stopped by commands that cannot be run at all', async () => {
     const broken = { run: () => Promise.reject(new Error('no')), follow: () => Promise.reject(new Error('no')) };
     const { outputs } = await node(() => ({}), { commands: broken }).look();
@@ -150,6 +161,55 @@ describe('a look at the node', () => {
   it('leaves out what the node has but never started: sbd', async () => {
     const { units } = await node(() => ({})).look();
     expect(units.map(({ unit }) => unit)).toEqual(services);
+  });
+});
+
+describe('the state of a unit', () => {
+  type Service = Partial<NonNullable<UnitDetails['service']>>;
+
+  /** Returns the evidence of one unit, of which systemd reports this. */
+  async function evidenceOf(
+    name: string,
+    activeState: UnitDetails['activeState'],
+    service: Service,
+  ): Promise<UnitEvidence[]> {
+    const { clock, systemd } = node(() => ({}));
+    const usual = await clock.run(systemd.details('corosync.service'));
+    const changed = { ...usual, activeState, service: { ...usual.service!, ...service } };
+    const details = (unit: string): Promise<UnitDetails> => Promise.resolve(unit === name ? changed : usual);
+    const { units } = await node(() => ({}), { systemd: { ...systemd, details } }).look();
+    return units.filter(({ unit }) => unit === name);
+  }
+
+  it.each<[string, Service, number | null, number | null]>([
+    ['has exited', { mainPid: 0, mainExitCode: 1, mainExitStatus: 8 }, 8, null],
+    ['was killed', { mainPid: 0, mainExitCode: 2, mainExitStatus: 9 }, null, 9],
+    ['has never run', { mainPid: 0, mainExitCode: 0, mainExitStatus: 0 }, null, null],
+    ['runs again after an exit', { mainPid: 412, mainExitCode: 1, mainExitStatus: 8 }, null, null],
+  ])('has the right exit status and signal if its process %s', async (_, service, exitStatus, signal) => {
+    expect(await evidenceOf('corosync.service', 'failed', service)).toMatchObject([{ exitStatus, signal }]);
+  });
+
+  it('is collected once if muster.yaml lists sbd too', async () => {
+    const host = createVirtualHost({ otherCommands: () => ({}) });
+    const systemd = createVirtualSystemd(host.clock, [{ name: 'sbd.service' }]);
+    const asked = collectEvidence({ ...host, systemd }, { ...question, services: ['sbd.service'] }, running);
+    expect((await host.clock.run(asked)).units.map(({ unit }) => unit)).toEqual(['sbd.service']);
+  });
+
+  it('names the command that has failed', async () => {
+    const service = { result: 'exit-code', failedCommand: { line: 'ExecStartPre=/usr/bin/virsh list', exitStatus: 1 } };
+    expect(await evidenceOf('corosync.service', 'failed', service)).toMatchObject([service]);
+  });
+
+  it.each<[UnitDetails['activeState'], string, number]>([
+    ['active', 'success', 1],
+    ['failed', 'exit-code', 1],
+    ['inactive', 'timeout', 1],
+    ['inactive', 'success', 0],
+    ['inactive', '', 0],
+  ])('of an sbd that is %s with the result "%s" is collected %i times', async (activeState, result, times) => {
+    expect(await evidenceOf('sbd.service', activeState, { result })).toHaveLength(times);
   });
 });
 

@@ -1,10 +1,15 @@
 /** READY says so if the cluster cannot do its work. */
 import { describe, expect, test } from 'vitest';
+import { cibPath } from '../../src/cluster/cib.ts';
 import { crmMonCommand } from '../../src/cluster/crm-mon.ts';
+import { findObstacles } from '../../src/diagnose/obstacles.ts';
+import type { Obstacle } from '../../src/messages/findings.ts';
 import type { Report } from '../../src/report/report.ts';
 import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
+import { service } from '../support/cib-configuration.ts';
+import { cibOf, crmMonOf, failures, stopped } from './resources/support/cluster.ts';
 
 const active = { initially: 'active' } as const;
 const waiting = { quorate: false, waitForAll: true };
@@ -191,4 +196,89 @@ test('peers without IDs are no reason to lower the expected votes', async () => 
   const one = among(['silent', 'silent'], { quorate: false, quorum: 2 });
   one.world.host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(3).replaceAll(/nodeid: \d/g, '') });
   expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+});
+
+test('a missing peer is reported although crm_mon does not answer', async () => {
+  const one = among(['silent']);
+  one.world.host.commands.answer(crmMonCommand, { exitCode: 102 });
+  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+});
+
+function obstaclesOn({ world }: CliNode, daemon: string): Promise<Obstacle[]> {
+  const running = { units: [`${daemon}.service`], view: undefined };
+  return world.host.clock.run(findObstacles(running, world.ports, new AbortController().signal));
+}
+
+describe('the configuration of pacemaker', () => {
+  function withEpochs(log: string, saved: number | undefined, live: number): CliNode {
+    const one = among([], {});
+    const { files, commands } = one.world.host;
+    const cib = (epoch: number): string => `<cib admin_epoch="0" epoch="${epoch}" num_updates="0"/>`;
+    one.world.journal = log;
+    if (saved === undefined) void files.remove(cibPath);
+    else files.put(cibPath, { text: cib(saved) });
+    commands.answer(['cibadmin', '--query', '--xpath', '/cib', '--no-children'], { stdout: cib(live) });
+    return one;
+  }
+
+  const disabled = 'error: Disabling disk writes after write failure';
+
+  test.each([
+    ['an older file after a failed write', disabled, 9, 12],
+    ['an older file in the words of another version', 'error: Disabling CIB disk writes after failure', 11, 12],
+    ['no file after a failed write', disabled, undefined, 12],
+  ])('counts as unsaved with %s', async (_, log, saved, live) => {
+    expect(await obstaclesOn(withEpochs(log, saved, live), 'pacemaker')).toMatchObject([
+      { code: 'cib-unsaved', blocks: false, remedy: expect.stringContaining('pkill -PIPE -x pacemaker-based') },
+    ]);
+  });
+
+  test.each([
+    ['it was written again after the failure', disabled, 12, 'pacemaker'],
+    ['only its version was raised', '', 9, 'pacemaker'],
+    ['pacemaker does not run', disabled, 9, 'pcsd'],
+  ])('is no obstacle if %s', async (_, log, saved, daemon) => {
+    expect(await obstaclesOn(withEpochs(log, saved, 12), daemon)).toEqual([]);
+  });
+
+  test('is left out if its file system hangs', async () => {
+    const one = withEpochs(disabled, 9, 12);
+    Object.assign(one.world.ports.files, { space: () => new Promise(() => undefined) });
+    expect(await obstaclesOn(one, 'pacemaker')).toEqual([]);
+  });
+
+  test('is not reported beside the full disk that is its cause', async () => {
+    const one = withEpochs(disabled, 9, 12);
+    one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 30, hasInodes: true });
+    expect(await obstaclesOn(one, 'pacemaker')).toMatchObject([{ code: 'disk-full' }]);
+  });
+});
+
+describe('a resource that has failed everywhere', () => {
+  function withFailure(one: CliNode): CliNode {
+    const cluster = {
+      resources: service('app'),
+      shown: stopped('app'),
+      besides: failures('app_start_0', ['n1', 'n2']),
+    };
+    const { commands } = one.world.host;
+    commands.answer(crmMonCommand, { stdout: crmMonOf(cluster) });
+    commands.answer(['cibadmin', '--query'], { stdout: cibOf(cluster) });
+    commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'S_IDLE' });
+    return one;
+  }
+
+  test('gets the command of crmsh on a node without pcs', async () => {
+    const one = withFailure(among(['refused'], { members: 2 }));
+    await one.world.host.files.remove('/usr/sbin/pcs');
+    one.world.host.files.put('/usr/sbin/crm');
+    expect((await status(one)).obstacles).toMatchObject([
+      { command: 'crm resource cleanup app', remedy: expect.stringMatching(/: crm resource cleanup app$/) },
+    ]);
+  });
+
+  test('is not reported while the node has no quorum', async () => {
+    const { obstacles } = await status(withFailure(among(['silent'])));
+    expect(obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+  });
 });

@@ -20,3 +20,21 @@ test.each([
   host.files.put(usualConf, { text: conf });
   expect(await withOwnNames(remedy, ports)).toBe(filled);
 });
+
+test('a command of sbd gets all its disks', async () => {
+  const { host, ports } = node().world;
+  for (const folder of ['default', 'sysconfig'])
+    host.files.put(`/etc/${folder}/sbd`, { text: 'SBD_DEVICE="/dev/sdb;/dev/sdc"\n' });
+  expect(await withOwnNames('see: sbd -d DEVICE dump', ports)).toBe('see: sbd -d /dev/sdb -d /dev/sdc dump');
+});
+
+test.each([
+  ['the first ring of a peer', 'n1', conf.replace('10.77.0.12', '10.77.0.12\nring1_addr: 10.78.0.12'), '10.77.0.12'],
+  ['no address if the file does not list this host', 'stranger', conf, 'ADDRESS'],
+  ['no address if there is no peer', 'n1', corosyncConf(1), 'ADDRESS'],
+])('a ping gets %s', async (_, hostname, text, address) => {
+  const { host, ports } = node().world;
+  host.files.put('/proc/sys/kernel/hostname', { text: `${hostname}\n` });
+  host.files.put(usualConf, { text });
+  expect(await withOwnNames('ping ADDRESS', ports)).toBe(`ping ${address}`);
+});

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { avoids, clone, colocation, group, order, service } from '../../support/cib-configuration.ts';
-import { bans, failures, now, runs, stopped, told, type Cluster } from './support/cluster.ts';
+import { bans, failures, now, obstaclesIn, runs, stopped, told, type Cluster } from './support/cluster.ts';
 
 const both = ['n1', 'n2'];
 const two = { resources: service('disk') + service('app'), shown: stopped('disk') + stopped('app') };
@@ -128,4 +128,85 @@ test.each([
 ])('a disabled resource does not excuse a failure by %s', constraints => {
   const shown = stopped('disk', 'target_role="Stopped"') + stopped('app');
   expect(told({ ...two, shown, constraints, besides: failures('app_start_0', both) })).toHaveLength(1);
+});
+
+test('blames the first resource of a chain, wherever crm_mon lists it', () => {
+  const shown = stopped('app') + stopped('disk');
+  const besides = (failures('app_monitor_10000', ['n1']) + diskFails.besides).replace('</failures><failures>', '');
+  expect(told({ ...two, shown, besides, constraints: order('disk', 'app') })).toEqual([
+    `${ofDisk}; 1 more resource waits for that`,
+  ]);
+});
+
+test('blames the first resource of a chain even without a reason', () => {
+  const shown = stopped('app') + stopped('disk');
+  expect(told({ ...two, shown, constraints: order('disk', 'app') })).toEqual([
+    `${unexplained.replace('app', 'disk')}; 1 more resource waits for that`,
+  ]);
+});
+
+const circle = order('disk', 'app') + colocation('disk', 'app');
+
+test('blames the resource of a circle that has failed, and else the first one', () => {
+  const shown = stopped('app') + stopped('disk');
+  expect(told({ ...diskFails, shown, constraints: circle })).toEqual([`${ofDisk}; 1 more resource waits for that`]);
+  expect(told({ ...two, shown, constraints: circle })).toEqual([`${unexplained}; 1 more resource waits for that`]);
+});
+
+test('reports a failure although another node is in standby', () => {
+  const besides = failures('app_start_0', ['n1']);
+  expect(told({ resources: service('app'), shown: stopped('app'), besides, states: ['', 'standby="true"'] })).toEqual([
+    'resource-failed app: the start of app failed on n1: no data',
+  ]);
+});
+
+test('does not count a resource as waiting if it is stopped on purpose anyway', () => {
+  const cluster = {
+    resources: two.resources + service('web'),
+    shown: two.shown + stopped('web'),
+    constraints: order('disk', 'web') + order('app', 'web') + avoids('app', 'n1'),
+    besides: bans(['app-avoids-n1', 'app', 'n1']) + diskFails.besides,
+  };
+  expect(told({ ...cluster, states: ['', 'standby="true"'] })).toEqual([ofDisk]);
+});
+
+interface Database {
+  readonly role?: string;
+  readonly attributes?: string;
+  readonly meta?: Readonly<Record<string, string>>;
+  readonly ticket?: string;
+  readonly action?: string;
+}
+
+const demotingTicket = '<rsc_ticket id="t" ticket="site" rsc="db-clone" rsc-role="Promoted" loss-policy="demote"/>';
+
+test.each<[string, Database, string[]]>([
+  ['lacks the ticket for its promotion', { ticket: demotingTicket }, []],
+  ['is demoted on purpose', { attributes: 'target_role="Unpromoted"' }, []],
+  ['has promoted-max=0', { meta: { 'promoted-max': '0' } }, []],
+  ['has master-max=0', { meta: { 'master-max': '0' } }, []],
+  ['has promoted-max=1', { meta: { 'promoted-max': '1' } }, ['resource-not-promoted']],
+  [
+    'may not be promoted, but only has to run',
+    { meta: { 'promoted-max': '0' }, action: 'start' },
+    ['resource-stopped'],
+  ],
+  ['is promoted', { role: 'Promoted' }, ['resource-stopped']],
+  ['is being promoted', { role: 'Promoting' }, ['resource-stopped']],
+  ['is still promoted without its ticket', { role: 'Promoted', ticket: demotingTicket }, ['resource-stopped']],
+])('judges a stopped resource that follows a clone which %s', (_, database, codes) => {
+  const { role = 'Unpromoted', attributes = '', meta, ticket = '', action = 'promote' } = database;
+  const first = runs('db', 'n1', role).replace('active=', `${attributes} active=`);
+  const found = obstaclesIn({
+    resources: clone('db-clone', service('db'), meta) + service('app'),
+    shown: `<clone id="db-clone">${first}${runs('db', 'n2', 'Unpromoted')}</clone>${stopped('app')}`,
+    constraints: order('db-clone', 'app', `first-action="${action}" then-action="start"`) + ticket,
+  });
+  expect(found.map(({ code }) => code)).toEqual(codes);
+});
+
+test('a disabled resource that still runs does not excuse the failure of its follower', () => {
+  const disk = runs('disk', 'n1').replace('active=', 'target_role="Stopped" managed="false" active=');
+  const cluster = { ...two, shown: disk + stopped('app'), constraints: order('disk', 'app') };
+  expect(told({ ...cluster, besides: failures('app_start_0', both) })).toEqual([ofDisk.replaceAll('disk', 'app')]);
 });

@@ -5,6 +5,7 @@ import { failures, runs, stopped, viewOf } from './support/cluster.ts';
 const bundle = (...replicas: readonly string[]) =>
   `<bundle id="web">${replicas.map((parts, id) => `<replica id="${id}">${parts}</replica>`).join('')}</bundle>`;
 const failed = (more: string) => runs('app', 'n1').replace('active=', `failed="true" ${more} active=`);
+const starting = '<resource id="app:0" role="Starting" active="false"/>';
 const device = stopped('fencing', '', 'stonith:fence_ipmilan');
 
 test.each<[string, string, string[], string?]>([
@@ -16,6 +17,7 @@ test.each<[string, string, string[], string?]>([
   ['a failed one that pacemaker recovers', failed(''), []],
   ['a failed one that is blocked', failed('blocked="true"'), ['app']],
   ['a clone with one instance left', `<clone id="c">${runs('app:0', 'n1')}${stopped('app:1')}</clone>`, []],
+  ['a clone of which one instance starts', `<clone id="c">${starting}${stopped('app:1')}</clone>`, []],
   ['a clone without any', `<clone id="c">${stopped('app:0')}${stopped('app:1')}</clone>`, ['app']],
   [
     'a bundle with a whole replica',

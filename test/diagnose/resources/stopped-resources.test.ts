@@ -3,16 +3,17 @@ import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
 import { stoppedResources } from '../../../src/diagnose/resources/stopped-resources.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
-import { service } from '../../support/cib-configuration.ts';
-import { cibOf, crmMonOf, failures, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
+import { order, service } from '../../support/cib-configuration.ts';
+import { cibOf, crmMonOf, failures, now, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
 
 const resources = service('app') + service('other');
 
-async function ask(first: Cluster, then = first) {
+async function ask(first: Cluster, then = first, failing?: readonly string[]) {
   const host = createVirtualHost();
   host.commands.answer(['cibadmin', '--query'], { stdout: cibOf(first) });
   host.commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'Controller on n1 in state S_IDLE: ok' });
   host.commands.answer(crmMonCommand, { stdout: crmMonOf(then) });
+  if (failing) host.commands.answer(failing, { exitCode: 102 });
   const ports: Pick<Ports, 'commands' | 'clock'> = host;
   const obstacles = await host.clock.run(stoppedResources(viewOf(first), ports, new AbortController().signal));
   return { codes: obstacles.map(({ code }) => code), calls: host.commands.calls };
@@ -49,6 +50,7 @@ test.each<[string, Cluster, boolean[]]>([
   ],
   ['only a fence device has failed', { shown: stopped('app', '', 'stonith:fence_ipmilan'), besides: fails }, [false]],
   ['there is no fence device', { ...fenced, shown: stopped('app') + runs('other', 'n1'), isBusy: true }, [true]],
+  ['the cluster is in maintenance', { shown: stopped('app'), options: 'maintenance-mode="true"' }, [false]],
   [
     'sbd fences',
     { properties: { ...fenced.properties, 'have-watchdog': 'true' }, shown: stopped('app'), isBusy: true },
@@ -66,4 +68,38 @@ test.each<[string, Cluster, boolean[]]>([
   ],
 ])('whether it is critical if %s', (_, cluster, blocks) => {
   expect(obstaclesIn({ resources, ...cluster }).map(one => one.blocks)).toEqual(blocks);
+});
+
+test.each([[['cibadmin', '--query']], [crmMonCommand]])('is silent if %j fails meanwhile', async failing => {
+  const cluster = { resources, shown: stopped('app') };
+  expect((await ask(cluster, cluster, failing)).codes).toEqual([]);
+});
+
+test('does not run crm_mon again if it has nothing to report', async () => {
+  const { codes, calls } = await ask({ resources, shown: stopped('app'), states: ['', 'standby="true"'] });
+  expect(codes).toEqual([]);
+  expect(calls).not.toContain(crmMonCommand.join(' '));
+});
+
+test.each([
+  ['app runs nowhere', stopped('app')],
+  ['app and other run nowhere', stopped('app') + stopped('other')],
+])('says that %s', (effect, shown) => {
+  expect(obstaclesIn({ resources, shown })).toMatchObject([{ effect }]);
+});
+
+test('counts the resources that wait for a stopped one', () => {
+  const constraints = order('app', 'other') + order('app', 'web');
+  const shown = stopped('app') + stopped('other') + stopped('web');
+  expect(obstaclesIn({ resources: resources + service('web'), shown, constraints, besides: fails })).toMatchObject([
+    { resources: ['app'], message: expect.stringMatching(/; 2 more resources wait for that$/) },
+  ]);
+});
+
+test('waits for a clone that has just started, but not for another resource', () => {
+  const start = `<lrm_rsc_op operation="start" last-rc-change="${now / 1000 - 10}"/>`;
+  const status = `<node_state uname="n1"><lrm><lrm_resource id="other">${start}</lrm_resource></lrm></node_state>`;
+  const beside = (other: string): unknown[] => obstaclesIn({ resources, status, shown: stopped('app') + other });
+  expect(beside(`<clone id="all">${runs('other', 'n1')}</clone>`)).toEqual([]);
+  expect(beside(runs('other', 'n1'))).toHaveLength(1);
 });

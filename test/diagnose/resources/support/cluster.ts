@@ -10,6 +10,8 @@ export interface Cluster extends Configuration {
   readonly shown: string;
   /** Further attributes of n1 and n2 in crm_mon. */
   readonly states?: readonly [string, string];
+  /** The attributes of the cluster options in crm_mon. */
+  readonly options?: string;
   readonly otherNodes?: string;
   /** Further elements of crm_mon. */
   readonly besides?: string;
@@ -39,12 +41,12 @@ export function bans(...all: readonly (readonly [id: string, resource: string, n
   return `<bans>${all.map(([id, resource, node]) => `<ban id="${id}" resource="${resource}" node="${node}"/>`).join('')}</bans>`;
 }
 
-export function crmMonOf({ shown, states = ['', ''], otherNodes = '', besides = '' }: Cluster): string {
+export function crmMonOf({ shown, states = ['', ''], options = '', otherNodes = '', besides = '' }: Cluster): string {
   const nodes = states.map((state, place) => {
     const online = state.includes('online=') ? '' : 'online="true"';
     return `<node name="n${place + 1}" id="${place + 1}" type="member" ${online} ${state}/>`;
   });
-  const summary = '<summary><current_dc present="true" name="n1"/></summary>';
+  const summary = `<summary><current_dc present="true" name="n1"/><cluster_options ${options}/></summary>`;
   return `<pacemaker-result>${summary}<nodes>${nodes.join('')}${otherNodes}</nodes><resources>${shown}</resources>${besides}</pacemaker-result>`;
 }
 
