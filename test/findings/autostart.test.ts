@@ -179,3 +179,25 @@ describe('with muster in front of the daemons', () => {
     expect(await daemonTriggers(factsOf(units))).toEqual(['a.timer']);
   });
 });
+
+describe('the way to a daemon', () => {
+  const dlm: Units = { 'dlm.service': { ...enabled, requires: ['corosync.service'] } };
+  const messagesOf = async (units: Units): Promise<string[]> =>
+    (await found({ ...beforeInstall, ...units })).map(({ message }) => message);
+
+  test('is named without a chain if it has one step', async () => {
+    expect(await messagesOf(dlm)).toEqual([
+      'dlm.service is enabled and pulls in corosync.service. systemd starts corosync.service at boot without waiting for any prerequisite',
+    ]);
+  });
+
+  test('is left out while the daemon itself is enabled', async () => {
+    expect(await messagesOf({ ...dlm, 'corosync.service': enabled })).toEqual([
+      'corosync.service is enabled. systemd starts it at boot without waiting for any prerequisite',
+    ]);
+  });
+
+  test('is not looked for if the daemon is that of a remote node, and this is none', async () => {
+    expect(await messagesOf({ 'pacemaker_remote.service': enabled })).toEqual([]);
+  });
+});

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { findings, findingsByHand } from '../../src/findings/findings.ts';
+import { findings, findingsByHand, prerequisiteFindings, withReasons } from '../../src/findings/findings.ts';
 import { look as lookAt } from '../../src/findings/node-facts.ts';
+import type { Finding } from '../../src/messages/findings.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';
@@ -95,4 +96,35 @@ test.each([
     return systemd.calls.length;
   };
   expect(await callsWith(100)).toBe(await callsWith(10));
+});
+
+test('a check of one prerequisite explains only why that one cannot be met', async () => {
+  const file = 'prerequisites: { a: { unit: pcsd }, b: { unit: corosync }, c: { path: "/srv/*" } }';
+  // The missing programs and the enabled daemon are findings too, but have nothing to do with a prerequisite.
+  const units = node({
+    'muster.service': { unitFileState: 'disabled' },
+    'corosync.service': { unitFileState: 'enabled' },
+  });
+  const found = await prerequisiteFindings(config(file), ['a', 'c'], { systemd: fakeSystemd(units), files: files({}) });
+  expect(found).toMatchObject([
+    { code: 'deadlock', prerequisite: 'a' },
+    { code: 'not-a-pattern', prerequisite: 'c', severity: 'error' },
+  ]);
+});
+
+test('a check of one prerequisite asks systemd nothing once it is cancelled', async () => {
+  const systemd = fakeSystemd(node());
+  await prerequisiteFindings(config(store), ['store'], { systemd, files: files({}) }, AbortSignal.abort());
+  expect(systemd.calls).toEqual([]);
+});
+
+test('the reasons against the next boot join the findings, the worst first and no code twice', () => {
+  const one = (code: Finding['code'], severity: Finding['severity']): Finding => ({
+    code,
+    severity,
+    message: '',
+    remedy: '',
+  });
+  const [note, circle, unmet] = [one('no-timeout', 'note'), one('circular', 'error'), one('unmet-now', 'warning')];
+  expect(withReasons([note, circle], [one('circular', 'warning'), unmet])).toEqual([circle, unmet, note]);
 });

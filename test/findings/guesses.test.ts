@@ -48,3 +48,15 @@ it('finds them with the line ends of Windows too', async () => {
 it('says nothing of any other file', async () => {
   expect(await messagesOf('# `muster init` wrote this file from the configuration of n1.\n')).toEqual([]);
 });
+
+it('says nothing once the administrator has decided on each entry', async () => {
+  const decide = (text: string): string =>
+    text.replaceAll(/(10\.77\.0\.11|lun0) \}/g, '$1, required: true }').replace('timeout: 1min', 'timeout: 10s');
+  expect(await messagesOf(heads['0.2.0'], decide)).toEqual([]);
+});
+
+it('names no entry that is not a prerequisite', async () => {
+  const withStack = (text: string): string =>
+    `${text}stack:\n  # The pauses between attempts:\n  backoff: { max: 1min }\n`;
+  expect(await messagesOf(heads['0.2.0'], withStack)).toEqual(named);
+});

@@ -1,8 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
+import { createRejoinGuard } from '../../src/engine/guard.ts';
+import { forecastNextBoot } from '../../src/findings/next-boot.ts';
+import type { NextBoot } from '../../src/reboot/next-boot.ts';
+import { createVirtualHost } from '../harnesses/simulation/host.ts';
+import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
 import { answerOf, nextBootOf, up, type Setup } from '../reboot/support/running-node.ts';
 import { cib, primitive } from './support/cib.ts';
+import { config } from './support/node.ts';
 
 const gone = '{ path: /gone }';
 const withoutMuster = { 'muster.service': { unitFileState: 'disabled' } };
@@ -143,6 +149,13 @@ describe('corosync.conf', () => {
     expect((await nextBootOf(setup)).outcome).toBe('stays-down');
   });
 
+  it.each([
+    ['lets muster wait', {}, 'waits'],
+    ['keeps a node without muster down', { enabled: ['pacemaker.service'], units: withoutMuster }, 'stays-down'],
+  ])('that is refused beside a missing path %s', async (_, setup, outcome) => {
+    expect((await nextBootOf({ ...refused, ...setup, it: 'path: /gone' })).outcome).toBe(outcome);
+  });
+
   it('is not tested each minute while corosync runs with it', async () => {
     expect((await nextBootOf({ isQuick: true })).calls).not.toContain('corosync -t');
   });
@@ -165,6 +178,20 @@ describe('what the cluster provides', () => {
     expect(reasons).toMatchObject([{ code: 'circular', remedy: expect.stringMatching(/^remove it from the file/) }]);
   });
 
+  it('is blamed only for the prerequisite that waits for it', async () => {
+    const file = 'prerequisites: { root: { path: / }, vip: { address: 10.77.0.100 } }';
+    expect((await nextBootOf({ file, files })).summary).toBe('this node would wait for vip');
+  });
+
+  it('is an error for a prerequisite that also waits for a server of the cluster', async () => {
+    expect(await answerOf({ it: 'all: [{ tcp: "vip:2049" }, { address: 10.77.0.100 }]', files })).toBe('circular');
+  });
+
+  it('is not known if the CIB cannot be understood, which leaves only the prerequisites of the file in doubt', async () => {
+    const { outcome, unknown } = await nextBootOf({ files: { [cibPath]: 'nothing' } });
+    expect([outcome, unknown]).toEqual(['unknown', [expect.stringMatching(/^it: .*cib/i)]]);
+  });
+
   it.each(['tcp: "vip:2049"', 'ping: vip', 'mount: /data'])('is found behind a host name: %s', async fields => {
     const { outcome, unknown } = await nextBootOf({ it: fields, files });
     expect([outcome, unknown]).toEqual(['unknown', [expect.stringContaining('the cluster resource vip')]]);
@@ -179,4 +206,48 @@ it.each<[string, Setup, string]>([
   expect(await answerOf({ it: 'clock: synchronised', commands: { timedatectl: { stdout: 'yes' } }, ...setup })).toBe(
     answer,
   );
+});
+
+it('says how to start the cluster at boot, before any other reason', async () => {
+  expect((await nextBootOf({ it: 'path: /gone', units: withoutMuster })).reasons).toMatchObject([
+    { code: 'not-at-boot', severity: 'note', remedy: 'to start it at boot: muster install' },
+    { code: 'unmet-now' },
+  ]);
+});
+
+it('does not count on a muster.service that systemd cannot load', async () => {
+  expect((await nextBootOf({ units: { 'muster.service': { loadState: 'bad-setting' } } })).outcome).toBe('disabled');
+});
+
+it('gives the reason why a node would stay down', async () => {
+  expect((await nextBootOf({ ...crashed, isDown: true })).reasons).toMatchObject([
+    { code: 'would-be-held', severity: 'warning', message: expect.stringMatching(/^the rejoin guard would hold/) },
+  ]);
+});
+
+it('names all prerequisites that are in doubt', async () => {
+  const { summary } = await nextBootOf({ file: 'prerequisites: { a: { command: [x] }, b: { command: [y] } }' });
+  expect(summary).toBe('this node starts if a and b are met, which muster cannot tell');
+});
+
+describe('without an answer from systemd', () => {
+  function forecastWith(unit: () => Promise<never>, signal = new AbortController().signal): Promise<NextBoot> {
+    const host = createVirtualHost();
+    const ports = { ...host, systemd: { ...createVirtualSystemd(host.clock), unit } };
+    const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config().rejoin });
+    const lastBootRun = () => Promise.resolve(undefined);
+    return host.clock.run(forecastNextBoot({ config: config(), ports, guard, signal, isThorough: false, lastBootRun }));
+  }
+  const failing = (): Promise<never> => Promise.reject(new Error('the bus is gone'));
+
+  it.each([
+    ['the bus is gone', failing],
+    ['no answer within 10s', () => new Promise<never>(() => undefined)],
+  ])('muster cannot tell, and says why: %s', async (reason, unit) => {
+    expect(await forecastWith(unit)).toMatchObject({ outcome: 'unknown', reasons: [], unknown: [reason] });
+  });
+
+  it('a cancelled question gets no verdict', async () => {
+    await expect(forecastWith(failing, AbortSignal.abort(new Error('cancelled')))).rejects.toThrow('cancelled');
+  });
 });

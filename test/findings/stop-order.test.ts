@@ -4,6 +4,7 @@ import { cibPath } from '../../src/cluster/cib.ts';
 import { findings } from '../../src/findings/findings.ts';
 import { look, type NodeFacts } from '../../src/findings/node-facts.ts';
 import {
+  checkStopAfterPacemaker,
   checkStopOrder,
   checkWrittenOrder,
   unitsToStopLater,
@@ -62,4 +63,24 @@ test('the helpers of an NFS server leave the order with it', async () => {
 
 test('a drop-in that cannot be read orders nothing', async () => {
   expect(await writtenStopOrder(files({ [dropIn]: new Error('EACCES') }))).toEqual([]);
+});
+
+test('a line of the drop-in that is commented out orders nothing', async () => {
+  const text = '[Unit]\n#After=old.service\nAfter=store.service\n';
+  expect(await writtenStopOrder(files({ [dropIn]: text }))).toEqual(['store.service']);
+});
+
+test.each([
+  ['both of its names', '[iscsi, open-iscsi]', 'open-iscsi.service'],
+  ['only its alias', '[iscsi]', 'iscsi.service'],
+])('a unit that is listed under %s is reported once', async (_, list, name) => {
+  const units = { 'iscsi.service': { ...store, id: 'open-iscsi.service' }, 'open-iscsi.service': store };
+  const found = await checkStopOrder(facts(units, {}, `stopAfterPacemaker: ${list}`));
+  expect(found.map(({ message }) => message)).toEqual([expect.stringContaining(`may stop ${name} while`)]);
+});
+
+test('a masked mount in stopAfterPacemaker is reported as masked, whatever its order', async () => {
+  const units = { 'srv.mount': { loadState: 'masked', after: ['pacemaker.service'] } } as const;
+  const found = await checkStopAfterPacemaker(facts(units, {}, 'stopAfterPacemaker: [srv.mount]'));
+  expect(found.map(({ message }) => message)).toEqual([expect.stringMatching(/^srv\.mount, .* masked/)]);
 });
