@@ -8,7 +8,7 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
 import { planRun, waitsInFront, type UnitTimeouts } from '../config/plan.ts';
 import { prerequisiteUnits } from '../config/prerequisite-units.ts';
-import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { formatDuration, parseDuration, writeDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, mostNamed, shortList } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
@@ -63,9 +63,18 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
 function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts): string {
   const prerequisite = 'add a prerequisite for what it waited for';
   if (![corosync, pacemaker].includes(unit) || config.rejoin.pause > 0) return `${prerequisite}, if there is none`;
-  const [, amount = '60', suffix] = /sleep\s+(\d+(?:\.\d+)?)(m)?/.exec(argv.join(' ')) ?? [];
-  const pause = `${amount}${suffix === undefined ? 's' : 'min'}`;
+  const pause = writeDuration(lengthOfSleep(argv) ?? usualSleep);
   return `if it keeps a fenced node from returning too soon, set \`rejoin: { pause: ${pause} }\`; otherwise ${prerequisite}`;
+}
+
+/** The pause that muster suggests if it cannot tell how long a sleep lasts. */
+const usualSleep: Milliseconds = 60_000;
+
+/** sleep(1) adds up its arguments. Each is a number of seconds, or has the suffix `s`, `m`, `h` or `d`. */
+function lengthOfSleep(argv: readonly string[]): Milliseconds | undefined {
+  const times = /sleep((?:\s+[\d.]+[smhd]?(?!>))+)/.exec(argv.join(' '))?.[1]?.trim().split(/\s+/);
+  const length = times?.reduce((sum, time) => sum + (parseDuration(time) ?? 0), 0);
+  return length === 0 ? undefined : length;
 }
 
 export function isSleep([program = '', ...words]: readonly string[]): boolean {

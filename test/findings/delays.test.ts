@@ -23,9 +23,12 @@ describe('a sleep before a service', () => {
   it.each([
     ['corosync.service', ['/bin/sleep', '45'], '45s'],
     ['pacemaker.service', ['/bin/sleep', '2m'], '2min'],
-    ['corosync.service', ['/bin/sleep', '1.25m'], '1.25min'],
+    ['corosync.service', ['/bin/sleep', '1.25m'], '75s'],
+    ['corosync.service', ['/bin/sleep', '1h'], '1h'],
+    ['corosync.service', ['/bin/sleep', '1m', '30'], '90s'],
+    ['corosync.service', ['/bin/sh', '-c', 'sleep 10 2>/dev/null'], '10s'],
     ['corosync.service', ['/bin/sh', '-c', 'sleep  30; true'], '30s'],
-    ['corosync.service', ['/bin/sleep', '$DELAY'], '60s'],
+    ['corosync.service', ['/bin/sleep', '$DELAY'], '1min'],
   ])('of %s by %j may become a pause of %s', async (unit, argv, pause) => {
     expect(await remediesOf(unit, argv)).toEqual([expect.stringContaining(`set \`rejoin: { pause: ${pause} }\``)]);
   });
