@@ -18,7 +18,7 @@ async function repair(node: LabNode): Promise<void> {
 async function untilItWaits(node: LabNode): Promise<void> {
   await poll(`muster.service waits on ${node.name}`, 40_000, async () => {
     const { stdout } = await node.muster(['status']);
-    return /^in progress .*at boot/.test(stdout) && stdout.includes('login.service exited');
+    return /^in progress .*by systemd/.test(stdout) && stdout.includes('login.service exited');
   });
 }
 
