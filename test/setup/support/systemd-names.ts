@@ -36,7 +36,15 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
 };
 
 /** These are no directives, but answers of `systemctl show`. */
-export const properties = ['ActiveState', 'ExecMainStatus', 'InvocationID', 'Job', 'MainPID', 'Result'];
+export const properties = [
+  'ActiveState',
+  'ExecMainStatus',
+  'InactiveExitTimestampMonotonic',
+  'InvocationID',
+  'Job',
+  'MainPID',
+  'Result',
+];
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so there are no newer ones. */
 export const commands: Readonly<Record<string, readonly string[]>> = {
