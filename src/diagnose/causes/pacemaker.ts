@@ -180,14 +180,6 @@ export const pacemakerCauses = causes(notOnline, {
     rerun: 'up',
     find: endsFor('unclean'),
   },
-  'no-dc-yet': {
-    message: 'no DC was elected within the time that pacemaker was given',
-    effect:
-      'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
-    remedy: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
-    rerun: 'up',
-    find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
-  },
   'node-unknown': {
     message: 'the cluster does not know this node under its name',
     effect: 'its name in corosync.conf or its host name has changed, and the cluster knows it by another one',
@@ -196,6 +188,15 @@ export const pacemakerCauses = causes(notOnline, {
     // Pacemaker 3 lists a renamed node under its new name, but as offline, because the cluster's coordinator (DC) does
     // not let it join.
     find: anyOf(endsFor('not-listed'), when(endsFor('offline'), pacemakerSays(/Could not obtain a node name for/))),
+  },
+  // This comes after `node-unknown`, because a node that the DC does not let in also shows no DC at times.
+  'no-dc-yet': {
+    message: 'no DC was elected within the time that pacemaker was given',
+    effect:
+      'the cluster starts nothing without a DC. A first node waits for dc-deadtime (20s by default) before it elects itself',
+    remedy: `check whether this node is online now: crm_mon -1; if so, set readyTimeout of pacemaker to more than dc-deadtime; if not, compare on all nodes: grep name: /etc/corosync/corosync.conf; if the names differ, correct them; ${endMisnamed}`,
+    rerun: 'up',
+    find: anyOf(endsFor('no-dc'), printed('crm_mon', /^\s*\* Current DC: NONE/)),
   },
   'joining-slowly': {
     message: 'this node was still joining when its time ran out',

@@ -232,6 +232,12 @@ describe("pacemaker's words on the CIB", () => {
   });
 });
 
+it('a node that pacemaker does not list has changed its name, even while crm_mon shows no DC', () => {
+  const noDc = read({ suite: 'bookworm', name: 'no-dc' });
+  expect(recognise({ ...noDc, reasonCode: undefined })?.seen).toContain('Current DC: NONE');
+  expect(recognise({ ...noDc, reasonCode: 'not-listed' })?.code).toBe('node-unknown');
+});
+
 it('every cause of the catalogue has a real or a simulated case', () => {
   const covered = new Set([...fixtures.map(({ name }) => real[name]), ...Object.keys(simulated)]);
   expect(catalogue.map(({ code }) => code).filter(code => !covered.has(code))).toEqual([]);
