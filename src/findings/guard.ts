@@ -15,7 +15,7 @@ import type { NodeFacts } from './node-facts.ts';
 export async function checkGuard({ config, ...node }: NodeFacts): Promise<Finding[]> {
   if (!usesGuard(config.rejoin)) return [];
   const { loadState, unitFileState } = await node.unit(guardUnit);
-  if (loadState === 'loaded' && unitFileState.startsWith('enabled')) return [];
+  if (loadState === 'loaded' && unitFileState === 'enabled') return [];
 
   const notLoaded = loadState === 'not-found' ? 'not installed' : loadState;
   const state = loadState === 'loaded' ? unitFileState || 'not enabled' : notLoaded;

@@ -13,6 +13,11 @@ it('an enabled guard that systemd cannot load notices no crash', async () => {
   ]);
 });
 
+it('a guard that is enabled only until the next boot notices no crash after it', async () => {
+  const units = { 'muster-guard.service': { unitFileState: 'enabled-runtime' } };
+  expect(await checkGuard(factsWith({ file: pause, units }))).toMatchObject([{ code: 'guard-missing' }]);
+});
+
 it.each<[string, string, FakeUnit]>([
   ['the file has no pause', '', enabled],
   ['it runs already', pause, { ...enabled, activeState: 'active' }],
