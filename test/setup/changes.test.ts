@@ -16,3 +16,11 @@ test("a summary counts muster's own files and units, and names whatever is the a
     'disabled pacemaker.timer, because it starts the cluster',
   ]);
 });
+
+test('a summary names two files and a single helper unit in full', () => {
+  const changes = [...all('remove', '/etc/a', '/etc/b'), ...all('disable', 'muster.service', 'muster-gate.service')];
+  expect(summariseChanges(changes)).toEqual([
+    'removed /etc/a and /etc/b',
+    'disabled muster.service and muster-gate.service',
+  ]);
+});

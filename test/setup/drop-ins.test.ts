@@ -80,7 +80,24 @@ test.each([
   expect((await written(file))['muster-fallback.service']).toBe(holds && `Environment="MUSTER_HOLDS=${holds}"`);
 });
 
+test('the fallback and muster-unpark.service learn that corosync is the whole cluster', async () => {
+  const alone = 'Environment=MUSTER_CLUSTER=corosync';
+  expect(await written('services: [corosync]')).toEqual({
+    'muster-fallback.service': alone,
+    'muster-unpark.service': alone,
+  });
+});
+
 describe('a refresh', () => {
+  test('removes the drop-in that is needed no more, and keeps the other', async () => {
+    const one = machine();
+    await one.install(config('fallback: hold\nprerequisites: { store: { unit: store } }'));
+    expect(await one.refresh(config('fallback: hold'))).toEqual([
+      `remove ${stopOrder}`,
+      'reload the unit files of systemd',
+    ]);
+  });
+
   test('drops a unit that has become a resource, and reloads only after a change', async () => {
     const one = machine();
     await one.install(storage);
@@ -95,13 +112,18 @@ describe('a refresh', () => {
     expect(await one.refresh(config())).toEqual([]);
   });
 
-  test.each([
-    ['active', ['start muster-stop-order.service']],
-    ['inactive', []],
-  ] as const)('puts the order in force only for a pacemaker that runs: %s', async (activeState, starts) => {
-    const one = machine({ 'pacemaker.service': { activeState } });
+  const running: FakeUnit = { activeState: 'active' };
+  test.each<[string, FakeUnit, FakeUnit, boolean]>([
+    ['pacemaker runs without it', running, {}, true],
+    ['pacemaker is down', {}, {}, false],
+    ['pacemaker is about to stop', { ...running, job: { id: 7, type: 'stop' } }, {}, false],
+    ['it is in force', running, running, false],
+    ['it is about to start', running, { job: { id: 7, type: 'start' } }, false],
+    ['its unit is masked', running, { loadState: 'masked' }, false],
+  ])('puts the order in force only where it is missing: %s', async (_, pacemaker, own, isStarted) => {
+    const one = machine({ 'pacemaker.service': pacemaker, 'muster-stop-order.service': own });
     await one.refresh(storage);
-    expect(one.systemd.calls.filter(call => call.startsWith('start'))).toEqual(starts);
+    expect(one.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);
   });
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { onlyStartsDaemon } from '../../src/setup/earlier-versions.ts';
-import { earlierStopOrder, nodeOf020, siteFile } from './support/earlier.ts';
+import { earlierStopOrder, nodeOf020, siteFile, startsFolder } from './support/earlier.ts';
 import { unitFolder } from './support/machine.ts';
 import { memoryTree } from './support/memory-tree.ts';
 
@@ -18,6 +18,7 @@ test.each<[string, Record<string, string>, boolean]>([
   ['late.timer', { [`${vendor}/late.timer`]: ofPacemaker, [`${unitFolder}/late.timer`]: '[Timer]\n' }, false],
   ['late.timer', { [`${unitFolder}/late.timer`]: '[Timer]\n#Unit=pacemaker.service\n' }, false],
   ['pacemaker.service', {}, false],
+  ['check.service', { [`${unitFolder}/check.service`]: ofPacemaker }, false],
 ])('%s with %j only starts a daemon: %s', async (unit, files, expected) => {
   const tree = memoryTree();
   for (const [path, text] of Object.entries(files)) tree.put(path, text);
@@ -61,4 +62,17 @@ test('an edited boot unit of an earlier version loses its namespace, for as long
   edited.tree.content.delete(unit);
   await edited.install(siteFile);
   expect(edited.tree.content.has(dropIn)).toBe(false);
+});
+
+test('pacemaker is the first unit to leave the target of 0.2.0, because it pulls in corosync', async () => {
+  const lines = await nodeOf020('a package').migrate(siteFile);
+  expect(lines.find(line => line.endsWith('in its usual place'))).toBe('enable pacemaker.service in its usual place');
+  expect(lines).toContain(`remove ${unitFolder}/muster-starts.target and the links into it`);
+});
+
+test('the links of 0.2.0 go even if their target is gone already', async () => {
+  const node = nodeOf020('a package');
+  node.tree.content.delete(`${unitFolder}/muster-starts.target`);
+  await node.install(siteFile);
+  expect(await node.tree.list(startsFolder)).toBeUndefined();
 });

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { units } from '../../src/setup/embedded.ts';
+import { nodeFiles, withUnrecorded } from '../../src/setup/files.ts';
+import type { InstallRecord } from '../../src/setup/steps.ts';
 import { config } from '../findings/support/node.ts';
 import { distribution, machine } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
@@ -16,4 +18,21 @@ test('after a preset-all that disables the cluster, enabling it is enough for mu
   expect(others).toEqual(distribution);
   await node.systemd.enable(['corosync.service', 'pacemaker.service']);
   expect(nextBoot(node)).toBe('through muster');
+});
+
+test.each([
+  ['[corosync, pacemaker, pcsd]', true],
+  ['[corosync, pacemaker]', false],
+])('with the services %s, pcsd gets a drop-in: %s', (services, expected) => {
+  const paths = nodeFiles(config(`services: ${services}`)).map(({ path }) => path);
+  expect(paths.some(path => path.includes('pcsd.service.d'))).toBe(expected);
+});
+
+test('the record gets back each file of muster that it has lost, and no file twice', async () => {
+  const node = machine();
+  await node.install(config());
+  const whole = node.record()!;
+  const files = whole.files.filter(({ path }) => !path.endsWith('.preset'));
+  const paths = (record: InstallRecord): string[] => record.files.map(({ path }) => path).sort();
+  expect(paths(await withUnrecorded({ ...whole, files }, node.tree))).toEqual(paths(whole));
 });

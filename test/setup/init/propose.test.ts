@@ -201,6 +201,10 @@ it('pings a fence device that speaks SNMP', async () => {
 
 it.each([
   [['corosync.service', 'pve-cluster.service'], ['corosync']],
+  [
+    ['corosync.service', 'pcsd.service', 'corosync-qdevice.service'],
+    ['corosync', { unit: 'pcsd', required: false }],
+  ],
   // muster works out the default at each boot.
   [['corosync.service', 'pacemaker.service'], undefined],
   [[], undefined],
@@ -219,4 +223,16 @@ it('takes no prerequisite from a drop-in that muster has written', async () => {
   };
   expect(await proposed('site.conf')).toContain('web.service');
   expect(await proposed('60-muster.conf')).not.toContain('web.service');
+});
+
+it.each([
+  [['corosync-qdevice.service'], ['corosync', 'corosync-qdevice']],
+  [[], ['corosync']],
+])('a node with a quorum device and %j, but without pacemaker, has the services %j', async (disabled, services) => {
+  const files = { '/etc/corosync/corosync.conf': withDevice };
+  const { text } = propose(
+    await look({ hostname: 'n1', links: {}, files, enabled: ['corosync.service'], disabled }),
+    byHand.schema,
+  );
+  expect(parse(text)).toMatchObject({ services });
 });

@@ -15,6 +15,9 @@ export interface Written extends Starter {
   readonly stopped: readonly string[];
 }
 
+export const requireStorage = { requireStorage: true };
+export const nothing = { required: [], optional: [], stopped: [] };
+
 /** What `muster init` writes on a node with these resources. */
 export async function written(resources: string, site: Partial<Site> = {}, options = {}): Promise<Written> {
   const files = { [cibPath]: cib(resources), ...site.files };

@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { nameFrom } from '../../../src/setup/init/proposal.ts';
+
+it.each([
+  ['srv/my  data', 'srv-my-data'],
+  ['/._hidden..', 'hidden'],
+  ['日本語', 'mount'],
+  ['x'.repeat(100), 'x'.repeat(48)],
+])('the name for %j is %s', (text, name) => {
+  expect(nameFrom(text, 'mount')).toBe(name);
+});

@@ -1,0 +1,143 @@
+import { describe, expect, it } from 'vitest';
+import { primitive } from '../../findings/support/cib.ts';
+import { disabled, group, lun, ocf, onDevice, pool, stopped } from './support/resources.ts';
+import { nothing, requireStorage, written } from './support/written.ts';
+
+const automatic = 'node.startup = automatic\n';
+
+describe('the storage of a resource', () => {
+  const resources = onDevice(lun) + ocf('web', 'Filesystem', { device: 'nas:/web', directory: '/web', fstype: 'nfs' });
+
+  it('is worth five minutes, and init names the other choice', async () => {
+    const { required, optional, choice } = await written(resources);
+    expect(required).toEqual([]);
+    expect(optional).toMatchObject([
+      { device: lun, timeout: '5min' },
+      { tcp: 'nas:2049', timeout: '5min' },
+    ]);
+    expect(choice.at(-1)).toContain('muster init --force --require-storage');
+  });
+
+  it('is required on request, unlike the mounts of fstab', async () => {
+    const site = { files: { '/etc/fstab': '/dev/sdb1 /backup xfs nofail' } };
+    const { required, optional } = await written(resources, site, requireStorage);
+    expect([required, optional]).toMatchObject([[{ device: lun }, { tcp: 'nas:2049' }], [{ mount: '/backup' }]]);
+  });
+
+  it.each([
+    ['itself', disabled(onDevice(lun))],
+    ['its group', group(stopped, onDevice(lun))],
+    ['its clone', `<clone id="c">${stopped}${group(onDevice(lun))}</clone>`],
+    ['a resource before it', group(disabled(ocf('first', 'Dummy')), onDevice(lun))],
+  ])('is left out if %s is disabled', async (_, resource) => {
+    const file = await written(resource, {}, requireStorage);
+    expect(file).toMatchObject(nothing);
+    expect(file.text).toContain('fs is left out, because it is disabled.');
+  });
+
+  it('stays if only a later member of its group is disabled', async () => {
+    const { required } = await written(group(onDevice(lun), disabled(ocf('last', 'Dummy'))), {}, requireStorage);
+    expect(required).toEqual([{ device: lun }]);
+  });
+
+  it('is left out if the cluster runs without it', async () => {
+    const site = { isUp: true, files: { [lun]: '' } };
+    const { required, text } = await written(onDevice(lun) + onDevice('/dev/mapper/gone', 'old'), site, requireStorage);
+    expect(required).toEqual([{ device: lun }]);
+    expect(text).toContain('/dev/mapper/gone is left out, because the cluster runs without it on this node.');
+  });
+
+  it('is the disks of a volume group, if udev has a link for each', async () => {
+    const link = (id: string): string => `/dev/disk/by-id/lvm-pv-uuid-${id}`;
+    const groups = ocf('a', 'LVM-activate', { vgname: 'db' }) + ocf('b', 'LVM-activate', { vgname: 'logs' });
+    const pvs = '  db   A1\n  db   A2\n  logs B1\n  root C1\n       D1\n';
+    const files = Object.fromEntries(['A1', 'A2', 'C1'].map(id => [link(id), '']));
+    const { required, text } = await written(groups, { pvs, files }, requireStorage);
+    expect(required).toEqual([{ device: link('A1') }, { device: link('A2') }]);
+    expect(text).toContain('does not know the disks of the volume group logs');
+  });
+});
+
+describe('shared disks', () => {
+  const targets = Object.fromEntries(
+    [1, 2].map(n => [`/etc/iscsi/nodes/iqn.t${n}/10.9.0.${n},3260,1/default`, automatic]),
+  );
+  const onLun = primitive('fs', 'ocf:heartbeat:Filesystem', { device: '/dev/mapper/data', directory: '/srv/data' });
+
+  it.each(['open-iscsi.service', 'iscsi.service', 'iscsi-starter.service'])(
+    'lets the LUN decide, with %s',
+    async unit => {
+      const site = { enabled: [unit], files: targets };
+      const { required, optional } = await written(onLun, site, { requireStorage: true });
+      expect([required, optional]).toMatchObject([[{ device: '/dev/mapper/data' }], [{ iscsi: 'any' }]]);
+    },
+  );
+
+  it('logs in to nothing where the boot does not', async () => {
+    expect((await written(onLun, { files: targets })).text).not.toContain('iscsi');
+  });
+
+  it('waits for no target that the cluster serves itself', async () => {
+    const vips = [1, 2].map(n => primitive(`vip${n}`, 'ocf:heartbeat:IPaddr2', { ip: `10.9.0.${n}` }));
+    expect(await written(pool + vips.join(''), { enabled: ['iscsi.service'], files: targets })).toMatchObject(nothing);
+  });
+
+  it('takes the bare UUID of an encrypted disk', async () => {
+    const uuid = '0b3f7c52-9d1e-4a6b-8c2d-5e7f90a1b2c3';
+    const { text } = await written(
+      primitive('safe', 'ocf:heartbeat:crypt', { encrypted_dev: uuid, crypt_dev: 'safe' }),
+    );
+    expect(text).toContain(`device: /dev/disk/by-uuid/${uuid}`);
+  });
+
+  it.each([
+    ['# none\n', []],
+    ['# one\n/3600a0980/\n', [{ unit: 'multipathd.service' }]],
+  ])('never requires multipathd without multipath.conf: %j', async (wwids, optional) => {
+    const site = { enabled: ['multipathd.service'], files: { '/etc/multipath/wwids': wwids } };
+    expect(await written(pool, site)).toMatchObject({ required: [], optional });
+  });
+
+  it('asks for the disks of a ZFS pool, and leaves out its file systems', async () => {
+    const file = await written(pool, { files: { '/etc/fstab': 'tank/db /srv/db zfs nofail 0 0\n' } });
+    expect(file).toMatchObject(nothing);
+    expect(file.text).toContain('does not know the disks of the ZFS pool tank');
+  });
+});
+
+describe('the portal of an iscsi resource', () => {
+  it.each([
+    ['10.9.0.1', '10.9.0.1:3260'],
+    ['array.example.com:3261', 'array.example.com:3261'],
+    ['[fd00::9]:3261', '[fd00::9]:3261'],
+    ['fd00::9', '[fd00::9]:3260'],
+  ])('%s is waited for as %s', async (portal, tcp) => {
+    const { required } = await written(ocf('login', 'iscsi', { portal, target: 'iqn.t' }), {}, requireStorage);
+    expect(required).toEqual([{ tcp }]);
+  });
+
+  it('is not required if its name does not resolve, because the cluster may serve it', async () => {
+    const file = await written(ocf('login', 'iscsi', { portal: 'gone' }), { names: {} }, requireStorage);
+    expect(file).toMatchObject({ required: [], optional: [{ tcp: 'gone:3260', timeout: '5min' }] });
+  });
+
+  it('is left to the agent if the resource names none', async () => {
+    expect(await written(ocf('login', 'iscsi', { target: 'iqn.t' }))).toMatchObject(nothing);
+  });
+});
+
+it.each([
+  ['a disk', onDevice(lun), /^the storage of the resources is required/],
+  [
+    'a disk beside a doubtful one',
+    onDevice(lun) + group(primitive('own', 'ocf:site:attach'), onDevice('/dev/sdx', 'x')),
+    /is required/,
+  ],
+  [
+    'only a doubtful disk',
+    group(primitive('own', 'ocf:site:attach'), onDevice(lun)),
+    /^--require-storage had no effect/,
+  ],
+])('--require-storage says what it did with %s', async (_, resources, says) => {
+  expect((await written(resources, {}, requireStorage)).choice).toEqual([expect.stringMatching(says)]);
+});
