@@ -56,7 +56,9 @@ export const downs = {
   },
   'unit-set-up-failed': {
     fact: 'failed before its program ran',
-    remedy: 'see which setting failed: journalctl -b -u {unit} | grep "at step"; correct it: systemctl edit {unit}',
+    // `journalctl -u` may miss this line, because the process that logs it ends before journald can look up its unit.
+    remedy:
+      'see which setting failed: journalctl -b | grep -F "{unit}: Failed at step"; correct it: systemctl edit {unit}',
   },
   'start-command-failed': {
     fact: 'failed in an extra command of its unit file',
