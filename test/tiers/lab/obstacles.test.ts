@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusDocument } from '../../../src/status/for-programs.ts';
 import { corosyncConf, hosts } from '../../harnesses/lab/cluster-files.ts';
-import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
+import { contractSuites, isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -75,7 +75,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     expect((await n1.muster(['status', '--check'])).exitCode).toBe(0);
   });
 
-  it('with a full disk, after which pacemaker does not write by itself', async () => {
+  it.runIf(isFull)('with a full disk, after which pacemaker does not write by itself', async () => {
     await sh(
       n1,
       'mount -t tmpfs -o size=4M tmpfs /mnt; cp -a /var/lib/pacemaker/. /mnt; mount --bind /mnt /var/lib/pacemaker',
@@ -95,7 +95,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     expect(await n1.read('/var/lib/pacemaker/cib/cib.xml')).toContain('name="kept"');
   });
 
-  it('after /etc/hosts has sent one of them to 127.0.1.1', async () => {
+  it.runIf(isFull)('after /etc/hosts has sent one of them to 127.0.1.1', async () => {
     await n2.systemctl('stop', 'corosync');
     // A peer that has left in order is no obstacle.
     await works(n1);
@@ -135,7 +135,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
   });
 });
 
-it.each(contractSuites)('both nodes of %s name the fencing of one that is online', async suite => {
+it.runIf(isFull).each(contractSuites)('both nodes of %s name the fencing of one that is online', async suite => {
   await using lab = await Lab.create({ nodes: 2, suite });
   const n1 = lab.node('n1');
   for (const node of lab.nodes) {
