@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { guardFiles, guardFolder } from '../../src/engine/guard.ts';
 import { config } from '../findings/support/node.ts';
-import { changeRecord, nodeOf020 } from './support/earlier.ts';
+import { nodeOf010, changeRecord, nodeOf020 } from './support/earlier.ts';
 import { lastRemovals, scripts, takenBack, unitFiles } from './support/lines.ts';
 import { distribution, installed, killedEverywhere, machine, stack } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
@@ -224,4 +225,19 @@ test('killed at any instant of uninstalling, the node starts, and a second run e
     },
   );
   expect(instants).toBeGreaterThan(8);
+});
+
+test('forgets a crash, which must not hold the node after a new installation', async () => {
+  const node = machine();
+  await node.install(config());
+  const marks = guardFiles.map(name => `${guardFolder}/${name}`);
+  for (const path of marks) node.tree.put(path, '');
+  await node.uninstall();
+  expect(marks.filter(path => node.tree.content.has(path))).toEqual([]);
+});
+
+test('gives pacemaker back before corosync, so that an interruption leaves no half node', async () => {
+  const lines = await nodeOf010('a package').uninstall();
+  expect(lines.find(line => line.startsWith('enable '))).toBe('enable pacemaker.service');
+  expect(lines.join('\n')).not.toContain('could not be enabled');
 });

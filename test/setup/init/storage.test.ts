@@ -141,3 +141,24 @@ it.each([
 ])('--require-storage says what it did with %s', async (_, resources, says) => {
   expect((await written(resources, {}, requireStorage)).choice).toEqual([expect.stringMatching(says)]);
 });
+
+it('does not require the server of a resource that is this node itself', async () => {
+  const onItself = ocf('fs', 'Filesystem', { device: 'n1:/x', directory: '/x', fstype: 'nfs' });
+  expect(await written(onItself, {}, requireStorage)).toMatchObject(nothing);
+});
+
+it('waits for the disk that the cluster exports over iSCSI', async () => {
+  const { required } = await written(ocf('lu', 'iSCSILogicalUnit', { path: lun }), {}, requireStorage);
+  expect(required).toEqual([{ device: lun }]);
+});
+
+it.each([
+  ['a named disk', onDevice(lun), ['15s']],
+  ['disks that muster cannot name', pool, ['5min']],
+  ['only a disabled disk', disabled(onDevice(lun)), []],
+  ['only a file server', ocf('fs', 'Filesystem', { device: 'nas:/x', directory: '/x', fstype: 'nfs' }), []],
+])('the time of the iSCSI login fits a cluster with %s', async (_, resources, timeouts) => {
+  const files = { '/etc/iscsi/nodes/iqn.t/10.9.0.1,3260,1/default': automatic };
+  const { optional } = await written(resources, { enabled: ['iscsi.service'], files });
+  expect(optional.filter(fields => 'iscsi' in fields).map(fields => fields['timeout'])).toEqual(timeouts);
+});

@@ -110,3 +110,8 @@ describe('a drop-in of pacemaker', () => {
     expect(taken).toContain(`${path}: ${found}`);
   });
 });
+
+it('does not wait for a daemon of the cluster that a drop-in names', async () => {
+  const files = { '/etc/systemd/system/pacemaker.service.d/site.conf': '[Unit]\nAfter=corosync.service\n' };
+  expect(await written('', { enabled: ['corosync.service'], files })).toMatchObject(nothing);
+});

@@ -1,0 +1,8 @@
+import { expect, test } from 'vitest';
+import { example } from '../../src/setup/embedded.ts';
+import { byHand, isStarterFile, packaged, starterFile } from '../../src/setup/layout.ts';
+
+test.each([byHand, packaged])('the starter file of $command is known as one until somebody edits it', layout => {
+  const text = starterFile(example, layout);
+  expect([isStarterFile(text, example), isStarterFile(`${text}deadline: 1min\n`, example)]).toEqual([true, false]);
+});

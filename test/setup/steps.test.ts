@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { emptyRecord, planFile, readRecord, recordSteps, textFile } from '../../src/setup/steps.ts';
+import { memoryTree } from './support/memory-tree.ts';
+
+const script = textFile('/usr/local/sbin/tool', 'a script', 'new', 0o755);
+
+test('a file with the right text and the wrong mode is written again', async () => {
+  const tree = memoryTree();
+  tree.put(script.path, 'new', 0o644);
+  await (await planFile(tree, script, emptyRecord)).step?.run();
+  expect(tree.content.get(script.path)?.mode).toBe(0o755);
+});
+
+test("an update does not overwrite the backup of the administrator's file, or forget other files", async () => {
+  const tree = memoryTree();
+  tree.put(script.path, 'of the site');
+  const other = textFile('/etc/other', 'another file', 'x');
+  for (const file of [other, script, textFile(script.path, 'a script', 'newer', 0o755)]) {
+    const record = (await readRecord(tree)) ?? emptyRecord;
+    const change = await planFile(tree, file, record);
+    const [begin, end] = recordSteps(tree, record, [change]);
+    for (const step of [begin, change.step, end]) await step?.run();
+  }
+
+  expect(tree.text('/var/lib/muster/replaced/usr-local-sbin-tool')).toBe('of the site');
+  expect((await readRecord(tree))?.files.map(({ path }) => path)).toEqual([other.path, script.path]);
+});
