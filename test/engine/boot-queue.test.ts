@@ -271,6 +271,15 @@ describe('a corosync that fails once', () => {
     expect(stops(one).filter(request => request !== 'stop muster-gate')).toEqual([]);
     expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(2);
   });
+
+  test('is not parked by a gate that shuts again during a slow second attempt', async () => {
+    const daemons = { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }, { takes: 10_000 }] } };
+    const one = await lateBy(0, { daemons, enabled: [needs] });
+    one.at(2500, () => isolate(one));
+    expect((await one.run('up')).code).toBe(0);
+    expect(stops(one)).toEqual(['stop muster-gate', 'stop muster-gate']);
+    expect(await reportOf(one)).not.toContain('parked');
+  });
 });
 
 describe('a node without corosync.conf', () => {
