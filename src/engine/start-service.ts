@@ -1,5 +1,5 @@
 /** Starts one service, and tries again after a failed attempt. */
-import pRetry, { AbortError, type RetryContext } from 'p-retry';
+import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
 import { invocationOf, lastLog } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
@@ -58,6 +58,8 @@ export class Start {
   readonly #joint: JointStart | undefined;
   /** The run's result if an unmet prerequisite has prevented another attempt to start corosync. */
   #unmet: Ending | undefined;
+  /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
+  #lastFailure: AttemptFailed | undefined;
 
   constructor(context: RunContext, service: Service, waits?: Waits, joint?: JointStart) {
     this.service = service;
@@ -73,8 +75,8 @@ export class Start {
    * synchronously, before this returns its promise.
    */
   async run(): Promise<StartResult> {
-    const { unitStates, ports, emit, stop, progress } = this.#context;
-    const { unit, attempts, readyTimeout } = this.service;
+    const { unitStates, emit, stop, progress } = this.#context;
+    const { unit, attempts, backoff, readyTimeout } = this.service;
 
     // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
@@ -91,15 +93,9 @@ export class Start {
     try {
       return await pRetry(attemptNumber => this.#tryOnce(earlierAttempts + attemptNumber), {
         retries: attempts - 1,
+        ...backoffOptions(backoff),
         signal: stop.signal,
-        // Turn off p-retry's own pause between attempts, because `#pause` sleeps on muster's replaceable clock instead.
-        minTimeout: 0,
-        onFailedAttempt: failed => this.#pause(failed),
-        shouldRetry: async () => {
-          if (await this.#objectionToRetry()) return false;
-          await ports.systemd.resetFailed(unit);
-          return true;
-        },
+        shouldRetry: failed => this.#planRetry(failed),
       });
     } catch (error) {
       // The connection to systemd has failed, possibly after the start request arrived. So report that the service may
@@ -113,16 +109,29 @@ export class Start {
     }
   }
 
-  /**
-   * Sleeps between two attempts to start a service. p-retry's own backoff uses `setTimeout` and `Math.random`, which a
-   * simulation cannot control. Its jitter also lengthens a pause, whereas muster's `backoff` setting shortens it.
-   */
-  async #pause({ error, attemptNumber, retriesLeft }: RetryContext): Promise<void> {
+  /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */
+  async #planRetry({ error, retryDelay }: RetryContext): Promise<boolean> {
+    if (!(error instanceof AttemptFailed) || this.#pullsCorosyncUp()) return false;
+    this.#lastFailure = error;
+
     const { ports, emit, stop } = this.#context;
-    if (!(error instanceof AttemptFailed) || retriesLeft === 0 || this.#pullsCorosyncUp()) throw error;
-    const delay = backoffDelay(this.service.backoff, attemptNumber, ports.random);
-    emit({ type: 'service-retry', unit: this.service.unit, attempt: this.attempt + 1, delay });
-    await ports.clock.sleep(delay, stop.signal);
+    const { unit, backoff } = this.service;
+    const jitter = backoff.jitter ? Math.round(retryDelay * ports.random()) : 0;
+    emit({ type: 'service-retry', unit, attempt: this.attempt + 1, delay: retryDelay + jitter });
+    await ports.clock.sleep(jitter, stop.signal);
+    return true;
+  }
+
+  /**
+   * Checks after the pause that the retry is still right, because a prerequisite or corosync may have gone meanwhile.
+   * It then resets the failed unit, so that systemd's start limit does not refuse the retry.
+   */
+  async #prepareRetry(lastFailure: AttemptFailed): Promise<void> {
+    const { ports, stop } = this.#context;
+    if (await this.#objectionToRetry()) throw new AbortError(lastFailure);
+
+    await ports.systemd.resetFailed(this.service.unit);
+    stop.signal.throwIfAborted();
   }
 
   /** Returns a reason not to request the start again, if there is one. Call this before each further request. */
@@ -144,6 +153,8 @@ export class Start {
 
   /** Makes one attempt, and throws if that fails. */
   async #tryOnce(attempt: number): Promise<Started> {
+    if (this.#lastFailure) await this.#prepareRetry(this.#lastFailure);
+
     const context = this.#context;
     const { ports, progress } = context;
     const { unit } = this.service;
@@ -268,12 +279,12 @@ export class Start {
 }
 
 /**
- * Returns the pause before the next attempt to start a service. Each pause is `backoff.factor` times longer, up to
- * `backoff.max`. Jitter randomly takes off up to half.
+ * Translates the `backoff` of a service for p-retry. With jitter, p-retry makes half of each pause, and muster adds a
+ * random part of the other half. p-retry's own `randomize` has no effect at `backoff.max`, and takes no seed.
  */
-export function backoffDelay(backoff: Backoff, attempt: number, random: () => number): Milliseconds {
-  const delay = Math.min(backoff.max, backoff.initial * backoff.factor ** (attempt - 1));
-  return Math.round(backoff.jitter ? delay * (0.5 + random() / 2) : delay);
+function backoffOptions({ initial, max, factor, jitter }: Backoff): RetryOptions {
+  const fixedShare = jitter ? 0.5 : 1;
+  return { minTimeout: initial * fixedShare, maxTimeout: max * fixedShare, factor };
 }
 
 function endingOf(unit: string, { is, detail, outcome = 'failed', reasonCode }: StartFailure, unmet?: Ending): Ending {

@@ -12,7 +12,7 @@ export interface VirtualClock extends Clock {
   schedule(delay: Milliseconds, action: () => void): () => void;
   /**
    * Advances the simulated time from timer to timer until `isOver` returns true. Resolves with false if the timers run
-   * out first, or if that would take longer than `atMost`.
+   * out first, or if that would take longer than `atMost`. Meanwhile `setTimeout` follows this clock.
    */
   goOn(isOver: () => boolean, atMost?: Milliseconds): Promise<boolean>;
   /**
@@ -80,14 +80,19 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
 
   async function goOn(isOver: () => boolean, atMost = longestRun): Promise<boolean> {
     const until = now + atMost;
-    for (;;) {
-      await drain();
-      if (isOver()) return true;
-      const [next] = timers;
-      if (next === undefined || next.due > until || next.due === Infinity) return false;
-      timers.shift();
-      now = next.due;
-      next.fire();
+    const restoreTimers = replaceTimers(schedule);
+    try {
+      for (;;) {
+        await drain();
+        if (isOver()) return true;
+        const [next] = timers;
+        if (next === undefined || next.due > until || next.due === Infinity) return false;
+        timers.shift();
+        now = next.due;
+        next.fire();
+      }
+    } finally {
+      restoreTimers();
     }
   }
 
@@ -98,6 +103,23 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
   }
 
   return { now: () => now, wallTime: () => new Date(startedAt.getTime() + now), timers, sleep, schedule, goOn, run };
+}
+
+/**
+ * Puts the global `setTimeout` and `clearTimeout` on a simulated clock, because p-retry pauses with them and accepts no
+ * other clock. Returns a function that restores the real ones.
+ */
+function replaceTimers(schedule: VirtualClock['schedule']): () => void {
+  const real = { setTimeout, clearTimeout };
+  Object.assign(globalThis, {
+    setTimeout: (action: () => void, delay: Milliseconds) => schedule(delay, action),
+    clearTimeout: (timer?: NodeJS.Timeout | (() => void)) => {
+      // A real timer may have been set before the simulation began.
+      if (typeof timer === 'function') timer();
+      else real.clearTimeout(timer);
+    },
+  });
+  return () => Object.assign(globalThis, real);
 }
 
 export function deadlock(now: Milliseconds, timers: readonly Timer[]): string {

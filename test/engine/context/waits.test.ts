@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Wakeup } from '../../../src/engine/context.ts';
 import { exitCodeOf } from '../../../src/engine/ending.ts';
-import { backoffDelay } from '../../../src/engine/start-service.ts';
 import { timedOut, within } from '../../../src/lib/async.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 
@@ -105,27 +104,6 @@ describe('a promise within a limit', () => {
     await expect(clock.run(within(never, 300, clock, stop.signal))).rejects.toBe(stopped);
     expect([clock.now(), clock.pending()]).toEqual([100, 0]);
     await expect(within(never, 300, clock, stop.signal)).rejects.toBe(stopped);
-  });
-});
-
-describe('the delay before another attempt', () => {
-  const backoff = { initial: 2000, max: 30_000, factor: 2, jitter: false };
-  test.each([
-    [1, 2000],
-    [2, 4000],
-    [4, 16_000],
-    [5, 30_000],
-    [5000, 30_000],
-  ])('after attempt %i: %i ms', (attempt, delay) => {
-    expect(backoffDelay(backoff, attempt, () => 0.5)).toBe(delay);
-  });
-
-  test.each([
-    [0, 1000],
-    [0.5, 1500],
-    [0.999, 1999],
-  ])('with jitter, by a random %d: %i ms', (random, delay) => {
-    expect(backoffDelay({ ...backoff, jitter: true }, 1, () => random)).toBe(delay);
   });
 });
 

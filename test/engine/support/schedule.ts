@@ -26,6 +26,8 @@ export interface Schedule {
   readonly units?: readonly VirtualUnit[];
   readonly cluster?: Partial<Cluster>;
   readonly cmdline?: string;
+  /** The value of every random number. Default: 0.5. */
+  readonly random?: number;
   readonly deadline?: string;
   readonly onUnmet?: Config['onUnmet'];
   readonly stack?: Partial<Config['stack']>;

@@ -16,6 +16,8 @@ export interface WorldOptions {
   readonly cluster: Partial<Cluster>;
   /** The kernel command line. */
   readonly cmdline: string;
+  /** The value of every random number. */
+  readonly random?: number;
 }
 
 export interface World {
@@ -38,8 +40,9 @@ export interface World {
   takesAttributes: Ports['commands']['run'] | undefined;
 }
 
-export function createWorld({ needs, daemons: changed, units, cluster: said, cmdline }: WorldOptions): World {
-  const host = createVirtualHost();
+export function createWorld(options: WorldOptions): World {
+  const { needs, daemons: changed, units, cluster: said, cmdline, random = 0.5 } = options;
+  const host = createVirtualHost({ random: () => random });
   const { clock } = host;
   const own = Object.entries(daemons).map(([name, unit]) => ({ ...unit, ...changed[name as Daemon] }));
   const needed = Object.entries(needs).flatMap(([name, { unit }]) => (unit ? [unit(name)] : []));

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import timers from 'node:timers';
+import { describe, expect, it, vi } from 'vitest';
 import { createVirtualClock } from './clock.ts';
 
 const never = new AbortController().signal;
@@ -112,6 +113,35 @@ describe('virtual clock', () => {
     cancel();
     await clock.advance(20);
     expect(clock.pending()).toBe(0);
+  });
+
+  it('runs and cancels the global timers of a library while it advances', async () => {
+    const clock = createVirtualClock();
+    const fired: number[] = [];
+    clock.schedule(5, () => {
+      setTimeout(() => fired.push(clock.now()), 10);
+      clearTimeout(setTimeout(() => fired.push(clock.now()), 20));
+    });
+    await clock.advance(100);
+    expect(fired).toEqual([15]);
+  });
+
+  it('still cancels a real timer', async () => {
+    const clock = createVirtualClock();
+    const cancel = vi.spyOn(globalThis, 'clearTimeout');
+    const real = timers.setTimeout(() => undefined, 3_600_000);
+    clock.schedule(5, () => clearTimeout(real));
+    await clock.advance(10);
+    expect(cancel).toHaveBeenCalledWith(real);
+    cancel.mockRestore();
+  });
+
+  it('gives the global timers back, also after an error', async () => {
+    const before = [setTimeout, clearTimeout];
+    const clock = createVirtualClock();
+    clock.schedule(5, () => expect.unreachable('a timer that throws'));
+    await expect(clock.advance(10)).rejects.toThrow('a timer that throws');
+    expect([setTimeout, clearTimeout]).toEqual(before);
   });
 
   it('refuses two drivers at once', async () => {

@@ -477,21 +477,26 @@ src/engine/start-service.ts:
     becomes: void this.#waits?.beforeRetry();
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
-    code: await ports.systemd.resetFailed(unit);
+    code: await ports.systemd.resetFailed(this.service.unit);
     becomes: ''
   backoff-off-by-one:
-    test: test/engine/context/waits.test.ts
+    test: test/engine/start-service/backoff.test.ts
     means: the first pause is as long as the second one should be
-    code: (attempt - 1)
-    becomes: attempt
+    code: 'minTimeout: initial * fixedShare'
+    becomes: 'minTimeout: initial * fixedShare * factor'
   backoff-without-maximum:
-    test: test/engine/context/waits.test.ts
+    test: test/engine/start-service/backoff.test.ts
     means: pauses grow beyond all bounds
-    code: Math.min(backoff.max, backoff.initial * backoff.factor ** (attempt - 1))
-    becomes: backoff.initial * backoff.factor ** (attempt - 1)
+    code: 'maxTimeout: max * fixedShare,'
+    becomes: ''
   pause-not-awaited:
     means: all attempts come at once
-    code: await ports.clock.sleep(delay, stop.signal);
+    code: ...backoffOptions(backoff),
+    becomes: 'minTimeout: 0,'
+  jitter-not-awaited:
+    test: test/engine/start-service/backoff.test.ts
+    means: all nodes try again at the same moment
+    code: await ports.clock.sleep(jitter, stop.signal);
     becomes: ''
   one-attempt-more:
     means: more starts than the file allows
