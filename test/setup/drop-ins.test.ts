@@ -125,6 +125,12 @@ describe('a refresh', () => {
     await one.refresh(storage);
     expect(one.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);
   });
+
+  test('muster install puts the order in force under a running pacemaker', async () => {
+    const one = machine({ 'pacemaker.service': { ...running, unitFileState: 'enabled' } });
+    await one.install(storage);
+    expect(one.systemd.calls).toContain('start muster-stop-order.service');
+  });
 });
 
 describe('plan --fix on a node without muster install', () => {

@@ -76,3 +76,19 @@ test('the links of 0.2.0 go even if their target is gone already', async () => {
   await node.install(siteFile);
   expect(await node.tree.list(startsFolder)).toBeUndefined();
 });
+
+test.each([
+  ['fails', { stderr: 'No space left on device\n' }, 'No space left on device'],
+  ['cannot run', { exitCode: undefined, spawnError: 'ENOMEM' }, 'ENOMEM'],
+])('the link of a masked unit stays in the target of 0.2.0 if cp %s', async (_, failure, reason) => {
+  const node = nodeOf020('a package', { 'exporter.service': { loadState: 'masked', unitFileState: 'masked' } });
+  node.failCommand('cp', failure);
+  await expect(node.migrate(siteFile)).rejects.toThrow(new RegExp(`exporter.service in its usual place: ${reason}\\S`));
+  expect(await node.tree.list(startsFolder)).toContain('exporter.service');
+});
+
+test('the folder of a removed drop-in goes with it', async () => {
+  const node = nodeOf020('a package');
+  await node.migrate(siteFile);
+  expect(node.tree.removedFolders).toContain(`${unitFolder}/resource-agents-deps.target.d`);
+});

@@ -36,3 +36,19 @@ test('the record gets back each file of muster that it has lost, and no file twi
   const paths = (record: InstallRecord): string[] => record.files.map(({ path }) => path).sort();
   expect(paths(await withUnrecorded({ ...whole, files }, node.tree))).toEqual(paths(whole));
 });
+
+test('a checkout that is not built is refused before anything is changed', async () => {
+  const node = machine();
+  node.runAs({ form: 'source' });
+  await expect(node.install(config())).rejects.toMatchObject({ code: 'not-built' });
+  expect(node.changes).toEqual([]);
+});
+
+test('a program that was deleted while it ran is named', async () => {
+  const node = machine();
+  node.tree.content.delete('/opt/muster/muster.mjs');
+  await expect(node.install(config())).rejects.toMatchObject({
+    code: 'program-gone',
+    message: expect.stringContaining('/opt/muster/muster.mjs') as string,
+  });
+});

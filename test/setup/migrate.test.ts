@@ -79,3 +79,24 @@ test('a guard that the administrator has masked stays so, and the node moves ove
   const states = ['muster-guard.service', 'muster-gate.service'].map(unit => node.systemd.stateOf(unit));
   expect([states, node.record()?.complete]).toEqual([['masked', 'enabled'], true]);
 });
+
+test('a masked gate stops the upgrade, because no unit would hold the cluster back', async () => {
+  const node = nodeOf020('a package', { 'muster-gate.service': { loadState: 'masked', unitFileState: 'masked' } });
+  const before = nextBoot(node);
+  await expect(node.migrate(siteFile)).rejects.toThrow(/enable muster-gate\.service: .* is masked/);
+  expect(nextBoot(node)).toBe(before);
+});
+
+test('a guard that is masked until the next boot does not stop the upgrade', async () => {
+  const guard = { loadState: 'masked', unitFileState: 'masked-runtime' } as const;
+  expect(await nodeOf020('a package', { 'muster-guard.service': guard }).migrate(siteFile)).not.toContain(
+    'enable muster-guard.service',
+  );
+});
+
+test('the old target is never enabled, although 0.1.0 may have recorded it', async () => {
+  const node = nodeOf010('a package', { 'muster-starts.target': { unitFileState: 'disabled' } });
+  changeRecord(node, { units: [...stack, 'muster-starts.target'] });
+  await node.migrate(siteFile);
+  expect(node.enabledUnits()).not.toContain('muster-starts.target');
+});

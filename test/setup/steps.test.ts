@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { emptyRecord, planFile, readRecord, recordSteps, textFile } from '../../src/setup/steps.ts';
+import { emptyRecord, planFile, readRecord, recordSteps, runSteps, textFile } from '../../src/setup/steps.ts';
 import { memoryTree } from './support/memory-tree.ts';
 
 const script = textFile('/usr/local/sbin/tool', 'a script', 'new', 0o755);
@@ -24,4 +24,20 @@ test("an update does not overwrite the backup of the administrator's file, or fo
 
   expect(tree.text('/var/lib/muster/replaced/usr-local-sbin-tool')).toBe('of the site');
   expect((await readRecord(tree))?.files.map(({ path }) => path)).toEqual([other.path, script.path]);
+});
+
+test('a write is pointed out only if it replaces a file of somebody else', async () => {
+  const tree = memoryTree();
+  const isNotable = async () => (await planFile(tree, script, emptyRecord)).step?.change?.isNotable;
+  expect(await isNotable()).toBe(false);
+  tree.put(script.path, 'of the site');
+  expect(await isNotable()).toBe(true);
+});
+
+test('an error that is no refusal says that the work is unfinished, and ends it', async () => {
+  const steps = [{ run: () => Promise.reject(new Error('the disk is full')) }, { run: () => expect.unreachable() }];
+  await expect(runSteps(steps, { dryRun: false, say: () => undefined })).rejects.toMatchObject({
+    code: 'install-unfinished',
+    message: expect.stringContaining('the disk is full') as string,
+  });
 });

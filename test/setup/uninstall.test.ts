@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { loginMessagePath } from '../../src/boot/pointers.ts';
 import { guardFiles, guardFolder } from '../../src/engine/guard.ts';
 import { config } from '../findings/support/node.ts';
 import { nodeOf010, changeRecord, nodeOf020 } from './support/earlier.ts';
 import { lastRemovals, scripts, takenBack, unitFiles } from './support/lines.ts';
-import { distribution, installed, killedEverywhere, machine, stack } from './support/machine.ts';
+import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
 
 const plain = config();
@@ -240,4 +241,54 @@ test('gives pacemaker back before corosync, so that an interruption leaves no ha
   const lines = await nodeOf010('a package').uninstall();
   expect(lines.find(line => line.startsWith('enable '))).toBe('enable pacemaker.service');
   expect(lines.join('\n')).not.toContain('could not be enabled');
+});
+
+test('removes the login message, and its own folders that are empty', async () => {
+  const node = machine();
+  await node.install(plain);
+  node.tree.put(loginMessagePath, 'muster waits');
+  await node.uninstall();
+  expect(node.tree.text(loginMessagePath)).toBeUndefined();
+  expect([...node.tree.removedFolders].sort()).toEqual([
+    '/etc/needrestart',
+    '/etc/needrestart/conf.d',
+    '/etc/systemd/system-preset',
+    `${unitFolder}/muster.service.d`,
+    `${unitFolder}/pcsd.service.d`,
+    '/usr/local/lib/muster',
+    guardFolder,
+    '/var/lib/muster/replaced',
+  ]);
+});
+
+test('succeeds if it has enabled each unit again, in a dry run, and if muster is not installed', async () => {
+  const node = nodeOf010('a package');
+  const results = [await node.uninstallSucceeds(true), await node.uninstallSucceeds(), await node.uninstallSucceeds()];
+  expect(results).toEqual([true, true, true]);
+});
+
+test('fails, and names the unit, if enabling it has no effect', async () => {
+  const node = nodeOf010('a package', { 'by-hand.service': { unitFileState: 'static' } });
+  changeRecord(node, { units: [...stack, 'by-hand.service'] });
+  expect(await node.uninstallSucceeds()).toBe(false);
+  expect(node.lines).toContain('by-hand.service could not be enabled; see: systemctl status by-hand.service');
+  expect(node.enabledUnits()).toEqual(stack);
+});
+
+test('asks to enable the cluster by hand only if nothing shows what muster has enabled', async () => {
+  const hint = 'there is no /var/lib/muster/install.json, so enable by hand whatever started the cluster before muster';
+  const [marked, unmarked] = [machine(), nodeOf010('a package')];
+  await marked.install(plain);
+  for (const node of [marked, unmarked]) node.tree.content.delete('/var/lib/muster/install.json');
+  expect(await marked.uninstall()).not.toContain(hint);
+  expect(await unmarked.uninstall()).toContain(hint);
+});
+
+test('removes each drop-in of 0.2.0 once, and enables no unit that is enabled', async () => {
+  const node = nodeOf020('a package');
+  await node.systemd.enable(['site-app.service']);
+  const lines = await node.uninstall();
+  expect(lines).toEqual([...new Set(lines)]);
+  expect(lines).not.toContain('enable site-app.service');
+  expect(lines).toContain('enable exporter.service in its usual place');
 });

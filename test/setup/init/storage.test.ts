@@ -155,10 +155,38 @@ it('waits for the disk that the cluster exports over iSCSI', async () => {
 it.each([
   ['a named disk', onDevice(lun), ['15s']],
   ['disks that muster cannot name', pool, ['5min']],
+  ['a named disk beside a file server', onDevice(lun) + onDevice('nas:/x', 'nfs'), ['15s']],
+  ['a file server beside a volume of DRBD', onDevice('nas:/x', 'nfs') + onDevice('/dev/drbd0'), ['5min']],
   ['only a disabled disk', disabled(onDevice(lun)), []],
   ['only a file server', ocf('fs', 'Filesystem', { device: 'nas:/x', directory: '/x', fstype: 'nfs' }), []],
 ])('the time of the iSCSI login fits a cluster with %s', async (_, resources, timeouts) => {
   const files = { '/etc/iscsi/nodes/iqn.t/10.9.0.1,3260,1/default': automatic };
   const { optional } = await written(resources, { enabled: ['iscsi.service'], files });
   expect(optional.filter(fields => 'iscsi' in fields).map(fields => fields['timeout'])).toEqual(timeouts);
+});
+
+it('says that it does not know the disk of a DRBD resource without configuration', async () => {
+  const { text } = await written(primitive('d0', 'ocf:linbit:drbd', { drbd_resource: 'r0' }));
+  expect(text.replaceAll('\n  # ', ' ')).toContain("does not know the disks of DRBD's r0 (d0)");
+});
+
+it('asks for the iSCSI login if only sbd has a disk', async () => {
+  const files = {
+    '/etc/iscsi/nodes/iqn.t/10.9.0.1,3260,1/default': automatic,
+    '/etc/default/sbd': `SBD_DEVICE=${lun}\n`,
+  };
+  const { optional } = await written('', { enabled: ['iscsi.service', 'sbd.service'], files });
+  expect(optional).toContainEqual(expect.objectContaining({ iscsi: 'any' }));
+});
+
+it.each([
+  ['a named disk', onDevice(lun), '10s'],
+  ['disks that muster cannot name', pool, '2min'],
+])('the time of multipathd fits a cluster with %s', async (_, resources, timeout) => {
+  const site = { enabled: ['multipathd.service'], files: { '/etc/multipath/wwids': '/3600a0980/\n' } };
+  expect((await written(resources, site)).optional).toContainEqual({
+    unit: 'multipathd.service',
+    timeout,
+    required: false,
+  });
 });

@@ -30,6 +30,23 @@ describe('daemons of resource agents', () => {
     expect(file.text).toContain('docker.service is left out');
   });
 
+  it.each([
+    ['is enabled', vm, ['libvirtd.service']],
+    ['has an enabled modular daemon', vm, ['virtqemud.socket']],
+    ['is a resource', vm + primitive('d', 'systemd:libvirtd'), []],
+  ])('does not call libvirt left out if it %s', async (_, resources, enabled) => {
+    expect((await written(resources, { enabled })).text).not.toContain('is left out');
+  });
+
+  it('tells which daemons it has found', async () => {
+    const { taken } = await written(vm + container, { enabled: ['libvirtd.service', 'docker.service'] });
+    expect(taken).toContainEqual(expect.stringMatching(/cib\.xml: resources use libvirtd\.service, docker\.service$/));
+  });
+
+  it('leaves the units of SAP alone if no resource is one of SAP', async () => {
+    expect(await written(ocf('x', 'Dummy'), { enabled: ['sapinit.service'] })).toMatchObject(nothing);
+  });
+
   it('does not wait for libvirtd, which exits when idle, even if a drop-in names it', async () => {
     const files = { '/etc/systemd/system/pacemaker.service.d/vm.conf': '[Unit]\nAfter=libvirtd.service\n' };
     expect((await written(vm, { enabled: ['libvirtd.service'], files })).required).toEqual([]);

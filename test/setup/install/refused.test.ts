@@ -16,6 +16,7 @@ test('nothing is enabled or disabled where systemd refuses the boot unit', async
     message: expect.stringContaining(`systemd refuses muster.service: ${loadError}; nothing was enabled`) as string,
   });
   expect(node.enabledUnits()).toEqual(distribution);
+  expect(node.changes.filter(change => change === 'reload')).toHaveLength(1);
   // As pcs does: it still means the boot.
   await node.systemd.disable(stack);
   await node.systemd.enable(stack);
@@ -34,6 +35,7 @@ test('an update that systemd refuses leaves the units with which the node starts
   node.refuse('muster.service');
   await expect(node.install(plain)).rejects.toMatchObject({ code: 'unit-refused' });
   expect(node.tree.text(path)).toBe(older);
+  expect(node.changes.at(-1)).toBe('reload');
   expect(nextBoot(node)).toBe('through muster');
 });
 

@@ -58,6 +58,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
   let trial: CommandResult = ok;
   let program: Program = { form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' };
   const commands: string[] = [];
+  const failures = new Map<string, CommandResult>();
 
   const context = (dryRun: boolean): InstallContext => ({
     manPages: () => Promise.resolve({ command: '.TH MUSTER 8\n', file: '.TH MUSTER.YAML 5\n' }),
@@ -81,6 +82,8 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     commands: {
       run: async argv => {
         commands.push(argv.join(' '));
+        const failure = [...failures].find(([word]) => argv.includes(word))?.[1];
+        if (failure) return failure;
         if (argv[0] === 'cp') return tree.copy(argv.at(-2) ?? '', argv.at(-1) ?? '', 0o644).then(() => ok);
         if (!argv.includes('--root=/')) return trial;
         const [verb = '', unit = ''] = argv.slice(-2);
@@ -112,12 +115,17 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     /** At an upgrade of the package. */
     migrate: (config: Config) => run(context => migrate(config, context)),
     uninstall: (dryRun?: boolean) => run(uninstall, dryRun),
+    /** Returns what decides the exit status of `muster uninstall`. */
+    uninstallSucceeds: (dryRun = false) => uninstall(context(dryRun)),
     fix: (config: Config) => run(context => fixStopOrder(config, context)),
     /** At the end of a run, and when pacemaker stops. */
     refresh: (config: Config) => run(context => refreshDropIns(config, context)),
     /** The process dies right before its change number `changes` from now on. */
     killAfter: (changes: number) => (left = changes),
     answerTrial: (answer: Partial<CommandResult>) => (trial = { ...ok, ...answer }),
+    /** From here on each command with this word among its arguments fails. */
+    failCommand: (word: string, failure: Partial<CommandResult>) =>
+      void failures.set(word, { ...ok, exitCode: 1, ...failure }),
     /** From here on systemd does not take what the unit's file says. */
     refuse: (unit: string) => void Object.assign(units[unit] ?? {}, { loadState: 'bad-setting' }),
     runAs: (other: Program) => (program = other),
@@ -169,8 +177,10 @@ function withLinks(systemd: FakeSystemd, tree: MemoryTree): FakeSystemd {
     async enable(units) {
       const refused = units.find(unit => ['', 'masked'].includes(stateOf(unit)));
       if (refused !== undefined) throw new Error(`Unit file ${refused} is masked or does not exist.`);
-      await systemd.enable(units);
-      for (const unit of withAlso(units))
+      // systemd accepts a unit without an [Install] section, and links nothing.
+      const installable = units.filter(unit => stateOf(unit) !== 'static');
+      await systemd.enable(installable);
+      for (const unit of withAlso(installable))
         for (const target of setting('WantedBy', unit) ?? ['multi-user.target'])
           tree.put(`${unitFolder}/${target}.wants/${unit}`, '');
     },

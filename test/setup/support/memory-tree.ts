@@ -11,6 +11,8 @@ export interface MemoryTree extends Files {
   readonly content: Map<string, MemoryFile>;
   /** Paths of `content` that are links to nothing. */
   readonly dangling: Set<string>;
+  /** The folders that were empty when somebody asked to remove them. */
+  readonly removedFolders: Set<string>;
   text(path: string): string | undefined;
   put(path: string, text: string, mode?: number): void;
 }
@@ -23,6 +25,7 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
       apply();
     });
   const dangling = new Set<string>();
+  const removedFolders = new Set<string>();
   const get = (path: string) => Promise.resolve(dangling.has(path) ? undefined : content.get(path));
   const unexpected = () => {
     throw new Error('not expected here');
@@ -30,6 +33,7 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
   return {
     content,
     dangling,
+    removedFolders,
     text: path => content.get(path)?.text,
     put: (path, text, mode = 0o644) => void content.set(path, { text, mode }),
     digest: async path => {
@@ -46,7 +50,10 @@ export function memoryTree(onChange: (what: string) => void = () => undefined): 
         content.set(to, { text: source.text, mode });
       }),
     remove: path => change(`remove ${path}`, () => content.delete(path)),
-    removeFolder: () => Promise.resolve(),
+    removeFolder: path => {
+      if (![...content.keys()].some(key => key.startsWith(`${path}/`))) removedFolders.add(path);
+      return Promise.resolve();
+    },
     syncFolder: path => change(`sync ${path}`, () => undefined),
     type: async path => ((await get(path)) ? 'file' : undefined),
     list: path => {
