@@ -141,6 +141,15 @@ describe('more expected votes than nodes', () => {
     expect(await remedyIn({ ...all, conf })).toBe(`remove expected_votes from ${usualConf} on all nodes; ${lower}`);
   });
 
+  test('are not looked for in another section of corosync.conf', async () => {
+    const conf = corosyncConf(3).replace('totem {', 'totem {\nexpected_votes: 7');
+    expect(await remedyIn({ ...all, conf })).toBe(lower);
+  });
+
+  test('are not claimed if all expected votes are here', async () => {
+    expect(await codesIn({ members: [3], expected: 3, quorum: 4 })).not.toContain('votes-too-high');
+  });
+
   test.each<[string, Situation]>([
     ['a node is missing', { members: [2] }],
     ['a quorum device has the other votes', { conf: withDevice(3) }],
@@ -233,4 +242,12 @@ test.each([
   expect(withoutQuorum({ name: 'n2', answers }, false)).toMatchObject([
     { code, blocks: true, effect: `${effect}, so no resource starts`, message: expect.stringContaining(words) },
   ]);
+});
+
+test('probes the ring address of a peer, and not its name, if corosync.conf has no node IDs', async () => {
+  const conf = corosyncConf(2)
+    .replaceAll(/nodeid: \d/g, '')
+    .replace(n2, n3);
+  const view = viewOf({ shown: '', states: ['', 'online="false"'] });
+  expect(await codesIn({ conf, view, alive: [n3] })).toEqual(['peer-unseen']);
 });

@@ -41,3 +41,9 @@ test('an error that is no refusal says that the work is unfinished, and ends it'
     message: expect.stringContaining('the disk is full') as string,
   });
 });
+
+test('a file that somebody else has written with the same content stays out of the record', async () => {
+  const tree = memoryTree();
+  tree.put(script.path, 'new', 0o755);
+  expect(await planFile(tree, script, emptyRecord)).toEqual({ path: script.path });
+});

@@ -292,3 +292,10 @@ test('removes each drop-in of 0.2.0 once, and enables no unit that is enabled', 
   expect(lines).not.toContain('enable site-app.service');
   expect(lines).toContain('enable exporter.service in its usual place');
 });
+
+test('tells how to enable a masked unit of the site later', async () => {
+  const node = nodeOf020('a package', { 'site-app.service': { loadState: 'masked', unitFileState: 'masked' } });
+  expect(await node.uninstall()).toContain(
+    'site-app.service stays as it is: it is masked; after you have unmasked it: systemctl enable site-app.service',
+  );
+});

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { unitStep, type UnitFiles } from '../../src/setup/unit-files.ts';
 import { nodeOf020, siteFile } from './support/earlier.ts';
 import { nextBoot } from './support/next-boot.ts';
 
@@ -14,4 +15,13 @@ test.each([
     message: expect.stringMatching(new RegExp(`enable muster-\\S+: ${reason}\\S`)) as string,
   });
   expect([nextBoot(node), node.record()?.complete]).toEqual([before, false]);
+});
+
+test.each([
+  ['', { rest: '', isNotable: false }],
+  ['it is a timer', { rest: ', because it is a timer', isNotable: true }],
+])('a step with the reason %j is pointed out only if it has one', (reason, change) => {
+  const unused = () => Promise.reject(new Error('not expected here'));
+  const unitFiles: UnitFiles = { stateOf: unused, enable: unused, disable: unused };
+  expect(unitStep('disable', 'a.timer', unitFiles, reason).change).toMatchObject(change);
 });

@@ -49,6 +49,17 @@ describe('the cause of the last run stays until it is repaired', () => {
     expect(await headlineOn(one)).toMatchObject(gone('there is free space now'));
   });
 
+  test('a full /dev/shm', async () => {
+    const one = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
+    one.world.journal = "[QB    ] couldn't allocate file /dev/shm/qb-corosync-blackbox-data: No space left on device";
+    setFree(one, '/dev/shm', 0);
+    await one.run('up');
+    expect(await headlineOn(one)).toMatchObject({ why: expect.stringContaining('[shared-memory-full]') });
+
+    setFree(one, '/dev/shm', 2 ** 30);
+    expect(await headlineOn(one)).toMatchObject(gone('there is free space now'));
+  });
+
   test('a disabled cluster', async () => {
     const identity = () => ({ host: 'n1', bootId: 'this', trigger: 'boot', pid: 1, version: '1' }) as const;
     const one = node({ system: { identity } });
@@ -97,6 +108,14 @@ describe('an old line in the journal is no cause', () => {
     await one.run('down');
     one.world.journal = fenced;
     expect(await headlineOn(one)).toMatchObject({ word: 'DOWN', why: '', remedy: 'muster up' });
+  });
+
+  test('of a service that has failed after a run that had failed itself', async () => {
+    const one = node({ daemons: dying });
+    await one.run('up');
+    one.world.journal = fenced;
+    one.world.systemd.kill('pacemaker.service', { exitStatus: 100 });
+    expect((await headlineOn(one))?.why).not.toContain('fenced');
   });
 
   test('of a stranded node whose only failed service never worked', async () => {
