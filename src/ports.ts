@@ -203,14 +203,14 @@ export interface Network {
   ): Promise<NetworkFailure>;
   /**
    * Sends an HTTP GET to a unix socket, or over TLS to a local port without verifying the certificate. Returns the HTTP
-   * status, or a string that says why the request failed. Throws only on abort.
+   * status, or the reason why the request failed. Throws only on abort.
    */
   getLocal(
     target: { readonly socket: string } | { readonly tlsPort: number; readonly host: string },
     path: string,
     timeout: Milliseconds,
     signal: AbortSignal,
-  ): Promise<Pick<HttpAnswer, 'status'> | string>;
+  ): Promise<Pick<HttpAnswer, 'status'> | Pick<NetworkFailure, 'reason'>>;
   /**
    * Sends one request and reads at most 1 MiB of the body. It verifies certificates and follows no redirects. Throws
    * only on abort.

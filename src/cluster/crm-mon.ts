@@ -197,7 +197,7 @@ const document = z.object({
 const crmMon = mapped(document, whole => {
   const { summary, nodes, resources, node_attributes, failures, bans, fence_history, status } = whole;
   const [error] = status.errors.error;
-  if (nodes.node.length === 0 && error !== undefined) return withoutCluster(error);
+  if (nodes.node.length === 0 && error !== undefined) return unmet(withoutCluster(error));
 
   const { current_dc, cluster_options: options } = summary;
   const dc = current_dc?.present ? current_dc.name : undefined;
@@ -243,7 +243,7 @@ const crmMon = mapped(document, whole => {
     noQuorumPolicy: options['no-quorum-policy'],
   };
 });
-export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, string>>;
+export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, CrmProblem>>;
 
 /**
  * Explains why crm_mon reports an error and no nodes. That happens briefly after pacemaker starts, and permanently if
@@ -264,6 +264,10 @@ interface CrmProblem {
   readonly status: 'unmet' | 'unknown';
   readonly reason: string;
   readonly hint?: string;
+}
+
+function unmet(reason: string): CrmProblem {
+  return { status: 'unmet', reason };
 }
 
 export type Tools = Pick<Ports, 'commands'>;
@@ -298,14 +302,13 @@ const refusals: Readonly<Partial<Record<number, { readonly reason: string; reado
 export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandResult): CrmView | CrmProblem {
   if (spawnError !== undefined)
     return { status: 'unknown', reason: `crm_mon cannot be run (${spawnError})`, hint: installHints.crmTools };
-  if (timedOut) return { status: 'unmet', reason: 'crm_mon did not answer within 10s, so pacemaker hangs' };
+  if (timedOut) return unmet('crm_mon did not answer within 10s, so pacemaker hangs');
 
   const refusal = refusals[exitCode ?? 0];
   if (refusal !== undefined) return { status: 'unknown', ...refusal };
-  if (exitCode !== 0) return { status: 'unmet', reason: 'pacemaker does not answer yet' };
+  if (exitCode !== 0) return unmet('pacemaker does not answer yet');
 
   const { data } = crmMon.safeParse(parseXml(stdout));
-  if (typeof data === 'string') return { status: 'unmet', reason: data };
   return data ?? { status: 'unknown', reason: 'crm_mon printed something other than its XML' };
 }
 

@@ -71,7 +71,7 @@ export const hostNetwork: Network = {
     const open =
       'socket' in target ? overSocket(target.socket, path) : await overTls(target.host, target.tlsPort, path);
     const answer = await exchange(open, timeout, signal);
-    return 'status' in answer ? { status: answer.status } : answer.reason;
+    return 'status' in answer ? { status: answer.status } : { reason: answer.reason };
   },
 };
 

@@ -35,7 +35,7 @@ export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network
     const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
     const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
     const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
-    if (typeof answer === 'string') return notReady(`pcsd does not answer on ${where}: ${answer}`);
+    if ('reason' in answer) return notReady(`pcsd does not answer on ${where}: ${answer.reason}`);
     if (answer.status >= 500) return notReady(`pcsd answers on ${where} with HTTP status ${answer.status}`);
     return { status: 'met', reason: `answers on ${where}` };
   };

@@ -26,7 +26,7 @@ describe('muster up --recover', () => {
   });
 
   test('restarts a pcsd that does not answer, and nothing else', async () => {
-    const one = node({ ...running, cluster: { pcsd: 'no answer within 5s' } });
+    const one = node({ ...running, cluster: { pcsd: { reason: 'no answer within 5s' } } });
     one.world.host.clock.schedule(30_500, () => (one.world.cluster.pcsd = { status: 200 }));
     const { code, err } = await one.run('up', '--recover', '--yes');
     expect([code, one.requests()]).toEqual([0, ['stop pcsd', 'start pcsd']]);

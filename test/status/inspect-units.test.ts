@@ -98,7 +98,7 @@ describe('a daemon', () => {
 
   test('with a ready of its own is not asked, but the others are', async () => {
     const file = 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /srv/ready } }]\n';
-    const one = node({ file, cluster: { pcsd: 'connection refused' } });
+    const one = node({ file, cluster: { pcsd: { reason: 'connection refused' } } });
     await one.run('up');
     const { daemons, health } = await statusOf(one);
     expect([daemons.map(({ ready }) => ready), health]).toEqual([[true, true, undefined], 'OK']);

@@ -216,7 +216,7 @@ describe('what was found running is never stopped', () => {
 schedules([
   {
     title: 'a pcsd that does not work is no reason to touch the stack',
-    cluster: { pcsd: 'connection refused' },
+    cluster: { pcsd: { reason: 'connection refused' } },
     service: { readyTimeout: 10_000 },
     stack: { attempts: 3, onFailure: 'stop' },
     comes: [...firstStart, '12s failed 1'],

@@ -52,7 +52,7 @@ describe('pcsd is started however the run ends', () => {
       title: 'it does not answer: the first reason stands',
       needs: waiting,
       service: { readyTimeout: 10_000 },
-      cluster: { pcsd: 'connection reset' },
+      cluster: { pcsd: { reason: 'connection reset' } },
       comes: ['5s start pcsd', '16.7s late 124'],
       says: /^prerequisite a/,
     },

@@ -119,7 +119,7 @@ describe('ready is more than active', () => {
     {
       title: 'pcsd that does not answer',
       service: { readyTimeout: 10_000 },
-      cluster: { pcsd: 'connection reset' },
+      cluster: { pcsd: { reason: 'connection reset' } },
       comes: [...starts, '12s failed 1'],
       says: /connection reset$/,
     },

@@ -2,7 +2,7 @@
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import type { ScriptedAnswer } from './commands.ts';
-import type { VirtualHost } from './host.ts';
+import type { LocalAnswer, VirtualHost } from './host.ts';
 import type { VirtualSystemd } from '../../../src/rehearsal/virtual/systemd.ts';
 import { daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
 
@@ -28,8 +28,8 @@ export interface Cluster {
   toBeFenced: readonly string[];
   /** crm_mon gets no answer, as with a stopped process. */
   hangs: boolean;
-  /** What pcsd says to whoever asks, once it is active. Text is the reason of a failure. */
-  pcsd: { readonly status: number } | string;
+  /** What pcsd says to whoever asks, once it is active. */
+  pcsd: LocalAnswer;
 }
 
 export const healthy: Cluster = {
@@ -82,7 +82,7 @@ export function answerForCluster(host: VirtualHost, systemd: VirtualSystemd, clu
   commands.answer(['crm_node', '--name'], () => ({ stdout: 'n1\n' }));
   host.files.put(pcsdSocket, { type: 'socket' });
   host.network.setHttp(pcsdSocket, '/remote/check_auth', () =>
-    isActive('pcsd') ? cluster.pcsd : 'connection refused',
+    isActive('pcsd') ? cluster.pcsd : { reason: 'connection refused' },
   );
 }
 

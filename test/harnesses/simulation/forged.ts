@@ -50,7 +50,7 @@ function rehearsable(file: Config): Config {
 
 function clusterOf({ services, cluster }: Scenario): Cluster {
   const ready = (unit: string) => services.get(unit)?.ready;
-  const pcsd = ready('pcsd.service') === Infinity ? 'connection refused' : healthy.pcsd;
+  const pcsd = ready('pcsd.service') === Infinity ? { reason: 'connection refused' } : healthy.pcsd;
   return { ...healthy, ...cluster, joins: ready('pacemaker.service') ?? healthy.joins, pcsd };
 }
 

@@ -205,7 +205,7 @@ export type ScriptedConnection = 'open' | 'refused' | 'silent' | Connection;
 export type ScriptedName = readonly string[] | 'silent' | 'unknown';
 
 /** A string is the reason of a failure. */
-export type LocalAnswer = Pick<HttpAnswer, 'status'> | string;
+export type LocalAnswer = Awaited<ReturnType<Network['getLocal']>>;
 
 interface VirtualNetwork extends Network {
   /** `target` is `host:port` or the path of a unix socket. */

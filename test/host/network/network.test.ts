@@ -118,14 +118,14 @@ describe('asking a daemon of this machine', () => {
 
   it('says why it has no answer', async () => {
     const socket = join(temporaryFolder(), 'socket');
-    expect(await hostNetwork.getLocal({ socket }, '/', limit, duringTest())).toBe('no such socket');
+    expect(await hostNetwork.getLocal({ socket }, '/', limit, duringTest())).toEqual({ reason: 'no such socket' });
     const tlsPort = await closedPort();
-    expect(await hostNetwork.getLocal({ tlsPort, host: '127.0.0.1' }, '/', limit, duringTest())).toBe(
-      'connection refused',
-    );
+    expect(await hostNetwork.getLocal({ tlsPort, host: '127.0.0.1' }, '/', limit, duringTest())).toEqual({
+      reason: 'connection refused',
+    });
     const silent = createServer();
     await listen(silent, { path: socket });
-    expect(await hostNetwork.getLocal({ socket }, '/', 50, duringTest())).toBe('no answer');
+    expect(await hostNetwork.getLocal({ socket }, '/', 50, duringTest())).toEqual({ reason: 'no answer' });
   });
 
   it.each([
@@ -139,7 +139,7 @@ describe('asking a daemon of this machine', () => {
       createServer(connection => connection.end(text)),
       { path: socket },
     );
-    expect(await hostNetwork.getLocal({ socket }, '/', limit, duringTest())).toBe(reason);
+    expect(await hostNetwork.getLocal({ socket }, '/', limit, duringTest())).toEqual({ reason });
   });
 
   it('takes a status line that comes in pieces', async () => {

@@ -29,7 +29,7 @@ function portsOf(node: LabNode): Ports {
           return hostNetwork.getLocal({ socket: await node.path(target.socket) }, path, timeout, signal);
         const url = `https://${target.host}:${target.tlsPort}${path}`;
         const { stdout, stderr } = await node.exec(['curl', '-ksS', '-o', '/dev/null', '-w', '%{http_code}', url]);
-        return stderr === '' ? { status: Number(stdout) } : stderr;
+        return stderr === '' ? { status: Number(stdout) } : { reason: stderr };
       },
     },
   };

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
 import { judgeMount } from '../../../src/kinds/mount.ts';
 import { unitCondition } from '../../../src/kinds/unit.ts';
-import type { Ports } from '../../../src/ports.ts';
 import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
+import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { PrivateManager } from './support/private-manager.ts';
 
 const path = '/srv/data';
@@ -27,8 +27,8 @@ describe.each(suites)('a mount whose device is missing, by the systemd of %s', s
     await manager.writeUnit(unit, `[Mount]\nWhat=${disk}\nWhere=${path}\n`);
     const systemd = connectSystemd({ bus: 'system', address: manager.busAddress });
     close = () => systemd.close();
-    look = () =>
-      unitCondition(unit, judgeMount(path), { systemd } as unknown as Ports).look(new AbortController().signal);
+    const ports = { ...createVirtualHost({ otherCommands: () => ({ exitCode: 1 }) }), systemd };
+    look = () => unitCondition(unit, judgeMount(path), ports).look(new AbortController().signal);
   });
   afterAll(async () => {
     close();
