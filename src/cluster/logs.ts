@@ -191,9 +191,10 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
 
 /**
  * Builds the journalctl command for lines that `readLog` misses, because their process exited before journald could add
- * the invocation id. It matches them by unit or by syslog identifier.
+ * the invocation id. It matches them by unit or by syslog identifier. `sinceSeconds` is a Unix time, and may have a
+ * fraction.
  */
-export function strayLinesCommand(unit: UnitDetails, since: Date, clock: Clock): string[] {
+export function strayLinesCommand(unit: UnitDetails, sinceSeconds: number, clock: Clock): string[] {
   const { id, subState, inactiveExitAt, service } = unit;
   // Search the journal only from the unit's last start, because an earlier attempt may have failed for another reason.
   // After an automatic restart that time is unknown, because InactiveExitTimestamp then marks the last exit.
@@ -203,7 +204,7 @@ export function strayLinesCommand(unit: UnitDetails, since: Date, clock: Clock):
   // -t` logs under it too.
   const names = id === corosync && service?.mainExitCode === 0 ? [] : (identifiers[id] ?? []);
   const match = [`_SYSTEMD_UNIT=${id}`, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`])];
-  return journalctl(200, `--since=@${Math.max(secondsOf(since), Math.floor(started / 1000))}`, ...match);
+  return journalctl(200, `--since=@${Math.max(sinceSeconds, Math.floor(started / 1000))}`, ...match);
 }
 
 function journalctl(lines: number, ...match: readonly string[]): string[] {

@@ -1,5 +1,5 @@
 /** Decides whether another start can help when sbd has kept corosync or pacemaker from starting. */
-import { linesOf, strayLinesCommand } from '../cluster/logs.ts';
+import { linesOf, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
 import { askMsgwait, foundFencingMessage, startDelayOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -23,7 +23,7 @@ export async function whySbdCannotStart(
   const sbd = await ports.systemd.details(failed.id);
   if (sbd.service?.result === 'timeout') return whyAlwaysLate(context, sbd);
 
-  const argv = strayLinesCommand(sbd, since, ports.clock);
+  const argv = strayLinesCommand(sbd, secondsOf(since), ports.clock);
   const { stdout } = await ports.commands.run(argv, { timeout: 5000, signal: stop.signal });
   const isKeptOut = linesOf(stdout).some(line => foundFencingMessage.test(line));
   return isKeptOut ? 'its disk holds a fencing message for this node' : undefined;

@@ -158,6 +158,16 @@ describe('a look at the node', () => {
     expect((await look()).units[0]?.log).toEqual([words, 'exiting']);
   });
 
+  it('leaves out what an earlier process has logged in the second in which the run began', async () => {
+    const loggedAt = 1_800_000_000.2;
+    const answer = (_: string, args: readonly string[]) => {
+      const since = Number(args.find(arg => arg.startsWith('--since=@'))?.slice('--since=@'.length));
+      return { stdout: args.includes('_SYSTEMD_UNIT=corosync.service') && since <= loggedAt ? 'no space left\n' : '' };
+    };
+    const logSince = async (time: number) => (await node(answer, {}, new Date(time)).look()).units[0]?.log;
+    expect([await logSince(1_800_000_000_100), await logSince(1_800_000_000_700)]).toEqual([['no space left'], []]);
+  });
+
   it('leaves out what the node has but never started: sbd', async () => {
     const { units } = await node(() => ({})).look();
     expect(units.map(({ unit }) => unit)).toEqual(services);

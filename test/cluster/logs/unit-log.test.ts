@@ -89,14 +89,14 @@ test.each([
 ])('looks for stray lines of a unit since %s', (_, changed, second) => {
   const clock = { ...createVirtualClock(), now: () => 50_000, wallTime: () => new Date(100_000) };
   const sbd = { ...plainUnit('sbd.service'), inactiveExitAt: 40_000, service: plainService(), ...changed };
-  expect(strayLinesCommand(sbd, new Date(60_000), clock).slice(-4).join(' ')).toBe(
+  expect(strayLinesCommand(sbd, 60, clock).slice(-4).join(' ')).toBe(
     `--since=@${second} _SYSTEMD_UNIT=sbd.service + SYSLOG_IDENTIFIER=sbd`,
   );
 });
 
 test('does not take the lines of `corosync -t` for those of a corosync that never ran', () => {
   const unit = { ...plainUnit('corosync.service'), service: plainService() };
-  expect(strayLinesCommand(unit, since, createVirtualClock()).at(-1)).toBe('_SYSTEMD_UNIT=corosync.service');
+  expect(strayLinesCommand(unit, 60, createVirtualClock()).at(-1)).toBe('_SYSTEMD_UNIT=corosync.service');
 });
 
 test('reads no second time where the journal cannot be read', async () => {
