@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../src/config/read-config.ts';
 import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { nodeOf010, nodeOf020 } from '../setup/support/earlier.ts';
+import { nodeOf010, nodeOf020, nodeOf030 } from '../setup/support/earlier.ts';
 import { memoryTree } from '../setup/support/memory-tree.ts';
 
 const folder = `${import.meta.dirname}/stored`;
@@ -13,6 +13,7 @@ const read = (path: string): string => readFileSync(`${folder}/${path}`, 'utf8')
 const releases = [
   { version: '0.1.0', prerequisites: 20 },
   { version: '0.2.0', prerequisites: 23 },
+  { version: '0.3.0', prerequisites: 25 },
 ] as const;
 
 test('each version in stored/ is tested', () => {
@@ -32,7 +33,7 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
   test('muster.yaml: systemd starts the cluster if muster cannot run, unless fallback: hold is added', () => {
     const fallbackOf = (text: string) => readConfig([{ file: 'muster.yaml', text }]).config?.fallback;
     expect(fallbackOf(stored('muster.yaml'))).toBe('start');
-    expect(fallbackOf(`${stored('muster.yaml')}fallback: hold\n`)).toBe('hold');
+    expect(fallbackOf(`${stored('muster.yaml').replace('fallback: start\n', '')}fallback: hold\n`)).toBe('hold');
   });
 
   test('boots/: each run that was kept is reported as it was', async () => {
@@ -68,8 +69,8 @@ describe.each(releases)('$version', ({ version, prerequisites }) => {
       { name: 'muster.service', unitFileState: 'enabled' },
     ] as const;
     const one = node({ file: 'version: 1\nrejoin: { maxUncleanBoots: 1 }\n', units });
-    one.stores.put('/var/lib/muster/guard/running', stored('guard/running'));
-    one.stores.put('/var/lib/muster/guard/record.json', stored('guard/record.json'));
+    for (const name of readdirSync(`${folder}/${version}/guard`))
+      one.stores.put(`/var/lib/muster/guard/${name}`, stored(`guard/${name}`));
     expect((await one.run('up')).code).toBe(3);
     expect((await one.run('release')).code).toBe(0);
     expect((await one.run('up')).code).toBe(0);
@@ -85,8 +86,11 @@ describe('install.json: uninstalling puts back what the released version had rep
     expect(one.record()).toBeNull();
   });
 
-  test('0.2.0', async () => {
-    const one = nodeOf020('by hand');
+  test.each([
+    ['0.2.0', nodeOf020],
+    ['0.3.0', nodeOf030],
+  ])('%s', async (_, nodeOf) => {
+    const one = nodeOf('by hand');
     await one.uninstall();
     expect(one.enabledUnits().toSorted()).toEqual([
       'corosync.service',
@@ -102,9 +106,9 @@ describe('install.json: uninstalling puts back what the released version had rep
   });
 });
 
-test('last-valid.json of 0.2.0 serves a boot that finds a mistake in the file', async () => {
+test.each(['0.2.0', '0.3.0'])('last-valid.json of %s serves a boot that finds a mistake in the file', async version => {
   const tree = memoryTree();
-  tree.put('/var/lib/muster/last-valid.json', read('0.2.0/last-valid.json'), 0o600);
+  tree.put('/var/lib/muster/last-valid.json', read(`${version}/last-valid.json`), 0o600);
   const units = [
     { name: 'storage.service', initially: 'active' },
     { name: 'sapinit.service' },

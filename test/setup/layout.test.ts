@@ -8,7 +8,7 @@ test.each([byHand, packaged])('the starter file of $command is known as one unti
   expect([isStarterFile(text, example), isStarterFile(`${text}deadline: 1min\n`, example)]).toEqual([true, false]);
 });
 
-test('the starter file of 0.2.0 is known as one', () => {
-  const text = readFileSync(new URL('../interface/stored/0.2.0/starter.yaml', import.meta.url), 'utf8');
+test.each(['0.2.0', '0.3.0'])('the starter file of %s is known as one', version => {
+  const text = readFileSync(new URL(`../interface/stored/${version}/starter.yaml`, import.meta.url), 'utf8');
   expect(isStarterFile(text, example)).toBe(true);
 });

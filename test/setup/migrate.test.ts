@@ -1,7 +1,7 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
 import { writtenStopOrder } from '../../src/findings/stop-order.ts';
-import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, siteFile } from './support/earlier.ts';
+import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, nodeOf030, siteFile } from './support/earlier.ts';
 import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
 
@@ -99,4 +99,11 @@ test('the old target is never enabled, although 0.1.0 may have recorded it', asy
   changeRecord(node, { units: [...stack, 'muster-starts.target'] });
   await node.migrate(siteFile);
   expect(node.enabledUnits()).not.toContain('muster-starts.target');
+});
+
+test('a node of 0.3.0 keeps its boot and its stop order', async () => {
+  const node = nodeOf030('a package');
+  await node.migrate(siteFile);
+  expect(nextBoot(node)).toBe('through muster');
+  expect(await writtenStopOrder(node.tree)).toEqual(['storage.service', 'sapinit.service']);
 });

@@ -18,7 +18,7 @@ const daemonsOff: Units = { 'corosync.service': off, 'pacemaker.service': off, '
 export const startsFolder = `${unitFolder}/muster-starts.target.wants`;
 export const earlierStopOrder = `${unitFolder}/resource-agents-deps.target.d/50-muster.conf`;
 
-/** The file of the node of 0.2.0. */
+/** The file of the nodes of 0.2.0 and 0.3.0. */
 export const siteFile = config(`
 rejoin: { maxUncleanBoots: 1 }
 stopAfterPacemaker: [sapinit.service]
@@ -38,7 +38,16 @@ export function nodeOf010(form: Form, others: Units = {}): Machine {
 
 /** 0.2.0 has linked the daemons and exporter into its own target, and has disabled site-app. */
 export function nodeOf020(form: Form, others: Units = {}): Machine {
-  const { files, links } = JSON.parse(stored('0.2.0/installed.json')) as Record<
+  return storedNode('0.2.0', form, others);
+}
+
+/** 0.3.0 has left all units enabled, behind its gate. */
+export function nodeOf030(form: Form, others: Units = {}): Machine {
+  return storedNode('0.3.0', form, others);
+}
+
+function storedNode(version: string, form: Form, others: Units): Machine {
+  const { files, links } = JSON.parse(stored(`${version}/installed.json`)) as Record<
     'files' | 'links',
     Record<string, string>
   >;
@@ -58,7 +67,8 @@ export function nodeOf020(form: Form, others: Units = {}): Machine {
 
 /** The stored nodes were installed by hand, and their programs are not stored. A package is the new one already. */
 function withProgram(node: Machine, form: Form): Machine {
-  const isProgram = (path: string) => /^\/usr\/local\/|\/muster(-guard)?\.service$/.test(path);
+  const isProgram = (path: string) =>
+    /^\/usr\/local\/|\/muster(?!-starts)[a-z-]*\.(service|target)$|\/muster-fallback$/.test(path);
   const files = (node.record()?.files ?? []).flatMap(file => {
     if (form === 'a package' && isProgram(file.path)) {
       for (const path of [file.path, file.replaced?.backup ?? '']) node.tree.content.delete(path);
