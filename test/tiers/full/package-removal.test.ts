@@ -4,7 +4,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { runChecked } from '../../harnesses/lab/run.ts';
 import { bringNewerPackage, currentPackageOnHost, dpkg, inChroot, rpm } from '../lab/support/package-manager.ts';
-import { releasedPackage, releasedVersions } from '../lab/support/released-packages.ts';
+import { releasedPackage, versionsWithoutGate } from '../lab/support/released-packages.ts';
 import { cluster } from '../lab/support/site.ts';
 import { story } from '../lab/support/story.ts';
 import { bringUncompressed } from '../lab/support/uncompressed-deb.ts';
@@ -118,7 +118,7 @@ describe('the .deb', () => {
   });
 });
 
-describe.each(releasedVersions)('the .deb on a node of %s that has not moved over', version => {
+describe.each(versionsWithoutGate)('the .deb on a node of %s that has not moved over', version => {
   beforeAll(async () => {
     await createNode();
     await bringUncompressed(releasedPackage(version), node, '/root/released.deb');

@@ -8,10 +8,13 @@ import { releaseOf } from '../../../../scripts/packages/release.ts';
 const commits = {
   '0.1.0': 'e1b17db3a46e0a02345495b5d7b521f3b18fd311',
   '0.2.0': 'f2c88dd5d9f00d622c22e7f564c6b46939c351cd',
+  '0.3.0': 'e3fcd36523574c662772200ef01e64c974a08947',
 } as const;
 
 export type ReleasedVersion = keyof typeof commits;
 export const releasedVersions = Object.keys(commits) as readonly ReleasedVersion[];
+/** These versions took the daemons out of the boot, so an upgrade has to move the node over. */
+export const versionsWithoutGate: readonly ReleasedVersion[] = ['0.1.0', '0.2.0'];
 
 const project = join(import.meta.dirname, '../../../..');
 

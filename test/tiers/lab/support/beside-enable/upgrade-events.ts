@@ -9,7 +9,7 @@ import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../harnesses/lab/poll.ts';
 import { runChecked } from '../../../../harnesses/lab/run.ts';
 import { currentPackageOnHost, dpkg, inChroot } from '../package-manager.ts';
-import { releasedPackage, releasedVersions, type ReleasedVersion } from '../released-packages.ts';
+import { releasedPackage, releasedVersions, versionsWithoutGate, type ReleasedVersion } from '../released-packages.ts';
 import { awaitBootRun, cluster, clusterWasNeverStarted, findingsOf } from '../site.ts';
 import { story } from '../story.ts';
 import { bringUncompressed } from '../uncompressed-deb.ts';
@@ -151,7 +151,7 @@ function waysFrom(from: ReleasedVersion): Upgrade[] {
     steps: [off, killUpgradeAt(unit), on],
     wanted: 'up',
   }));
-  return [
+  const uninterrupted: Upgrade[] = [
     {
       ...withStore,
       title: 'while it runs',
@@ -169,6 +169,11 @@ function waysFrom(from: ReleasedVersion): Upgrade[] {
       title: 'in a chroot',
       events: [{ title: 'the boot after it', steps: [off, upgradeInChroot, on], wanted: 'up' }, ...afterwards],
     },
+  ];
+  // The upgrade of a later version enables none of the units at which the test would kill it.
+  if (!versionsWithoutGate.includes(from)) return uninterrupted;
+  return [
+    ...uninterrupted,
     {
       ...withStore,
       title: 'killed half way',
