@@ -48,7 +48,7 @@ export interface ManagerEvents {
   unitLoaded: [path: string];
   /** systemd has queued a job. No other signal reports a job that does not change the state of its unit. */
   jobNew: [id: number, unit: string];
-  jobRemoved: [id: number, result: string];
+  jobRemoved: [id: number, result: string, unit: string];
   unitChanged: [path: string, interfaceName: string, changed: Properties];
   /** A program has taken or released a D-Bus name. The event fires only for names that muster has subscribed to. */
   ownerChanged: [name: string, owned: boolean];
@@ -130,7 +130,7 @@ export class ManagerClient extends BusConnection {
       this.events.emit('unitChanged', path, String(body[0]), unwrap(body[1]));
     if (of !== interfaces.manager) return;
     if (member === 'JobNew') this.events.emit('jobNew', Number(body[0]), String(body[2]));
-    if (member === 'JobRemoved') this.events.emit('jobRemoved', Number(body[0]), String(body[3]));
+    if (member === 'JobRemoved') this.events.emit('jobRemoved', Number(body[0]), String(body[3]), String(body[2]));
     if (member === 'UnitNew') this.events.emit('unitLoaded', String(body[1]));
     if (member === 'Reloading' && body[0] === false) this.events.emit('reloaded');
   }

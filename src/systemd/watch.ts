@@ -103,6 +103,11 @@ const maxPatterns = 10;
  */
 const ownLoads = 500;
 const ownLoadsDelay = 50;
+/**
+ * How many milliseconds after a JobRemoved signal muster reads the unit again. Most jobs need no such read, because
+ * systemd has reported the unit's new state by then.
+ */
+const endedJobDelay = 50;
 const changedRule = `${signalsOf.properties},arg0='${interfaces.unit}'`;
 const loadedRule = `${signalsOf.manager},member='UnitNew'`;
 
@@ -120,6 +125,9 @@ export class UnitWatch extends Watch<UnitState> {
    */
   #loaded = new Set<string>();
   #loadedTimer: NodeJS.Timeout | undefined;
+  /** The ids of the jobs that have ended while a watched unit still showed them. */
+  readonly #endedJobs = new Set<number>();
+  #endedTimer: NodeJS.Timeout | undefined;
 
   constructor(manager: ManagerClient) {
     super(manager);
@@ -127,6 +135,11 @@ export class UnitWatch extends Watch<UnitState> {
     manager.events.on('reloaded', () => this.read());
     manager.events.on('jobNew', (id, unit) => {
       for (const [watched, state] of this.#knownAt(unitPath(unit))) this.settle(watched, withJob(state, id));
+    });
+    manager.events.on('jobRemoved', (id, _result, unit) => {
+      if (![...this.#knownAt(unitPath(unit))].some(([, { job }]) => job?.id === id)) return;
+      this.#endedJobs.add(id);
+      this.#endedTimer ??= setTimeout(() => this.#readAfterJobs(), endedJobDelay);
     });
     manager.events.on('unitChanged', (path, of, changed) => {
       if (of !== interfaces.unit) return;
@@ -149,6 +162,7 @@ export class UnitWatch extends Watch<UnitState> {
 
   override close(): void {
     super.close();
+    clearTimeout(this.#endedTimer);
     clearTimeout(this.#loadedTimer);
   }
 
@@ -230,6 +244,18 @@ export class UnitWatch extends Watch<UnitState> {
         for (const watched of this.#byPath.get(path) ?? []) this.settle(watched, { ...state, name: watched.name });
       }
     });
+  }
+
+  /**
+   * Reads the units that still show a job that has ended. Before version 241, systemd sends no PropertiesChanged if a
+   * job leaves its unit's state as it was. muster does not just forget the job, because JobRemoved may come before the
+   * new state, and a successful start would then look like a cancelled one.
+   */
+  #readAfterJobs(): void {
+    const outdated = [...this.all.values()].filter(({ state }) => state?.job && this.#endedJobs.has(state.job.id));
+    this.#endedJobs.clear();
+    this.#endedTimer = undefined;
+    this.read(outdated);
   }
 
   #place(watched: WatchedUnit, path: string): void {

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Delays } from './world.ts';
 
-/** A way to a bus on which signals, or answers to calls, take their time: also so that a signal overtakes an answer. */
-export async function openSlowBus(address: string, delays: Delays) {
+/** A way to a bus on which signals, or answers to calls, take their time: also so that a signal overtakes an answer. It loses the signals that `drops` picks. */
+export async function openSlowBus(address: string, delays: Delays, drops?: (signal: Buffer) => boolean) {
   const folder = await mkdtemp(join(tmpdir(), 'slow-bus-'));
   const path = join(folder, 'bus');
   const ends = new Set<Socket>();
@@ -18,7 +18,10 @@ export async function openSlowBus(address: string, delays: Delays) {
     client.pipe(bus);
     bus.on(
       'data',
-      eachMessage((message, isSignal) => late(message, isSignal ? delays.signals : delays.answers)),
+      eachMessage((message, isSignal) => {
+        if (isSignal && drops?.(message)) return;
+        late(message, isSignal ? delays.signals : delays.answers);
+      }),
     );
     for (const [end, other] of [
       [client, bus],

@@ -81,6 +81,6 @@ test('a job that ended while the bus was away is told as lost, not as done', asy
 
 test('a job that ends before its request is answered has ended', async () => {
   const { events, meanwhile, start } = createManager([accepted]);
-  meanwhile(() => events.emit('jobRemoved', 7, 'done'));
+  meanwhile(() => events.emit('jobRemoved', 7, 'done', unit));
   expect(await (await start()).ended).toMatchObject({ result: 'done' });
 });

@@ -43,7 +43,7 @@ function createManager() {
       if (!('job' in request)) throw new Error('refused');
       const { id, ended } = request.job;
       return async () => {
-        manager.events.emit('jobRemoved', id, 'done');
+        manager.events.emit('jobRemoved', id, 'done', unit);
         await ended;
         // The reference goes right after.
         await new Promise(resolve => process.nextTick(resolve));
