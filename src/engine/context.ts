@@ -10,6 +10,7 @@ import { scope } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { FindingCode, Obstacle } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
+import { isSameState } from '../systemd/properties.ts';
 import { isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import type { EventSink, Finding, Identity, RunEventBody, StopCause } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
@@ -260,6 +261,8 @@ interface UnitStates {
   /** Begins to follow these units. Resolves when the state of each is known. */
   follow(units: readonly string[]): Promise<unknown>;
   get(unit: string): UnitState | undefined;
+  /** Asks systemd for the states of these followed units, in case a signal is missing. Rejects without an answer. */
+  refresh(units: readonly string[]): Promise<void>;
   /** Calls back at each change of a followed unit, until `signal` aborts or the run is over. */
   onChange(unit: string, listener: Listener, signal?: AbortSignal): void;
   /**
@@ -269,19 +272,26 @@ interface UnitStates {
   when(unit: string, test: (state: UnitState) => boolean, listener: Listener, signal: AbortSignal): void;
 }
 
-export function createUnitStates(systemd: Pick<Systemd, 'watch'>, wakeup: Wakeup, finished: AbortSignal): UnitStates {
+export function createUnitStates(
+  systemd: Pick<Systemd, 'watch' | 'list'>,
+  wakeup: Wakeup,
+  finished: AbortSignal,
+): UnitStates {
   const states = new Map<string, UnitState>();
   const known = new Map<string, Promise<UnitState>>();
   const listeners = new Map<Listener, string>();
+  const record = (unit: string, state: UnitState): void => {
+    states.set(unit, state);
+    wakeup.poke();
+    for (const [listener, its] of listeners) if (its === unit) listener(state);
+  };
   const follow = (unit: string) => {
     const { promise, resolve, reject } = Promise.withResolvers<UnitState>();
     finished.addEventListener('abort', () => reject(finished.reason), { once: true });
     known.set(unit, promise);
     const changed: Listener = state => {
-      states.set(unit, state);
       resolve(state);
-      wakeup.poke();
-      for (const [listener, its] of listeners) if (its === unit) listener(state);
+      record(unit, state);
     };
     systemd.watch(unit, changed, finished);
     return promise;
@@ -290,6 +300,15 @@ export function createUnitStates(systemd: Pick<Systemd, 'watch'>, wakeup: Wakeup
   return {
     follow: units => Promise.all(units.map(unit => known.get(unit) ?? follow(unit))),
     get: unit => states.get(unit),
+    async refresh(units) {
+      const before = new Map(states);
+      for (const state of await systemd.list(units)) {
+        const cached = states.get(state.name);
+        // A signal that has come meanwhile wins, because it may be newer than the answer.
+        if (cached === undefined || cached !== before.get(state.name)) continue;
+        if (!isSameState(cached, state)) record(state.name, state);
+      }
+    },
     onChange(unit, listener, signal = finished) {
       if (!signal.aborted) listeners.set(listener, unit);
       signal.addEventListener('abort', () => listeners.delete(listener), { once: true });

@@ -2,7 +2,7 @@
 import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
-import { timedOut, within } from '../lib/async.ts';
+import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
@@ -25,6 +25,8 @@ const pulledIn = ['network-online.target', agentDepsTarget];
 export interface Gate {
   /** Returns the systemd jobs that the cluster still has to wait for, such as `time-sync.target/start`. */
   blockers(): string[];
+  /** Asks systemd about those jobs every few seconds until `sleep` ends, so that no cached job keeps the node down. */
+  recheckDuring<Result>(sleep: Promise<Result>): Promise<Result>;
   /**
    * Stops waiting for the jobs of skipped prerequisites, and at the deadline for those of optional ones too. Returns
    * true if the cluster no longer waits for them.
@@ -68,6 +70,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
       }),
       ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
+    recheckDuring: jobRechecker(context, [...ahead, ...stops], starting),
     async giveUp(isDeadline) {
       const spare = notNeeded(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
@@ -78,6 +81,38 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
+  };
+}
+
+const recheckEvery: Milliseconds = 3000;
+
+/** Implements {@link Gate.recheckDuring}. An answer of systemd wakes the run only if it differs from the cache. */
+function jobRechecker(context: RunContext, units: readonly string[], starting: Set<string>): Gate['recheckDuring'] {
+  const { unitStates, wakeup } = context;
+  const { clock } = context.ports;
+  // The time outlasts each sleep, because frequent changes would otherwise postpone the question for ever.
+  let dueAt = clock.now() + recheckEvery;
+
+  async function recheck(): Promise<void> {
+    await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
+    const ended = [...starting].filter(target => !unitStates.get(target)?.job);
+    for (const target of ended) starting.delete(target);
+    if (ended.length > 0) wakeup.poke();
+  }
+
+  async function keepRechecking(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await clock.sleep(Math.max(0, dueAt - clock.now()), signal);
+      dueAt = clock.now() + recheckEvery;
+      // A failed question must not end the run, because a signal or the next answer may still report the job's end.
+      await recheck().catch(() => undefined);
+    }
+  }
+
+  return async sleep => {
+    using sleeping = scope();
+    keepRechecking(sleeping.signal).catch(ignoreAbort(sleeping.signal));
+    return await sleep;
   };
 }
 

@@ -151,7 +151,7 @@ export class Waits {
         const isDeadline = ports.clock.now() >= deadlineAt;
         if (await gate.giveUp(isDeadline)) continue;
         if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };
-        wokenAt = await this.#sleep(deadlineAt);
+        wokenAt = await gate.recheckDuring(this.#sleep(deadlineAt));
         continue;
       }
 

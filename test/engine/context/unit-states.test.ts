@@ -9,8 +9,27 @@ test('a unit is followed only once systemd has told its state', async () => {
   const watch = (_: string, tell: (state: UnitState) => void) => {
     clock.schedule(500, () => tell({ ...plainUnit('a.service'), activeState: 'active' }));
   };
-  const states = createUnitStates({ watch }, new Wakeup(), new AbortController().signal);
+  const states = createUnitStates(
+    { watch, list: () => Promise.resolve([]) },
+    new Wakeup(),
+    new AbortController().signal,
+  );
   await clock.run(states.follow(['a.service']));
   expect(clock.now()).toBe(500);
+  expect(states.get('a.service')).toMatchObject({ activeState: 'active' });
+});
+
+test('the answer to a refresh does not replace a signal that came meanwhile', async () => {
+  const clock = createVirtualClock();
+  const { signal } = new AbortController();
+  const inState = (activeState: UnitState['activeState']): UnitState => ({ ...plainUnit('a.service'), activeState });
+  const watch = (_: string, tell: (state: UnitState) => void): void => {
+    tell(inState('inactive'));
+    clock.schedule(100, () => tell(inState('active')));
+  };
+  const list = (): Promise<UnitState[]> => clock.sleep(200, signal).then(() => [inState('activating')]);
+  const states = createUnitStates({ watch, list }, new Wakeup(), signal);
+  await states.follow(['a.service']);
+  await clock.run(states.refresh(['a.service']));
   expect(states.get('a.service')).toMatchObject({ activeState: 'active' });
 });

@@ -1,8 +1,9 @@
-import { describe } from 'vitest';
+import { describe, vi } from 'vitest';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { event, polled, slowly, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
+import type { World } from '../support/world.ts';
 
 /** time-sync.target with a start job that waits for a time daemon. */
 const slowClock = (takes: number): VirtualUnit[] => [
@@ -201,3 +202,30 @@ schedules([
     comes: bringsUp('120s'),
   },
 ]);
+
+describe('no node stays down on a cached job', () => {
+  /** Only the first state of time-sync.target reaches muster. */
+  function loseSignals({ systemd }: World): Promise<void> {
+    const watch = systemd.watch.bind(systemd);
+    systemd.watch = (name, listener, signal) =>
+      watch(name, name === 'time-sync.target' ? vi.fn().mockImplementationOnce(listener) : listener, signal);
+    return Promise.resolve();
+  }
+  const unheard = { units: slowClock(10_000), earlier: loseSignals };
+
+  schedules([
+    { ...unheard, title: 'muster asks systemd every few seconds', comes: bringsUp('12s') },
+    {
+      ...unheard,
+      title: 'it asks at once after a longer wait for prerequisites',
+      needs: { a: event('met 20s') },
+      comes: bringsUp('20s'),
+    },
+    {
+      ...unheard,
+      title: 'it asks again after a question has failed',
+      happens: { '11s': ({ systemd }) => void vi.spyOn(systemd, 'list').mockRejectedValueOnce(new Error('no answer')) },
+      comes: bringsUp('15s'),
+    },
+  ]);
+});

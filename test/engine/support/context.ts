@@ -40,5 +40,11 @@ export function contextOf({ clock, systemd, ...changes }: Changes = {}): RunCont
 
 /** Returns unit states that come from `get` alone, and never announce a change. */
 export function silentStates(get: (unit: string) => UnitState | undefined): RunContext['unitStates'] {
-  return { get, follow: () => Promise.resolve(), onChange: () => undefined, when: () => undefined };
+  return {
+    get,
+    refresh: () => Promise.resolve(),
+    follow: () => Promise.resolve(),
+    onChange: () => undefined,
+    when: () => undefined,
+  };
 }
