@@ -193,11 +193,11 @@ export interface Network {
   ): Promise<Connection>;
   /**
    * Probes a UDP port with an empty datagram. The result is `refused` if the host reports that nobody listens, and
-   * `silent` if nothing comes back. With `every`, it repeats the datagram at that interval until the timeout. Throws
-   * only on abort.
+   * `silent` if nothing comes back. With `every`, it repeats the datagram at that interval until the timeout. With
+   * `from`, it sends from that address, and gives `no-local-address` if this node lacks it. Throws only on abort.
    */
   knock(
-    target: { readonly address: string; readonly port: number; readonly every?: Milliseconds },
+    target: { readonly address: string; readonly port: number; readonly from?: string; readonly every?: Milliseconds },
     timeout: Milliseconds,
     signal: AbortSignal,
   ): Promise<NetworkFailure>;

@@ -120,6 +120,7 @@ export interface ClusterNode {
 
 /** The host and port on which the corosync of a node listens on one ring. */
 export interface RingEnd {
+  readonly ring: number;
   /** An address or a host name, as the file writes it. */
   readonly host: string;
   readonly port: number;
@@ -143,7 +144,8 @@ export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
   const settings = at('nodelist.node').flatMap(values => [...values]);
   return node.addresses.map(host => {
     const [key = ''] = settings.find(([name, value]) => value === host && name.startsWith('ring')) ?? [];
-    return { host, port: portOf(Number(/\d+/.exec(key) ?? 0)) };
+    const ring = Number(/\d+/.exec(key) ?? 0);
+    return { ring, host, port: portOf(ring) };
   });
 }
 

@@ -3,21 +3,24 @@
  * node.
  */
 import { readCib } from '../cluster/cib.ts';
-import { clusterNodes, quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { fencesLateNodes, safeDelay } from '../cluster/startup-fencing.ts';
 import { pacemaker } from '../cluster/units.ts';
-import { nodeByHostname } from '../kinds/peers.ts';
+import type { Prerequisite } from '../config/config.ts';
 import { ignoreAbort } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { askPeerCorosync, type PeerCorosync } from '../services/peer-corosync.ts';
+import { askPeers, type PeerCorosync } from '../services/peer-corosync.ts';
 import { unitsOf, type RunContext } from './context.ts';
+import { isOpen, type WaitStatuses } from './decide-wait.ts';
 
 /**
  * The pause between two UDP probes of a peer's corosync port. Linux sends only one "port unreachable" a second, and
  * silence would look like a running corosync.
  */
 const pause: Milliseconds = 1500;
+/** The pause while this node cannot send a probe. It is short, because peers may already run when the ring comes up. */
+const pauseWithoutRing: Milliseconds = 500;
 /**
  * muster waits at least this long for optional prerequisites, even if peers already run. That is enough for one check
  * of a prerequisite, and for one UDP probe of a peer's corosync.
@@ -32,6 +35,8 @@ export class PeerFollower {
   mustStart = false;
   readonly #context: RunContext;
   #watch: AbortController | undefined;
+  /** True while the latest probes say that the peers may fence this node. A later probe can take that back. */
+  #isDue = false;
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -43,53 +48,72 @@ export class PeerFollower {
     if (!isOptionalOpen) {
       this.#watch?.abort(new Error('no optional prerequisite delays the start'));
       this.#watch = undefined;
+      this.#isDue = false;
       return;
     }
     if (this.#watch || !config.stack.followPeers || !unitsOf(config).includes(pacemaker)) return;
 
     this.#watch = new AbortController();
     const signal = AbortSignal.any([this.#watch.signal, finished]);
-    const giveUp = (isDue: boolean) => {
-      this.mustStart ||= isDue;
+    const setDue = (isDue: boolean): void => {
+      if (signal.aborted || isDue === this.#isDue) return;
+      this.#isDue = isDue;
       wakeup.poke();
     };
-    untilPeersMayFence(ports, signal).then(giveUp).catch(ignoreAbort(signal));
+    watchPeers(ports, setDue, signal).catch(ignoreAbort(signal));
+  }
+
+  /**
+   * Gives up the optional prerequisites for good if the peers may fence this node. It does not while corosync could not
+   * start anyway, because that gains nothing, and the peers may yet turn out to be down.
+   */
+  giveUpIfDue(awaited: readonly Prerequisite[], statuses: WaitStatuses): void {
+    if (this.mustStart || !this.#isDue || !gainsByGivingUp(awaited, statuses)) return;
+    this.mustStart = true;
+    this.#context.wakeup.poke();
   }
 }
 
+/** True if only optional prerequisites delay the start, or if one of them delays the check of a required one. */
+function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
+  const open = awaited.filter(({ name }) => isOpen(statuses.get(name)?.is));
+  const required = open.filter(one => one.required);
+  const optional = new Set(open.filter(one => !one.required).map(({ name }) => name));
+  return required.length === 0 || required.some(({ after }) => after.some(name => optional.has(name)));
+}
+
 /**
- * Resolves to true when this node must start to avoid being fenced. Resolves to false at once if the cluster never
- * fences a node for being late.
+ * Reports after each probe whether this node must start to avoid being fenced, until `signal` aborts. Returns at once if
+ * the cluster never fences a node for being late.
  */
-async function untilPeersMayFence(ports: Ports, signal: AbortSignal): Promise<boolean> {
+async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal: AbortSignal): Promise<void> {
   const { clock, files } = ports;
   const began = clock.now();
   const conf = (await readCorosyncConf(files).catch(() => undefined)) ?? '';
   const cib = await readCib(files).catch(() => undefined);
-  if (!fencesLateNodes(quorumOptions(conf), cib)) return false;
+  if (!fencesLateNodes(quorumOptions(conf), cib)) return;
 
   // To avoid fencing, this node must start within `safeDelay` of when muster last saw corosync down on all peers. Until
   // muster has seen that once, it assumes that a peer may fence this node at any moment.
   let startBy = began + oneCheck;
+  let answers: readonly PeerCorosync[] = [];
   for (;;) {
     const askedAt = clock.now();
-    const answers = await askPeers(conf, ports, signal);
+    const before = answers;
+    answers = await askPeers(conf, ports, signal);
     if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
+
     // One running peer is a danger. It may have waited out pacemaker's dc-deadtime alone, and then fences absent nodes
     // as soon as it gets quorum.
-    const left = answers.includes('may-run') ? startBy - clock.now() : Infinity;
-    await clock.sleep(Math.max(0, Math.min(pause, left)), signal);
-    if (left <= pause) return true;
+    const onePeerRuns = answers.some((answer, peer) => answer === 'may-run' && before[peer] === 'may-run');
+    // A single missing answer may be a lost packet, so muster asks again at once.
+    if (!onePeerRuns && answers.includes('may-run')) continue;
+
+    // The next answer would come too late if less time is left than a pause and a probe take.
+    const left = startBy - clock.now();
+    const isDue = onePeerRuns && left <= pause + oneCheck;
+    if (isDue) await clock.sleep(Math.max(0, left), signal);
+    setDue(isDue);
+    await clock.sleep(answers.every(answer => answer === 'unknown') ? pauseWithoutRing : pause, signal);
   }
-}
-
-async function askPeers(conf: string, ports: Ports, signal: AbortSignal): Promise<PeerCorosync[]> {
-  const nodes = clusterNodes(conf);
-  // With multicast, corosync.conf of corosync 2 may list no nodes. muster cannot probe any peer then, so it assumes
-  // that one runs.
-  if (nodes.length === 0) return ['may-run'];
-
-  const own = await nodeByHostname(nodes, ports);
-  const peers = nodes.filter(node => node !== own);
-  return Promise.all(peers.map(peer => askPeerCorosync(peer, conf, ports, signal)));
 }

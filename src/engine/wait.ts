@@ -182,6 +182,7 @@ export class Waits {
   #decideAtTheGate({ awaited, lastFirst, optional }: GatePrerequisites, deadlineAt: Milliseconds): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
+    this.#peers.giveUpIfDue(lastFirst, statuses);
     this.queue.cannotStartAnyway = this.#cannotStartAnyway(lastFirst, statuses);
     if (verdict.is === 'waiting' && this.#passed) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };

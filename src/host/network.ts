@@ -25,14 +25,14 @@ export const hostNetwork: Network = {
     limited(timeout, signal, limit =>
       'path' in to ? tryOne({ path: to.path }, to.path, limit) : tryHost(to.host, to.port, limit),
     ),
-  async knock({ address, port, every }, timeout, signal) {
+  async knock({ address, port, from, every }, timeout, signal) {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
       const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
       const send = () => socket.send('', error => error && finish(failureOf(error)));
       let timer: NodeJS.Timeout | undefined;
       // The UDP socket is connected, because the kernel reports a closed remote port only to a connected socket.
-      socket.connect(port, address);
+      socket.bind({ address: from }, () => socket.connect(port, address));
       socket.once('connect', () => {
         send();
         if (every !== undefined) timer = setInterval(send, every);

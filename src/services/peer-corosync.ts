@@ -2,8 +2,9 @@
  * Finds out whether corosync runs on another node, by sending a packet to its UDP port. No firewall blocks that port,
  * because the cluster itself needs it.
  */
-import { confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
-import { addressesOf } from '../kinds/peers.ts';
+import { clusterNodes, confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
+import { familyOf } from '../kinds/ip.ts';
+import { addressesOf, nodeByHostname } from '../kinds/peers.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
@@ -17,28 +18,76 @@ export type PeerCorosync = 'not-running' | 'may-run' | 'unknown';
 
 const timeout: Milliseconds = 1000;
 
-/** Asks on all rings whether corosync runs on a peer. Rejects only on abort. */
-export async function askPeerCorosync(
-  node: ClusterNode,
-  conf: string,
+/** An address that this node may have on a ring. */
+interface Source {
+  readonly ring: number;
+  readonly address: string;
+}
+
+/** Asks on all rings whether corosync runs on the other nodes, with one result for each. Rejects only on abort. */
+export async function askPeers(conf: string, ports: Ports, signal: AbortSignal): Promise<PeerCorosync[]> {
+  const nodes = clusterNodes(conf);
+  // With multicast, corosync.conf of corosync 2 may list no nodes. With `knet_transport: sctp`, corosync has no UDP
+  // port. muster cannot probe any peer then, so it assumes that one runs.
+  const usesSctp = confSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp');
+  if (nodes.length === 0 || usesSctp) return ['may-run'];
+
+  // If no node has this host name, corosync finds its own by a local address. So muster tries those of all nodes.
+  const own = await nodeByHostname(nodes, ports);
+  const ownEnds = (own ? [own] : nodes).flatMap(node => ringEndsOf(node, conf));
+  const sources = (await Promise.all(ownEnds.map(end => sourcesOf(end, ports, signal)))).flat();
+  const peers = nodes.filter(node => node !== own);
+  return Promise.all(peers.map(peer => askPeer(ringEndsOf(peer, conf), sources, ports, signal)));
+}
+
+async function sourcesOf({ ring, host }: RingEnd, ports: Ports, signal: AbortSignal): Promise<Source[]> {
+  const addresses = await addressesOf(host, timeout, ports, signal);
+  return addresses.map(address => ({ ring, address }));
+}
+
+async function askPeer(
+  ends: readonly RingEnd[],
+  sources: readonly Source[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PeerCorosync> {
-  // With `knet_transport: sctp`, corosync has no UDP port to probe, so muster must assume that it may run.
-  if (confSections(conf).some(({ values }) => values.get('knet_transport') === 'sctp')) return 'may-run';
-  const rings = await Promise.all(ringEndsOf(node, conf).map(end => askRing(end, ports, signal)));
+  const rings = await Promise.all(ends.map(end => askRing(end, sources, ports, signal)));
   if (rings.includes('may-run')) return 'may-run';
   return rings.includes('not-running') ? 'not-running' : 'unknown';
 }
 
-async function askRing({ host, port }: RingEnd, ports: Ports, signal: AbortSignal): Promise<PeerCorosync> {
+async function askRing(
+  { ring, host, port }: RingEnd,
+  sources: readonly Source[],
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<PeerCorosync> {
+  const own = sources.filter(source => source.ring === ring);
   const addresses = await addressesOf(host, timeout, ports, signal);
-  const answers = await Promise.all(addresses.map(address => ports.network.knock({ address, port }, timeout, signal)));
-  const silent = addresses.filter((_, index) => answers[index]?.reasonCode === 'silent');
+  const answers = await Promise.all(addresses.map(address => knockFrom(own, { address, port }, ports, signal)));
+  const silent = addresses.filter((_, index) => answers[index] === 'silent');
 
   const nobodyThere = silent.length > 0 ? await unansweredNeighbours(ports, signal) : [];
   if (silent.some(address => !nobodyThere.includes(address))) return 'may-run';
-  return silent.length > 0 || answers.some(({ reasonCode }) => reasonCode === 'refused') ? 'not-running' : 'unknown';
+  return silent.length > 0 || answers.includes('refused') ? 'not-running' : 'unknown';
+}
+
+/**
+ * Probes a port from the first of the ring addresses that can send. While the ring is not up, a probe from any other
+ * address would vanish at the default gateway, and that silence would look like a running corosync.
+ */
+async function knockFrom(
+  sources: readonly Source[],
+  target: { readonly address: string; readonly port: number },
+  { network }: Ports,
+  signal: AbortSignal,
+): Promise<'silent' | 'refused' | 'unknown'> {
+  for (const { address: from } of sources) {
+    if (familyOf(from) !== familyOf(target.address)) continue;
+    const { reasonCode } = await network.knock({ ...target, from }, timeout, signal);
+    if (reasonCode === 'silent' || reasonCode === 'refused') return reasonCode;
+  }
+  return 'unknown';
 }
 
 /** Returns the addresses on this node's own networks for which no host answers ARP or neighbour discovery. */

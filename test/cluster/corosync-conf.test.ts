@@ -15,7 +15,7 @@ test.each([
 ])('the ports of the rings: %s', (_, totem, [first, second]) => {
   const conf = `totem {\n${totem}\n}\nnodelist {\nnode {\nname: n2\nring0_addr: n2\nring2_addr: 10.0.2.2\n}\n}`;
   expect(clusterNodes(conf).flatMap(node => ringEndsOf(node, conf))).toEqual([
-    { host: 'n2', port: first },
-    { host: '10.0.2.2', port: second },
+    { ring: 0, host: 'n2', port: first },
+    { ring: 2, host: '10.0.2.2', port: second },
   ]);
 });

@@ -37,6 +37,35 @@ function startsAt(second: number, outcome: string): string[] {
 const withTheStorage = startsAt(100, 'ready');
 const peerStarts = { '19s': startsOn(n2) };
 
+/** The ring address comes after 10 s. Until then no answer of n2 arrives. */
+function lateRing(hostname: string): Partial<Schedule> {
+  return {
+    ...site(),
+    earlier: async world => {
+      await site().earlier?.(world);
+      const { files, network, clock } = world.host;
+      files.put('/proc/sys/kernel/hostname', { text: hostname });
+      for (const address of ['10.77.0.11', '10.77.0.12', '10.77.0.13']) network.setLocal(address, false);
+      network.setUdp('10.77.0.11:5405', 'refused');
+      network.setUdp(n2, 'silent');
+      clock.schedule(10_000, () => network.setLocal('10.77.0.11', true));
+    },
+  };
+}
+
+describe.each(['n1', 'not-in-the-nodelist'])('followPeers with a late ring address on the host %s', hostname => {
+  schedules([
+    { ...lateRing(hostname), title: 'waits for the storage', happens: { '10s': stopsOn(n2) }, comes: withTheStorage },
+    {
+      ...lateRing(hostname),
+      title: 'asks again if the first answer is lost',
+      happens: { '10.5s': stopsOn(n2) },
+      comes: withTheStorage,
+    },
+    { ...lateRing(hostname), title: 'follows a peer that runs', comes: startsAt(12, 'degraded') },
+  ]);
+});
+
 describe('followPeers', () => {
   schedules([
     { ...site(), title: 'waits for the storage while no peer runs its cluster', comes: withTheStorage },
@@ -54,13 +83,13 @@ describe('followPeers', () => {
         await site().earlier?.(world);
         startsOn(n2)(world);
       },
-      comes: startsAt(1, 'degraded'),
+      comes: startsAt(2, 'degraded'),
     },
     {
       ...site(corosyncConf(3), { 'dc-deadtime': '8s' }),
       title: 'starts sooner with a short dc-deadtime',
       happens: peerStarts,
-      comes: startsAt(21.5, 'degraded'),
+      comes: startsAt(22, 'degraded'),
     },
     {
       ...site(),
@@ -84,6 +113,20 @@ describe('followPeers', () => {
     },
     {
       ...site(),
+      title: 'forgets a peer that was silent only while corosync could not start anyway',
+      needs: { ...site().needs, disk: event('met 50s') },
+      happens: { ...peerStarts, '40s': stopsOn(n2) },
+      comes: withTheStorage,
+    },
+    {
+      ...site(),
+      title: 'gives up an optional prerequisite that delays the check of a required one',
+      needs: { ...site().needs, disk: event('met 5s', { after: ['san'] }) },
+      happens: peerStarts,
+      comes: startsAt(27.5, 'degraded'),
+    },
+    {
+      ...site(),
       title: 'also gives up what has not had its turn',
       needs: {
         san: event('met 100s', { required: false, timeout: '300s' }),
@@ -96,7 +139,7 @@ describe('followPeers', () => {
       ...site(),
       title: 'counts the time in which this node could not ask',
       happens: { '3s': world => world.host.network.setUdp(n2, 'unreachable'), '39s': startsOn(n2) },
-      comes: startsAt(41, 'degraded'),
+      comes: startsAt(42, 'degraded'),
     },
     {
       ...site(corosyncConf(3).replace('totem {', 'totem {\ninterface {\nknet_transport: sctp\n}')),

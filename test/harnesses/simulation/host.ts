@@ -214,6 +214,8 @@ interface VirtualNetwork extends Network {
   setHttp(target: string, path: string, answer: LocalAnswer | (() => LocalAnswer)): void;
   /** `target` is `address:port`. Any other one is silent. */
   setUdp(target: string, answer: NetworkReasonCode): void;
+  /** Sets whether this node can send a datagram from an address. By default it can. */
+  setLocal(address: string, isThere: boolean): void;
   /** `url` as it is asked for; `silent` is as for connections. */
   setUrl(url: string, answer: HttpAnswer | HttpFailure | 'silent'): void;
   /** `name` as it is asked for, whatever the type; `server` when a server is asked. */
@@ -225,6 +227,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
   const targets = new Map<string, { readonly connection: ScriptedConnection; readonly takes: Milliseconds }>();
   const urls = new Map<string, HttpAnswer | HttpFailure | 'silent'>();
   const names = new Map<string, ScriptedName>();
+  const absent = new Set<string | undefined>();
   const udpPorts = new Map<string, NetworkReasonCode>();
   const pages = new Map<string, () => LocalAnswer>();
   let connecting = 0;
@@ -248,9 +251,11 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     return takes > timeout ? timedOut : answerOf(script.connection, name);
   }
 
-  async function knock(...[{ address, port }, timeout, signal]: Parameters<Network['knock']>): Promise<NetworkFailure> {
+  async function knock(
+    ...[{ address, port, from }, timeout, signal]: Parameters<Network['knock']>
+  ): Promise<NetworkFailure> {
     signal.throwIfAborted();
-    const reasonCode = udpPorts.get(`${address}:${port}`) ?? 'silent';
+    const reasonCode = absent.has(from) ? 'no-local-address' : (udpPorts.get(`${address}:${port}`) ?? 'silent');
     if (reasonCode === 'silent') await take(timeout, signal);
     return { reason: reasonCode, reasonCode };
   }
@@ -290,6 +295,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     get,
     resolve,
     setName: (name, answer, server = '') => names.set(`${name} ${server}`, answer),
+    setLocal: (address, isThere) => (isThere ? absent.delete(address) : absent.add(address)),
     setUdp: (target, answer) => udpPorts.set(target, answer),
     setUrl: (url, answer) => urls.set(url, answer),
     set: (target, connection, takes = 0) => targets.set(target, { connection, takes }),

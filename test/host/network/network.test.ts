@@ -197,3 +197,16 @@ it('a knock is silent while a socket listens, and refused after it has closed', 
   await once(socket.close(), 'close');
   expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ reasonCode: 'refused' });
 });
+
+it('a knock comes from the given address, and fails if this machine lacks it', async () => {
+  await using socket = createSocket('udp4').bind(0, '127.0.0.1');
+  await once(socket, 'listening');
+  const target = { address: '127.0.0.1', port: socket.address().port };
+
+  const received = once(socket, 'message');
+  await hostNetwork.knock({ ...target, from: '127.0.0.2' }, 200, duringTest());
+  expect((await received)[1]).toMatchObject({ address: '127.0.0.2' });
+
+  const answer = await hostNetwork.knock({ ...target, from: '203.0.113.77' }, limit, duringTest());
+  expect(answer).toMatchObject({ reasonCode: 'no-local-address' });
+});

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { knownCib } from '../../harnesses/lab/cluster-files.ts';
 import { suites, type Suite } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
-import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import type { LabNode, RingAtBoot } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { fenceDevice, installFenceAgent, timesAsked } from '../lab/support/fence-agent.ts';
 import { awaitBootRun, clusterWasNeverStarted, deploy } from '../lab/support/site.ts';
@@ -21,8 +21,8 @@ prerequisites:
   clock: { path: /run/never, timeout: ${clockTimeout}, required: false }
 `;
 
-async function threeNodes(suite: Suite, config: string): Promise<Lab> {
-  const lab = await Lab.create({ nodes: 3, suite, quick: false, daemons: 'dummy-pcsd' });
+async function threeNodes(suite: Suite, config: string, ring: RingAtBoot = 'present'): Promise<Lab> {
+  const lab = await Lab.create({ nodes: 3, suite, ring, quick: false, daemons: 'dummy-pcsd' });
   for (const node of lab.nodes) {
     await placeCib(node, cib);
     await installFenceAgent(node);
@@ -72,6 +72,32 @@ describe.each(suites)('the third node of %s', suite => {
     await n3.boot();
     await awaitJournal(n3, 'clock: late');
     expect(await n3.journal()).toMatch(/clock: late.*had to follow its peers/);
+  });
+
+  it('waits for its storage if its ring address comes after the default route', async () => {
+    await using lab = await threeNodes(suite, file(true, '8s'), 'late');
+    const n3 = lab.node('n3');
+    // The management network ends in this node, so it drops each packet as a gateway without a route does.
+    for (const command of [
+      'link add office type veth peer name gateway',
+      'link set gateway up',
+      'link set office up',
+      'address add 10.78.0.13/24 dev office',
+      'neighbour add 10.78.0.1 lladdr 02:00:00:00:00:01 dev office',
+      'route add default via 10.78.0.1',
+    ])
+      await n3.box.runChecked(['ip', '-n', n3.name, ...command.split(' ')]);
+    await n3.boot();
+    await awaitJournal(n3, 'clock: late');
+
+    await n3.addAddress();
+    await awaitJournal(n3, 'corosync-config: met');
+    expect(await n3.journal()).not.toContain('had to follow its peers');
+    expect(await clusterWasNeverStarted(n3)).toBe(true);
+
+    await n3.write('/run/san', '');
+    await n3.waitForUnit('corosync.service');
+    expect(await n3.journal()).not.toContain('san: late');
   });
 
   it('is fenced without it', async () => {
