@@ -5,9 +5,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  chmodSync,
   closeSync,
   constants,
   ftruncateSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readFileSync,
@@ -158,6 +160,9 @@ export type Lock =
    */
   | { readonly acquired: false; readonly holder: string };
 
+/** Only its owner may open a lock file, because anybody who can read a file can also lock it. */
+const lockMode = 0o600;
+
 /**
  * Takes the file lock that allows one `muster up` at a time, and writes `holder` (who, since when) into the file. Node
  * has no flock(2), so the program `flock` locks a descriptor that it shares with muster. The lock lasts until muster
@@ -165,10 +170,11 @@ export type Lock =
  */
 export async function acquireLock(path: string, holder: string): Promise<Lock> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  protectEarlierLocks(dirname(path));
   // muster never removes the lock file, because two processes could then lock different files of the same name.
   // O_NOFOLLOW keeps muster from overwriting another file through a symbolic link at this path.
   const { O_RDWR, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
-  const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, 0o644);
+  const descriptor = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_NOFOLLOW, lockMode);
 
   let isHeld = false;
   try {
@@ -186,6 +192,20 @@ export async function acquireLock(path: string, holder: string): Promise<Lock> {
     closeSync(descriptor);
   };
   return { acquired: true, release };
+}
+
+/**
+ * Closes to other users both lock files that versions up to 0.3.0 left readable, so that an upgrade also protects the
+ * lock of `muster up`. The files stay in place, because a run of such a version may hold them.
+ */
+function protectEarlierLocks(folder: string): void {
+  for (const path of [`${folder}/lock`, `${folder}/install.lock`]) {
+    try {
+      if (lstatSync(path).isFile()) chmodSync(path, lockMode);
+    } catch {
+      // A missing file needs no protection, and a mode that cannot be changed must not keep the node down.
+    }
+  }
 }
 
 /** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */

@@ -1,10 +1,19 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { acquireLock } from '../../../src/host/system.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
+
+const modeOf = (path: string): number => statSync(path).mode & 0o777;
+
+/** Tries the lock as 0.3.0 does. Closing the descriptor releases it. */
+function lockAsEarlier(path: string): { readonly acquired: boolean; readonly descriptor: number } {
+  const descriptor = openSync(path, 'a+', 0o644);
+  const { status } = spawnSync('flock', ['-n', '3'], { stdio: ['ignore', 'ignore', 'ignore', descriptor] });
+  return { acquired: status === 0, descriptor };
+}
 
 describe('the lock', () => {
   it('is had by one, who says who that is', async () => {
@@ -38,6 +47,39 @@ describe('the lock', () => {
     await once(holder, 'exit');
     const ours = await acquireLock(path, 'us');
     expect([ours.acquired, readFileSync(path, 'utf8')]).toEqual([true, 'us']);
+    if (ours.acquired) ours.release();
+  });
+
+  it('cannot be opened by other users', async () => {
+    const path = join(temporaryFolder(), 'lock');
+    const lock = await acquireLock(path, 'us');
+    if (lock.acquired) lock.release();
+    expect(modeOf(path)).toBe(0o600);
+  });
+
+  it('of an upgrade closes both lock files of 0.3.0 to other users', async () => {
+    const folder = temporaryFolder();
+    const paths = [join(folder, 'lock'), join(folder, 'install.lock')];
+    for (const path of paths) {
+      writeFileSync(path, '');
+      chmodSync(path, 0o644);
+    }
+    const lock = await acquireLock(join(folder, 'install.lock'), '');
+    if (lock.acquired) lock.release();
+    expect(paths.map(modeOf)).toEqual([0o600, 0o600]);
+  });
+
+  it('yields to a run of 0.3.0, and keeps one out', async () => {
+    const path = join(temporaryFolder(), 'lock');
+    const first = lockAsEarlier(path);
+    writeFileSync(path, 'them');
+    expect(await acquireLock(path, 'us')).toEqual({ acquired: false, holder: 'them' });
+    closeSync(first.descriptor);
+
+    const ours = await acquireLock(path, 'us');
+    const second = lockAsEarlier(path);
+    closeSync(second.descriptor);
+    expect([ours.acquired, second.acquired, readFileSync(path, 'utf8')]).toEqual([true, false, 'us']);
     if (ours.acquired) ours.release();
   });
 
