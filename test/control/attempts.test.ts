@@ -41,3 +41,13 @@ test('a run by hand tries once, and counts for nothing', async () => {
   expect((await one.run('up')).err).not.toContain('tries again by itself');
   expect((await one.run('up')).err).not.toContain('attempt');
 });
+
+test('a run that crashed counts as an attempt', async () => {
+  const one = booting();
+  const first = await one.begin('up');
+  await one.world.host.clock.advance(5000);
+  const withoutOutcome = one.stores.text('/run/muster/state.json') ?? '';
+  await first.end();
+  one.stores.put('/run/muster/state.json', withoutOutcome);
+  expect((await one.run('up')).err).toMatch(/; attempt 2, trying for .*; last time killed$/m);
+});

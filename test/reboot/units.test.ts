@@ -33,6 +33,14 @@ it.each<[string, string, Setup]>([
     { enabled: ['db.socket'], units: { 'db.socket': { triggers: enabled }, ...db({}).units } },
   ],
   [
+    'enabled until the next boot, beside an enabled socket',
+    'unit-not-at-boot',
+    {
+      enabled: ['db.socket'],
+      units: { 'db.socket': { triggers: enabled }, ...db({ unitFileState: 'enabled-runtime' }).units },
+    },
+  ],
+  [
     'wanted by a unit that muster starts',
     'starts',
     {

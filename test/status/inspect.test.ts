@@ -75,6 +75,13 @@ describe('after a boot that failed', () => {
     );
   });
 
+  test('status takes the services from the last valid file after a typo', async () => {
+    const one = node({ file: typo, units: [{ name: 'exporter.service', ...up }] });
+    const files = [{ file: configFile, text: 'version: 1\nservices: [corosync, pacemaker, exporter]\n' }];
+    one.stores.put('/var/lib/muster/last-valid.json', JSON.stringify({ schema: 'muster.last-valid/1', files }));
+    expect((await one.run('status')).out).toMatch(/^\s*exporter\b/m);
+  });
+
   test('a node without pcs does not lack pcsd because its file is invalid', async () => {
     const one = node({ file: typo, daemons: { corosync: up, pacemaker: up } });
     one.world.host.files.put('/usr/lib/systemd/system/pacemaker.service', { text: '[Service]\n' });
