@@ -70,9 +70,13 @@ files:
   - { to: /usr/lib/muster/muster-guard, from: units/muster-guard, mode: '755' }
   - { to: /usr/lib/muster/muster-fallback, from: units/muster-fallback, mode: '755' }
   - { to: /usr/lib/systemd/system/muster.service, from: 'made:units/muster.service' }
+  - { to: /usr/lib/systemd/system/muster-boot.target, from: 'made:units/muster-boot.target' }
+  - { to: /usr/lib/systemd/system/muster-catch-up.service, from: 'made:units/muster-catch-up.service' }
   - { to: /usr/lib/systemd/system/muster-fallback.service, from: 'made:units/muster-fallback.service' }
   - { to: /usr/lib/systemd/system/muster-gate.service, from: 'made:units/muster-gate.service' }
   - { to: /usr/lib/systemd/system/muster-guard.service, from: 'made:units/muster-guard.service' }
+  - { to: /usr/lib/systemd/system/muster-once.service, from: 'made:units/muster-once.service' }
+  - { to: /usr/lib/systemd/system/muster-requested.target, from: 'made:units/muster-requested.target' }
   - { to: /usr/lib/systemd/system/muster-stop-order.service, from: 'made:units/muster-stop-order.service' }
   - { to: /usr/lib/systemd/system/muster-stop-order.target, from: 'made:units/muster-stop-order.target' }
   - { to: /usr/lib/systemd/system/muster-unpark.service, from: 'made:units/muster-unpark.service' }

@@ -7,7 +7,7 @@ import type { Service } from '../config/config.ts';
 import { walk } from '../lib/graph.ts';
 import { startersOf, type ListedJob, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
 import type { ParkedUnit, Role } from './parked-list.ts';
-import { gateUnit } from './units.ts';
+import { gateUnit, isOfMuster } from './units.ts';
 
 export type Services = readonly Pick<Service, 'unit' | 'evenIfHeld'>[];
 
@@ -43,14 +43,16 @@ const ofTheBoot =
 const ofTheLogin =
   /^(systemd-(user-sessions|logind)|sshd?|dropbear|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)$/;
 
+const isNeverParked = (unit: string): boolean => ofTheBoot.test(unit) || ofTheLogin.test(unit);
+
 /**
  * Returns all systemd jobs that wait for muster-gate.service, directly or through other jobs. The graph is empty if
- * that unit has no start job.
+ * that unit has no start job, or is ending.
  */
 export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
   const graph = new Map<string, readonly ListedJob[]>();
   const [gate] = await systemd.list([gateUnit]);
-  if (gate?.job?.type !== 'start') return graph;
+  if (gate?.job?.type !== 'start' || gate.activeState === 'deactivating') return graph;
 
   const jobIds = new Map([[gateUnit, gate.job.id]]);
   const waitingFor = async (unit: string): Promise<string[]> => {
@@ -107,10 +109,29 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
       jobId: id,
       role: roleOf(facts),
       isLate: !own.has(unit) && late.has(unit),
+      wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: withDaemons.has(unit) && !ownDaemons.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other)),
     }));
+}
+
+/** Returns the units of the site that wait for the gate only through a target of the boot or a login service. */
+export async function unitsBeyondTheBoot(graph: JobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
+  const before = new Set(inStartOrder(graph, [gateUnit]).map(({ unit }) => unit));
+  const isOfTheSite = (unit: string) => !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|\.target$/.test(unit);
+  const jobs = inStartOrder(graph, [gateUnit], () => false).filter(
+    ({ unit }) => !before.has(unit) && isOfTheSite(unit),
+  );
+  const found = await Promise.all(jobs.filter(({ type }) => type === 'start').map(({ unit }) => systemd.unit(unit)));
+  return found.map(({ name, unitFileState }) => {
+    return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
+  });
+}
+
+/** True if the job of `unit` waits for that of one of the units in `firsts`, directly or through other jobs. */
+export function waitsForAny(graph: JobGraph, unit: string, firsts: readonly string[]): boolean {
+  return inStartOrder(graph, firsts, () => false).some(job => job.unit === unit);
 }
 
 /**
@@ -123,15 +144,15 @@ export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
 
 /**
  * Returns the systemd jobs that wait, directly or not, for the units in `firsts`, sorted in start order. systemd allows
- * no cycle among jobs, so that order exists.
+ * no cycle among jobs, so that order exists. The search does not enter a unit for which `endsAt` is true.
  */
-function inStartOrder(graph: JobGraph, firsts: readonly string[]): ListedJob[] {
+function inStartOrder(graph: JobGraph, firsts: readonly string[], endsAt = isNeverParked): ListedJob[] {
   const seen = new Set<string>();
   const lastFirst: ListedJob[] = [];
 
   const visit = (unit: string): void => {
     for (const job of graph.get(unit) ?? []) {
-      if (seen.has(job.unit) || ofTheBoot.test(job.unit) || ofTheLogin.test(job.unit)) continue;
+      if (seen.has(job.unit) || endsAt(job.unit)) continue;
       seen.add(job.unit);
       visit(job.unit);
       lastFirst.push(job);
@@ -144,7 +165,7 @@ function inStartOrder(graph: JobGraph, firsts: readonly string[]): ListedJob[] {
 
 type FactsOf = (unit: string) => Promise<UnitFacts>;
 
-function askOnce(systemd: Systemd): FactsOf {
+export function askOnce(systemd: Systemd): FactsOf {
   const asked = new Map<string, Promise<UnitFacts>>();
   return unit => {
     const facts = asked.get(unit) ?? systemd.unit(unit);
@@ -157,7 +178,7 @@ function askOnce(systemd: Systemd): FactsOf {
  * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
  * including `starts`.
  */
-async function reach(
+export async function reach(
   starts: readonly string[],
   factsOf: FactsOf,
   next: (facts: UnitFacts) => readonly string[],

@@ -1,18 +1,19 @@
 /**
- * Reads and writes the list of parked units: those whose start jobs muster has removed from systemd's queue, to request
- * them later. The script units/muster-fallback reads it too. Each line is `UNIT ROLE` or `UNIT ROLE late`, in start
- * order.
+ * Reads and writes the list of the units that wait for the cluster. The script units/muster-fallback does so too. Each
+ * line is `UNIT ROLE [late] [enabled] [queued]`, in start order.
  */
 import { clusterDaemons } from '../cluster/units.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
+import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
 import { runFolder } from './units.ts';
 
-const roles = ['own', 'needs', 'wants', 'follows'] as const;
+const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
 
 /**
- * How a unit whose start muster has postponed relates to the cluster. `own` is a service that muster itself starts, and
- * `needs` cannot run without a cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only
- * ordered after them.
+ * How a unit relates to the cluster. `own` is a service that muster itself starts, and `needs` cannot run without a
+ * cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only ordered after them. `beyond`
+ * comes after a target of the boot, such as multi-user.target, so muster never takes its job.
  */
 export type Role = (typeof roles)[number];
 
@@ -24,9 +25,16 @@ export interface ParkedUnit {
    * pacemaker.
    */
   readonly isLate: boolean;
+  /** True if the unit was enabled when muster listed it. If it is disabled later, somebody wants it to stay down. */
+  readonly wasEnabled?: boolean;
+  /** True if the unit's job was left to systemd, so the unit may have run. Otherwise it is parked. */
+  readonly wasQueued?: boolean;
 }
 
-type ListPorts = Pick<Ports, 'files' | 'systemd'>;
+interface ListPorts {
+  readonly files: Ports['files'];
+  readonly systemd: Pick<Ports['systemd'], 'unit'>;
+}
 
 /**
  * This file exists while units wait whose start jobs muster has removed. muster-unpark.service, which starts those
@@ -35,33 +43,65 @@ type ListPorts = Pick<Ports, 'files' | 'systemd'>;
 const unparkMark = `${runFolder}/unpark`;
 
 /**
- * Returns the path of the list of postponed units. It contains the invocation id of sysinit.target, so that a
- * soft-reboot, which keeps /run and the boot id, gets a new list.
+ * Returns the path of a file in /run/muster that holds for this boot only. It ends in the invocation id of
+ * sysinit.target, because a soft-reboot keeps /run and the boot id.
  */
-async function listPath({ systemd }: ListPorts): Promise<string> {
-  return `${runFolder}/parked.${(await systemd.unit('sysinit.target')).invocationId}`;
+export async function pathInThisBoot(name: string, { systemd }: ListPorts): Promise<string> {
+  return `${runFolder}/${name}.${(await systemd.unit('sysinit.target')).invocationId}`;
 }
 
 export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
-  const text = await ports.files.read(await listPath(ports)).catch(() => undefined);
+  const text = await ports.files.read(await pathInThisBoot('parked', ports)).catch(() => undefined);
   return (text ?? '').split('\n').flatMap(line => {
-    const [unit = '', word, late] = line.split(' ');
+    const [unit = '', word, ...flags] = line.split(' ');
     const role = roles.find(known => known === word);
-    return role ? [{ unit, role, isLate: late === 'late' }] : [];
+    if (role === undefined) return [];
+    const isLate = flags.includes('late');
+    return [{ unit, role, isLate, wasEnabled: flags.includes('enabled'), wasQueued: flags.includes('queued') }];
   });
 }
 
+function lineOf({ unit, role, isLate, wasEnabled, wasQueued }: ParkedUnit): string {
+  const flags = Object.entries({ late: isLate, enabled: wasEnabled, queued: wasQueued }).filter(([, isSet]) => isSet);
+  return `${[unit, role, ...flags.map(([word]) => word)].join(' ')}\n`;
+}
+
 /**
- * Saves the list of postponed units under /run. It ignores write errors such as a full /run, because the run also has
- * the list in memory.
+ * Saves the list while systemd still has the jobs. It ignores write errors such as a full /run, because the run also
+ * has the list in memory.
  */
+export async function writeList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  const path = await pathInThisBoot('parked', ports);
+  const writing = units.length > 0 ? ports.files.write(path, units.map(lineOf).join('')) : ports.files.remove(path);
+  await writing.catch(() => undefined);
+}
+
+/** Saves the list, and has muster-unpark.service request its units at the next start of the cluster. */
 export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const { files } = ports;
-  const path = await listPath(ports);
-  const lines = units.map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}\n`);
+  await writeList(units, ports);
   const hasOthers = units.some(({ unit, role }) => role !== 'own' || !clusterDaemons.includes(unit));
-  await Promise.allSettled([
-    lines.length > 0 ? files.write(path, lines.join('')) : files.remove(path),
-    hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark),
-  ]);
+  await (hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark)).catch(() => undefined);
+}
+
+/** Returns the units of `first`, and then those of `second` that `first` lacks. */
+export function mergeLists(first: readonly ParkedUnit[], second: readonly ParkedUnit[]): ParkedUnit[] {
+  const known = new Set(first.map(({ unit }) => unit));
+  return [...first, ...second.filter(({ unit }) => !known.has(unit))];
+}
+
+/**
+ * True if a listed unit still has to start: it is parked, has lost its job, or has failed without the cluster.
+ * `clusterUpAt` is the time since which the cluster runs. `is_owed` in units/muster-fallback is the same rule.
+ */
+export function isOwed(listed: ParkedUnit, facts: UnitFacts, clusterUpAt: Milliseconds = Infinity): boolean {
+  if (facts.job !== undefined || facts.loadState === 'masked') return false;
+  if (listed.wasEnabled && facts.unitFileState === 'disabled') return false;
+
+  const hasTriedWithCluster = facts.conditionAt >= clusterUpAt;
+  if (facts.activeState === 'failed') return !hasTriedWithCluster;
+  if (facts.activeState !== 'inactive') return false;
+  if (!listed.wasQueued) return true;
+  // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
+  return facts.inactiveExitAt === 0 && startersOf(facts).length > 0 && !hasTriedWithCluster;
 }

@@ -1,13 +1,13 @@
 /**
  * Parks units: removes their start jobs, which wait for muster-gate.service, from systemd's queue, and requests them
- * again later. Jobs left queued during a long wait would block the end of the boot, `pcs cluster start` and package
- * scripts.
+ * again later. Jobs left queued for hours would keep cron and monitoring down, and block package scripts.
  */
+import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
-import { readParked, writeParked, type ParkedUnit } from './parked-list.ts';
-import { bootUnit, gateUnit } from './units.ts';
+import { isOwed, mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
+import { bootTarget, bootUnit, gateUnit } from './units.ts';
 
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -18,16 +18,12 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
-  const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
-  const listed = [
-    ...units.filter(({ comesWithDaemon }) => !comesWithDaemon),
-    ...bound.filter(isUp).map(({ name }): ParkedUnit => ({ unit: name, role: 'needs', isLate: false })),
-  ];
+  const listed = [...units.filter(({ comesWithDaemon }) => !comesWithDaemon), ...(await boundUnits(units, ports))];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
-  const earlier = (await readParked(ports)).filter(old => !listed.some(({ unit }) => unit === old.unit));
-  await writeParked([...listed, ...earlier], ports);
+  const earlier = (await readParked(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
+  await writeParked(mergeLists(listed, earlier), ports);
 
   // Remove the jobs in reverse start order, because systemd runs a job as soon as the job that it waits for is gone.
   const cancelLast: number[] = [];
@@ -43,6 +39,12 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   for (const jobId of cancelLast) await systemd.cancel(jobId);
   await stopsEnded(units, ports);
   return listed;
+}
+
+/** Returns the running units that systemd stops when these units lose their jobs. */
+export async function boundUnits(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<ParkedUnit[]> {
+  const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
+  return bound.filter(isUp).map(({ name }) => ({ unit: name, role: 'needs', isLate: false }));
 }
 
 /**
@@ -65,40 +67,63 @@ async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPort
  * function returns its promise.
  */
 export async function openGate({ systemd }: ParkingPorts): Promise<void> {
-  await systemd.stopAlone(gateUnit);
+  // If the gate ended while the target is active, it would park the jobs.
+  await Promise.all([systemd.stopAlone(bootTarget), systemd.stopAlone(gateUnit)]);
 }
 
 /**
  * Removes the start jobs of the cluster and of units that need it, and then stops muster-gate.service. Other waiting
- * units then start, as they would without muster.
+ * units then start, as they would without muster. With `isBrief`, units that want the cluster wait for its next start.
  */
-export async function keepClusterDown(services: Services, ports: ParkingPorts): Promise<void> {
+export async function keepClusterDown(
+  services: Services,
+  ports: ParkingPorts,
+  { isBrief = false } = {},
+): Promise<void> {
   const graph = await jobsBehindTheGate(ports.systemd);
   if (graph.size === 0) return;
   const queued = await unitsBehindTheGate(graph, services, ports.systemd);
-  const ofTheCluster = ({ role, comesWithDaemon }: QueuedUnit) => comesWithDaemon || role === 'own' || role === 'needs';
-  await park(queued.filter(ofTheCluster), ports);
+  const roles = isBrief ? ['own', 'needs', 'wants'] : ['own', 'needs'];
+  await park(
+    queued.filter(({ role, comesWithDaemon }) => comesWithDaemon || roles.includes(role)),
+    ports,
+  );
   await openGate(ports);
 }
 
-/**
- * Asks systemd to start those postponed ("parked") units that `isDue` selects, and removes them from the saved list.
- */
-export async function unpark(isDue: (parked: ParkedUnit) => boolean, ports: ParkingPorts): Promise<void> {
-  const { systemd } = ports;
+/** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
+export async function startWithoutCluster(isDue: (parked: ParkedUnit) => boolean, ports: ParkingPorts): Promise<void> {
   const parked = await readParked(ports);
-  const due = parked.filter(isDue);
+  const due = parked.filter(one => !one.wasQueued && isDue(one));
   if (due.length === 0) return;
 
-  for (const { unit, role } of due) {
-    // Start a unit with Wants= on a cluster daemon without its dependencies. Otherwise it would start the cluster
-    // before the prerequisites are met.
-    if (role === 'wants') await systemd.startAlone(unit);
-    else if (role !== 'own') await systemd.start(unit);
-  }
+  await startOwed(due, ports);
+  await writeParked(
+    parked.map(one => (due.includes(one) ? { ...one, wasQueued: true } : one)),
+    ports,
+  );
+}
 
-  const left = parked.filter(one => !due.includes(one));
-  await writeParked(left, ports);
+/** Asks systemd to start those of the listed units that still have to, except the services of muster.yaml. */
+export async function startOwed(listed: readonly ParkedUnit[], { systemd }: ParkingPorts): Promise<void> {
+  const others = listed.filter(({ role }) => role !== 'own');
+  if (others.length === 0) return;
+  const running = (await Promise.all(clusterDaemons.map(unit => systemd.unit(unit)))).filter(isUp);
+
+  for (const one of others) {
+    const facts = await systemd.unit(one.unit);
+    if (!isOwed(one, facts, awaitedDaemon(facts, running)?.activeEnterAt)) continue;
+    // A unit that has failed again and again would be refused for its start limit.
+    if (facts.activeState === 'failed') await systemd.resetFailed(one.unit);
+    // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
+    if (one.role === 'wants') await systemd.startAlone(one.unit);
+    else await systemd.start(one.unit);
+  }
+}
+
+/** Returns the last of the running daemons that a unit is ordered after. Without such an order, all of them count. */
+function awaitedDaemon({ after }: UnitFacts, running: readonly UnitFacts[]): UnitFacts | undefined {
+  return running.findLast(({ name }) => after.includes(name)) ?? running.at(-1);
 }
 
 /**

@@ -14,10 +14,18 @@ export const fallbackUnit = 'muster-fallback.service';
  */
 export const unparkUnit = 'muster-unpark.service';
 /**
- * Lets muster notice `systemctl stop corosync` during its wait. That command stops this target even if corosync is not
- * running.
+ * Lets muster notice `systemctl stop` of a daemon during its wait. That command stops this target even if the daemon is
+ * not running.
  */
 export const waitingTarget = 'muster-waiting.target';
+/** Any request for a daemon starts this target, even one that merges with a queued job. A boot does not. */
+export const requestedTarget = 'muster-requested.target';
+/** This target is active while the gate is meant to be shut. If the gate ends meanwhile, it parks the jobs behind it. */
+export const bootTarget = 'muster-boot.target';
+/** Before a late start of the cluster, this unit makes systemd skip the oneshots that the boot has finished. */
+export const onceUnit = 'muster-once.service';
+/** After a late start of the cluster, this unit starts again what has failed beyond a target of the boot. */
+export const catchUpUnit = 'muster-catch-up.service';
 /**
  * This unit starts muster-stop-order.target once pacemaker is up. That target makes systemd stop pacemaker before
  * storage and network at shutdown.
@@ -37,6 +45,11 @@ export const fallbackNote = `${runFolder}/fallback`;
  * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopNote = `${runFolder}/own-stop`;
+/** No stop of muster-waiting.target up to the time in this file, in systemd's microseconds, was an order. */
+export const noOrderNote = `${runFolder}/no-order`;
+
+/** True for the units that muster installs. */
+export const isOfMuster = (unit: string): boolean => /^muster[-.]/.test(unit);
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;

@@ -10,6 +10,8 @@ export interface Config {
   readonly foreignComments?: readonly { readonly file: string; readonly line: number }[];
   /** The time limit for all prerequisites together. */
   readonly deadline: Milliseconds;
+  /** How long a boot waits for the prerequisites with all its jobs queued, before it ends without the cluster. */
+  readonly bootWait: Milliseconds;
   /**
    * Decides when `muster up` gives up if a required prerequisite times out or can never be met. `first` ends it at
    * once, and `all` waits for the other prerequisites, to report every missing one.

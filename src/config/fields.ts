@@ -15,6 +15,8 @@ const minute: Milliseconds = 60_000;
 
 export const defaults = {
   deadline: 10 * minute,
+  /** systemd gives a disk as long to appear. */
+  bootWait: 90_000,
   onUnmet: 'first' as const,
   services: ['corosync.service', 'pacemaker.service', 'pcsd.service'],
   attempts: 3,
@@ -132,6 +134,10 @@ const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no 
 export const topFields = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
   deadline: time('time limit for all prerequisites together; when it passes, the run ends `late`', defaults.deadline),
+  bootWait: time(
+    'how long the boot waits for the cluster; then it ends, and muster goes on waiting',
+    defaults.bootWait,
+  ),
   onUnmet: noted(z.optional(z.enum(['first', 'all'])), {
     description: 'what to do if a required prerequisite is broken or late',
     default: defaults.onUnmet,

@@ -29,6 +29,15 @@ export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
   return config.prerequisites.flatMap(prerequisite => unitsOf(prerequisite, prerequisite.spec, false));
 }
 
+/** Returns the units that have to start for the prerequisites. `beforeCorosync` leaves out those of later services. */
+export function awaitedUnits(config: Config, { beforeCorosync = false } = {}): ReadonlySet<string> {
+  const later = beforeCorosync ? behindTheGate(config) : new Map();
+  const awaited = prerequisiteUnits(config).filter(
+    one => one.state !== 'inactive' && !later.has(one.prerequisite.name),
+  );
+  return new Set(awaited.map(({ unit }) => unit));
+}
+
 function unitsOf(prerequisite: Prerequisite, spec: ConditionSpec, alternative: boolean): PrerequisiteUnit[] {
   const { kind, settings } = spec;
   if (kind === 'not') return [];

@@ -59,6 +59,7 @@ export function readConfig(
     sources: texts.map(({ file }) => file),
     ...(foreign.length > 0 && { foreignComments: foreign }),
     deadline: top.deadline ?? defaults.deadline,
+    bootWait: top.bootWait ?? defaults.bootWait,
     onUnmet: top.onUnmet ?? defaults.onUnmet,
     prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
     services,

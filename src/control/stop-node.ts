@@ -78,7 +78,7 @@ export async function stopNode(
   const isSystem = caller.bus === 'system';
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
   // they could start the cluster after `muster down`.
-  if (!dryRun && isSystem) await keepClusterDown(request.services, ports);
+  if (!dryRun && isSystem) await keepClusterDown(request.services, ports, { isBrief: true });
 
   const survey = await surveyServices(request.services, ports);
   // Predict first whether the node would start after a reboot, because that may take seconds. The check for harm to the

@@ -1,31 +1,33 @@
 /**
  * At boot, systemd queues the start jobs of the cluster's units behind muster-gate.service. muster lets them run once
- * the prerequisites are met. If the wait is long, muster parks them: it cancels the jobs and starts those units later.
+ * the prerequisites are met. If the boot must not wait any longer (boot-wait.ts), muster parks them: it takes the jobs
+ * off the queue, and those units start with the cluster.
  */
 import {
   isOwn,
   jobsBehindTheGate,
   unitsBehindTheGate,
+  waitsForAny,
   type JobGraph,
   type QueuedUnit,
 } from '../boot/behind-the-gate.ts';
-import { readParked, type ParkedUnit, type Role } from '../boot/parked-list.ts';
-import { leaveQueue, openGate, park, unpark } from '../boot/parking.ts';
-import { gateUnit } from '../boot/units.ts';
+import { spareFinishedOneshots } from '../boot/finished-oneshots.ts';
+import type { ParkedUnit } from '../boot/parked-list.ts';
+import { leaveQueue, openGate, park, startWithoutCluster } from '../boot/parking.ts';
+import { gateUnit, requestedTarget, waitingTarget } from '../boot/units.ts';
+import { WaitingUnits } from '../boot/waiting-units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
-import { behindTheGate } from '../config/behind-the-gate.ts';
-import { prerequisiteUnits } from '../config/prerequisite-units.ts';
+import { awaitedUnits } from '../config/prerequisite-units.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { shortList } from '../lib/text.ts';
-import { isUp, startersOf, SystemdError } from '../systemd/systemd.ts';
-import { isBoot, isGateShut, isRestarted, stackOf, Wakeup, type RunContext } from './context.ts';
+import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
+import { noteParked, type KeptBoot } from './boot-notes.ts';
+import { BootWait } from './boot-wait.ts';
+import { daemonsOf, isBoot, isGateShut, stackOf, unitsOf, Wakeup, type RunContext } from './context.ts';
+import { letCorosyncFail, type Doom } from './doomed-start.ts';
+import { comesBeforeDaemons, hasOnlyDaemons, isStackInOrder, laterServicesToPark } from './turns.ts';
 
-/**
- * muster leaves the cluster's start jobs in systemd's queue for this long before it cancels them to let the boot
- * continue. Most prerequisites are met sooner.
- */
-const parkAfter: Milliseconds = 3000;
+/** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const checkEvery: Milliseconds = 500;
 
 /**
@@ -33,64 +35,77 @@ const checkEvery: Milliseconds = 500;
  * that unit.
  */
 export class BootQueue {
+  readonly bootWait: BootWait;
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
-  /**
-   * The administrator's own units whose start job waited behind muster-gate.service, or was postponed by muster, in
-   * this run.
-   */
-  readonly #seen = new Map<string, Role>();
+  readonly #waiting: WaitingUnits;
+  /** The queued jobs of services, which muster follows because a request would pull their dependencies in again. */
+  readonly #jobs = new Map<string, Promise<Job>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #latest: Promise<unknown> = Promise.resolve();
-  /** The jobs that waited behind muster-gate.service at the latest check during the wait. */
-  #knownJobs: JobGraph | undefined;
+  /** The jobs behind the gate at the latest check. */
+  #graph: JobGraph = new Map();
+  /** The service that muster starts while the gate is shut, because the file lists it before the daemons. */
+  #passing: string | undefined;
+  #doom: Doom | undefined;
+  #parkedAt: Milliseconds | undefined;
   #isStarting = false;
-  #cannotStartAnyway = false;
+  #hasSparedOneshots = false;
   #hasStoppedStack = false;
-  /** True if muster must check again whether it should now start a unit whose start it has postponed. */
-  #mustReview = true;
+  /** The time at which muster has to check again whether parked units should start without the cluster. */
+  #reviewAt: Milliseconds = 0;
 
   constructor(context: RunContext) {
     this.#context = context;
+    this.bootWait = new BootWait(context);
+    this.#waiting = new WaitingUnits(context.ports);
   }
 
-  /**
-   * Begins to watch the jobs behind muster-gate.service until the run is over. Call this once the state of that unit is
-   * known.
-   */
+  /** Begins to watch the jobs behind the gate until the run is over. Call this once the gate's state is known. */
   begin(): void {
     if (!this.#isInUse) return;
-    this.#context.unitStates.onChange(gateUnit, () => this.#changes.poke());
-    this.#inTurn(async () => this.#remember(await readParked(this.#context.ports))).catch(() => undefined);
+    const { unitStates, config } = this.#context;
+    for (const unit of [gateUnit, ...unitsOf(config)]) unitStates.onChange(unit, () => this.#changes.poke());
+    unitStates.follow([requestedTarget]).catch(() => undefined);
+    this.#inTurn(() => this.#waiting.load()).catch(() => undefined);
     // The background loop rejects only when muster is told to stop or the run ends, so its error is ignored.
     this.#tend().catch(() => undefined);
   }
 
   /**
-   * Returns the units whose jobs wait for muster-gate.service. muster must not wait for them, even if they are ordered
-   * before the cluster.
+   * Returns the units whose jobs wait for the gate at any moment. muster must not wait for them, even if they are
+   * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
    */
-  async unitsHeldBack(): Promise<ReadonlySet<string>> {
-    const { ports } = this.#context;
-    return new Set(isGateShut(this.#context) ? (await jobsBehindTheGate(ports.systemd)).keys() : []);
+  async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+    const { ports, unitStates } = this.#context;
+    const atFirst = isGateShut(this.#context) ? await jobsBehindTheGate(ports.systemd) : undefined;
+    return {
+      has: unit => {
+        if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
+        return this.#graph.has(unit) || atFirst?.has(unit) === true;
+      },
+    };
   }
 
-  /**
-   * Call this when a wait for prerequisites begins. The wait may need a unit whose start muster has postponed, so
-   * muster checks those again.
-   */
+  /** Describes the wait of the boot, if it has lasted beyond its first seconds. */
+  get keptBoot(): KeptBoot | undefined {
+    if (!this.bootWait.isListening) return undefined;
+    const delayed = this.#waiting.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
+    return { delayed, parkedAt: this.#parkedAt };
+  }
+
+  /** Call this when a wait for prerequisites begins. That wait may need a parked unit. */
   startWaiting(): void {
     this.#isStarting = false;
     this.#review();
   }
 
-  /**
-   * Call this before another attempt to start corosync. It keeps muster from postponing the new start jobs, as it would
-   * during a long wait for prerequisites.
-   */
-  startAgain(): void {
+  /** Call this before another attempt to start corosync. It keeps muster from parking the new jobs. */
+  async startAgain(): Promise<void> {
     this.#isStarting = true;
+    this.#jobs.clear();
     this.#changes.poke();
+    await this.#inTurn(() => this.#spareOneshots());
   }
 
   /**
@@ -99,108 +114,90 @@ export class BootQueue {
    */
   noteStoppedStack(): void {
     this.#hasStoppedStack = true;
+    this.#hasSparedOneshots = false;
   }
 
   /**
-   * Set this to true while corosync would fail even without muster. muster then starts the postponed units that do not
-   * need corosync, such as a web interface, as systemd would.
+   * Set this while corosync would fail even without muster. muster then starts the parked units that do not need
+   * corosync, such as a web interface, as systemd would.
    */
-  set cannotStartAnyway(cannot: boolean) {
-    if (cannot && !this.#cannotStartAnyway) this.#review();
-    this.#cannotStartAnyway = cannot;
+  set doom(doom: Doom | undefined) {
+    if (doom?.isRejected === this.#doom?.isRejected && doom?.mayBeLate === this.#doom?.mayBeLate) return;
+    this.#doom = doom;
+    this.bootWait.isPointless = doom?.mayBeLate === false;
+    this.#review();
   }
 
   /**
-   * Stops muster-gate.service, so that the start jobs behind it run, but first postpones the services whose turn comes
-   * later. With `daemonsFirst`, corosync and pacemaker are not postponed. The caller must then ask systemd to start
-   * them before it awaits anything else.
+   * Call this before the start of each service, and start it before awaiting anything else. A service before the daemons
+   * passes the shut gate alone. For any other one the gate opens.
    */
-  async letThrough(daemonsFirst: boolean): Promise<void> {
-    this.#isStarting = true;
-    if (!this.#isInUse) return;
-
-    const { ports, unitStates, progress, stop } = this.#context;
-    const mustWait = ({ unit, role, isLate, comesWithDaemon }: QueuedUnit): boolean => {
-      if (!daemonsFirst) return true;
-      if (comesWithDaemon || clusterDaemons.includes(unit) || progress.requested.has(unit)) return false;
-      return role === 'own' || isLate;
-    };
-
-    await this.#inTurn(async () => {
-      if (unitStates.get(gateUnit)?.job === undefined) return;
-      if (daemonsFirst && this.#openAtOnce()) return;
-      const graph = await jobsBehindTheGate(ports.systemd);
-      if (graph.size === 0) return;
-
-      const queued = await this.#readQueued(graph);
-      await park(queued.filter(mustWait), ports);
-      stop.signal.throwIfAborted();
-      const opening = openGate(ports);
-      // With `daemonsFirst`, do not wait for systemd to confirm the stop of muster-gate.service. corosync could start
-      // meanwhile, and muster would think that somebody else had started it.
-      if (daemonsFirst) opening.catch(() => undefined);
-      else await opening;
-    });
-  }
-
-  /**
-   * Postpones all start jobs behind muster-gate.service at once, so that the boot continues although this run starts no
-   * cluster.
-   */
-  async parkNow(): Promise<void> {
-    if (!this.#isInUse || stackOf(this.#context) !== 'down') return;
-    await this.#inTurn(async () => {
-      await this.#parkAll();
-      if (this.#mustReview) await this.#requestDue();
-    });
-  }
-
-  /** Starts all units whose start muster has postponed. Call this after the last service of muster.yaml has started. */
-  async finish(): Promise<void> {
-    const { ports, unitStates } = this.#context;
-    // A manual `muster up` may use a configuration without corosync and pacemaker. The units that muster postponed at
-    // boot must then continue to wait for the cluster.
-    const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
-    if (!this.#isInUse || !hasCluster) return;
-
-    await this.#inTurn(async () => {
-      await unpark(() => true, ports);
-      // If a start of corosync or pacemaker failed, systemd dropped the jobs of the units that require it. Start those
-      // units now.
-      for (const [unit, role] of this.#seen) {
-        const facts = await ports.systemd.unit(unit);
-        // systemd forgets that a unit has run if no other unit pulls it in. So do not start such a unit merely because
-        // it seems never to have run, or it might run twice.
-        const isUntried = facts.conditionAt === 0 && startersOf(facts).length > 0;
-        const wasTakenDown = this.#hasStoppedStack && role === 'needs' && !isUp(facts);
-        if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
-      }
-    });
-  }
-
-  /**
-   * Saves time by stopping muster-gate.service before it reads the units that wait behind it, and returns true if it
-   * did. It does so only if muster starts nothing but the cluster daemons, because no job needs postponing then.
-   */
-  #openAtOnce(): boolean {
+  async letThrough(unit: string): Promise<void> {
+    if (this.#isStarting || !this.#isInUse) return;
     const { config, ports } = this.#context;
-    const graph = this.#knownJobs;
-    const hasOthers = config.services.some(service => isOwn(service) && !clusterDaemons.includes(service.unit));
-    if (!graph?.size || hasOthers) return false;
+    this.#jobs.clear();
+    const isOnlyOne =
+      comesBeforeDaemons(unit, config) && stackOf(this.#context) === 'down' && !this.bootWait.isRequested;
+    if (isOnlyOne) {
+      await this.#inTurn(async () => {
+        this.#follow(await ports.systemd.list([unit]));
+        this.#passing = unit;
+        this.#changes.poke();
+      });
+      return;
+    }
 
-    this.#knownJobs = undefined;
-    openGate(ports).catch(() => undefined);
-    this.#inTurn(() => this.#readQueued(graph)).catch(() => undefined);
-    return true;
+    this.#isStarting = true;
+    this.#passing = undefined;
+    await this.#inTurn(() => this.#open());
+  }
+
+  /** True if the service starts by a job that muster has let through, so that it does not count as found running. */
+  holds(unit: string): boolean {
+    return this.#jobs.has(unit);
+  }
+
+  /** Hands over the job that muster has let through for this service. Later calls return undefined. */
+  takeJob(unit: string): Promise<Job> | undefined {
+    const job = this.#jobs.get(unit);
+    this.#jobs.delete(unit);
+    return job;
+  }
+
+  /** Call this when a run ends without the cluster. It ends the boot, unless the next attempt continues the same wait. */
+  async leave({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
+    if (!this.#isInUse) return;
+    if (!willRestart) this.#doom = undefined;
+    this.#passing = undefined;
+    await this.#inTurn(async () => {
+      const stack = stackOf(this.#context);
+      const graph = stack === 'down' ? await this.#look() : new Map();
+      if (graph.size > 0 && willRestart && (await this.bootWait.outlastsAttempt(graph))) return this.#spareOneshots();
+
+      if (graph.size > 0) await this.#endBoot(graph);
+      if (stack !== 'running') await this.#waiting.leaveToNextStart();
+      if (stack === 'down') await this.#carryOnParked();
+    });
+  }
+
+  /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
+  async finish(): Promise<void> {
+    const { unitStates } = this.#context;
+    // A manual `muster up` may use a configuration without corosync and pacemaker. The parked units must then continue
+    // to wait for the cluster.
+    const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
+    if (this.#isInUse && hasCluster)
+      await this.#inTurn(() => this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }));
   }
 
   get #isInUse(): boolean {
     const { unitStates, dryRun } = this.#context;
-    return !dryRun && unitStates.get(gateUnit)?.loadState === 'loaded';
+    // The gate's file may be gone because somebody has removed muster during the wait.
+    return !dryRun && (unitStates.get(gateUnit)?.loadState === 'loaded' || this.#waiting.all.length > 0);
   }
 
   #review(): void {
-    this.#mustReview = true;
+    this.#reviewAt = 0;
     this.#changes.poke();
   }
 
@@ -210,117 +207,200 @@ export class BootQueue {
     return untilAborted(turn, this.#context.stop.signal);
   }
 
-  /**
-   * Watches muster-gate.service for the whole run, because jobs may queue behind it again at any time, for example at
-   * `systemctl isolate multi-user.target`.
-   */
+  /** Watches the gate for the whole run, because it shuts again at `systemctl isolate multi-user.target`. */
   async #tend(): Promise<never> {
     const { ports, stop, finished } = this.#context;
     const signal = AbortSignal.any([stop.signal, finished]);
-    let parkAt: Milliseconds | undefined;
 
     for (;;) {
       try {
-        parkAt = await this.#tendOnce(parkAt);
+        await this.#inTurn(() => this.#tendOnce());
       } catch (error) {
         if (!(error instanceof SystemdError)) throw error;
-        this.#mustReview = true;
+        this.#reviewAt = ports.clock.now() + checkEvery;
       }
-
-      const hasWork = isGateShut(this.#context) || this.#mustReview;
-      await this.#changes.next(ports.clock, hasWork ? ports.clock.now() + checkEvery : Infinity, signal);
+      const wakeAt = isGateShut(this.#context) ? ports.clock.now() + checkEvery : this.#reviewAt;
+      await this.#changes.next(ports.clock, wakeAt, signal);
     }
   }
 
-  /**
-   * Checks the jobs behind muster-gate.service once. Returns the time at which muster will postpone them, or undefined
-   * if no such time is set.
-   */
-  async #tendOnce(parkAt: Milliseconds | undefined): Promise<Milliseconds | undefined> {
-    const { clock } = this.#context.ports;
+  async #tendOnce(): Promise<void> {
+    const { ports, progress, wakeup, unitStates } = this.#context;
     if (!isGateShut(this.#context)) {
-      if (this.#mustReview) await this.#inTurn(() => this.#requestDue());
-      return undefined;
+      if (ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
+      return;
     }
+    if (unitStates.get(gateUnit)?.activeState === 'deactivating') return;
 
     if (this.#isStarting) {
-      // muster-gate.service blocks jobs again although muster is already starting the cluster. Stop that unit again, so
-      // that the jobs can run.
-      if (this.#context.progress.handled.size > 0) await this.letThrough(true);
-      return undefined;
+      // The gate has shut again although muster is already starting the cluster.
+      const graph = progress.handled.size > 0 ? await this.#look() : new Map();
+      if (graph.size > 0) await this.#parkOutOfTurn(graph).then(() => openGate(ports));
+      return;
     }
 
-    if (parkAt === undefined || (await this.#hasJobsAhead())) return clock.now() + parkAfter;
-    if (clock.now() < parkAt) return parkAt;
-    await this.#inTurn(async () => {
-      if (!this.#isStarting) await this.#parkAll();
-    });
-    return undefined;
-  }
-
-  /**
-   * True if corosync or pacemaker waits for a systemd job that muster-gate.service does not block. muster then
-   * postpones nothing yet, because that job would delay the boot anyway. Always false once systemd has restarted
-   * muster, so that the boot continues.
-   */
-  async #hasJobsAhead(): Promise<boolean> {
-    if (isRestarted(this.#context)) return false;
-    const { systemd } = this.#context.ports;
-    const [graph, daemons] = await Promise.all([jobsBehindTheGate(systemd), systemd.list(clusterDaemons)]);
-    this.#knownJobs = graph;
-    const ahead = await Promise.all(daemons.flatMap(({ job }) => (job ? [systemd.jobsBefore(job.id)] : [])));
-    return ahead.flat().some(job => !graph.has(job.slice(0, job.lastIndexOf('/'))));
-  }
-
-  async #parkAll(): Promise<void> {
-    this.#knownJobs = undefined;
-    const { ports, emit } = this.#context;
-    const graph = await jobsBehindTheGate(ports.systemd);
+    // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
+    this.#reviewAt = 0;
+    const graph = await this.#look();
     if (graph.size === 0) return;
-
-    const parked = await park(await this.#readQueued(graph), ports);
-    await openGate(ports);
-    if (isBoot(this.#context)) await leaveQueue(ports, { unlessAwaited: true });
-    await this.#requestDue();
-
-    const others = parked.filter(one => one.role !== 'own' && !this.#isDue(one)).map(({ unit }) => unit);
-    if (others.length === 0) return;
-    const message = `${shortList(others)} must start after the cluster, so the boot went on without ${others.length === 1 ? 'it' : 'them'}`;
-    const remedy = 'nothing to do, because these units start with the cluster';
-    emit({ type: 'finding', finding: { code: 'parked', severity: 'note', message, remedy } });
+    const isOver = !(await this.#pass(graph)) || (await this.bootWait.isOver(graph));
+    if (this.bootWait.isRequested) wakeup.poke();
+    else if (isOver) await this.#endBootUnlessStarting(graph);
+    else if (this.bootWait.isListening) await this.#spareOneshots();
   }
 
-  async #readQueued(graph: JobGraph): Promise<QueuedUnit[]> {
+  /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
+  async #look(): Promise<JobGraph> {
+    const { ports, wakeup } = this.#context;
+    const graph = await jobsBehindTheGate(ports.systemd);
+    const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
+    if (graph.size > 0 && !isSame) {
+      await this.#waiting.dropStopped();
+      await this.#waiting.add(await this.#readQueued(graph), graph);
+      wakeup.poke();
+    }
+    this.#graph = graph;
+    return graph;
+  }
+
+  /** Lets a service before the daemons pass once only the gate holds it. Returns false if it can never pass. */
+  async #pass(graph: JobGraph): Promise<boolean> {
+    const { systemd } = this.#context.ports;
+    const unit = this.#passing;
+    if (unit === undefined || !graph.has(unit)) return true;
+
+    const atGate = graph.get(gateUnit) ?? [];
+    const job = atGate.find(one => one.unit === unit);
+    if (
+      !job ||
+      waitsForAny(
+        graph,
+        unit,
+        atGate.map(one => one.unit),
+      )
+    )
+      return false;
+    const ahead = await systemd.jobsBefore(job.id);
+    return ahead.length !== 1 || (await systemd.startAtOnce(unit)) === undefined;
+  }
+
+  /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
+  async #open(): Promise<void> {
+    const { config, ports, unitStates, stop } = this.#context;
+    const own = config.services.filter(isOwn).map(({ unit }) => unit);
+    let states = own.flatMap(unit => unitStates.get(unit) ?? []);
+    const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
+    if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(config))) {
+      await this.#parkOutOfTurn(await this.#look());
+      states = await ports.systemd.list(own);
+    }
+
+    const daemons = states.filter(({ name }) => clusterDaemons.includes(name));
+    const areQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
+    if (!areQueued) await this.#spareOneshots();
+    stop.signal.throwIfAborted();
+    if (isGateShut(this.#context)) {
+      // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
+      openGate(ports).catch(() => undefined);
+      this.#inTurn(() => this.#waiting.dropStopped()).catch(() => undefined);
+    }
+    if (areQueued) this.#follow(states);
+  }
+
+  #follow(states: readonly UnitState[]): void {
+    for (const { name } of states.filter(({ job }) => job?.type === 'start')) {
+      const job = this.#context.ports.systemd.follow(name);
+      // The run may end before anybody awaits this job.
+      job.catch(() => undefined);
+      this.#jobs.set(name, job);
+    }
+  }
+
+  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
+  async #parkOutOfTurn(graph: JobGraph): Promise<void> {
+    const { config, ports, progress } = this.#context;
+    const isUnderWay = this.bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
+    if (!isUnderWay && !isStackInOrder(this.#context, graph)) {
+      await park(await this.#readQueued(graph), ports);
+      return;
+    }
+
+    const later = laterServicesToPark(this.#context, graph);
+    if (later.length === 0) return;
+    const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
+    const queued = await this.#readQueued(graph, services);
+    await park(
+      queued.filter(one => !one.comesWithDaemon && (one.isLate || later.includes(one.unit))),
+      ports,
+    );
+  }
+
+  /** The prerequisites may have been met while muster asked systemd about the jobs. */
+  async #endBootUnlessStarting(graph: JobGraph): Promise<void> {
+    if (!this.#isStarting) await this.#endBoot(graph);
+  }
+
+  /** Parks all jobs and opens the gate. A request for the cluster that comes meanwhile is not lost. */
+  async #endBoot(graph: JobGraph): Promise<void> {
     const { config, ports } = this.#context;
-    const awaited = this.#awaitedUnits();
-    const found = await unitsBehindTheGate(graph, config.services, ports.systemd);
+    await this.#spareOneshots();
+    const queued = (await this.#readQueued(graph)).filter(({ unit }) => unit !== this.#passing);
+    const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
+    if (isUp(requested) && (this.bootWait.isListening || !isUp(waiting))) {
+      await this.#waiting.leaveToNextStart();
+      return openGate(ports);
+    }
+
+    const parked = await park(queued, ports);
+    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
+    if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+    await openGate(ports);
+    await this.bootWait.end();
+    this.#graph = new Map();
+    this.#parkedAt ??= ports.clock.now();
+    this.#review();
+    noteParked(
+      this.#context,
+      parked.filter(one => one.role !== 'own' && !this.#isDue(one)),
+    );
+  }
+
+  /** Does what a boot that has ended without the cluster still needs. */
+  async #carryOnParked(): Promise<void> {
+    const { ports, progress } = this.#context;
+    const times = this.#doom ? [this.bootWait.dueAt, progress.pausedUntil] : [];
+    this.#reviewAt = Math.min(...times.filter(time => time > ports.clock.now()));
+    if (this.#isStarting || this.#waiting.all.length === 0 || stackOf(this.#context) !== 'down') return;
+
+    if (isBoot(this.#context) && progress.isUntouched) await leaveQueue(ports, { unlessAwaited: true });
+    await this.#spareOneshots();
+    const isPaused = ports.clock.now() < progress.pausedUntil;
+    if (this.#isDoomed && this.#doom?.isRejected && !isPaused) await letCorosyncFail(this.#context);
+    await startWithoutCluster(parked => this.#isDue(parked), ports);
+  }
+
+  async #spareOneshots(): Promise<void> {
+    if (this.#hasSparedOneshots) return;
+    const units = this.#waiting.all.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+    await spareFinishedOneshots(units, this.#context.ports);
+    this.#hasSparedOneshots = units.length > 0;
+  }
+
+  async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {
+    const awaited = awaitedUnits(this.#context.config);
+    const found = await unitsBehindTheGate(graph, services, this.#context.ports.systemd);
     // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
     // for that unit, so neither would start.
-    const queued = found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
-    this.#remember(queued.filter(({ comesWithDaemon }) => !comesWithDaemon));
-    return queued;
+    return found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
   }
 
-  #remember(units: readonly ParkedUnit[]): void {
-    for (const { unit, role } of units) if (role !== 'own') this.#seen.set(unit, role);
-  }
-
-  async #requestDue(): Promise<void> {
-    this.#mustReview = false;
-    if (!this.#isStarting) await unpark(parked => this.#isDue(parked), this.#context.ports);
+  get #isDoomed(): boolean {
+    if (this.#doom === undefined) return false;
+    return !this.#doom.mayBeLate || this.#context.ports.clock.now() >= this.bootWait.dueAt;
   }
 
   #isDue({ unit, role, isLate }: ParkedUnit): boolean {
     if (role === 'own' || role === 'needs' || isLate) return false;
-    return this.#cannotStartAnyway || this.#awaitedUnits({ beforeCorosync: true }).has(unit);
-  }
-
-  #awaitedUnits({ beforeCorosync = false } = {}): ReadonlySet<string> {
-    const { config } = this.#context;
-    const later = beforeCorosync ? behindTheGate(config) : new Map();
-    const awaited = prerequisiteUnits(config).filter(
-      one => one.state !== 'inactive' && !later.has(one.prerequisite.name),
-    );
-    return new Set(awaited.map(({ unit }) => unit));
+    return this.#isDoomed || awaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
   }
 }

@@ -10,6 +10,7 @@ import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
+import { warnIfGivenUpTooSoon, warnIfMetAfterBoot } from './boot-notes.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isBoot, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
 import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
@@ -17,7 +18,7 @@ import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { rollBack } from './stop-in-order.ts';
-import { heedStops } from './stop-orders.ts';
+import { StopOrders } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
 /**
@@ -140,36 +141,45 @@ async function objectionToRetry({ probes, stop }: RunContext, { hopeless }: Endi
 
 /** Makes one attempt to start the cluster: waits for the prerequisites, then starts the services in order. */
 async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
-  const { ports, progress, stop } = context;
-  const waits = new Waits(context, queue);
+  using stopOrders = new StopOrders(context, queue.bootWait);
+  const waits = new Waits(context, queue, stopOrders);
   try {
-    const stack = stackOf(context);
-    // The cluster is already up, so checking the node's set-up for problems now delays no start.
-    if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
-    if (stack !== 'down') return await continueAtOnce(context, waits, stack);
-
-    const asking = Promise.all([watchJobsAhead(context, queue), heedStops(context)]);
-    const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
-    if (answers === timedOut) throw new SystemdError('systemd-late');
-    const [gate, heldByStop] = answers;
-    const waiting = waits.atTheGate(gate, heldByStop);
-    void inquiry.findings(progress.facts);
-    const wait = await waiting;
-    switch (wait.is) {
-      case 'ended':
-        return wait.ending;
-      case 'started-elsewhere':
-        return await continueAtOnce(context, waits, wait.stack);
-      case 'open':
-        break;
-    }
-
-    warnOfUnproved(context, waits);
-    if (context.dryRun) return dryRunEnding(context, waits);
-    return (await heldAsDisabled(context)) ?? (await startInOrder(context, waits));
+    return await stopOrders.explain(await waitAndStart(context, inquiry, waits));
   } finally {
     waits.watchlist.abandon();
   }
+}
+
+async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits): Promise<Ending> {
+  const { ports, progress, stop } = context;
+  const { queue, stopOrders } = waits;
+  const stack = stackOf(context);
+  // The cluster is already up, so checking the node's set-up for problems now delays no start.
+  if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
+  if (stack !== 'down') return await continueAtOnce(context, waits, stack);
+
+  const asking = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
+  const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
+  if (answers === timedOut) throw new SystemdError('systemd-late');
+  const [gate] = answers;
+  const waiting = waits.atTheGate(gate);
+  void inquiry.findings(progress.facts);
+  const wait = await waiting;
+  switch (wait.is) {
+    case 'ended':
+      return wait.ending;
+    case 'started-elsewhere':
+      return await continueAtOnce(context, waits, wait.stack);
+    case 'open':
+      break;
+  }
+
+  warnOfUnproved(context, waits);
+  if (context.dryRun) return dryRunEnding(context, waits);
+  if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
+  const ending = (await heldAsDisabled(context)) ?? (await startInOrder(context, waits));
+  if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
+  return ending;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { gateUnit } from '../boot/units.ts';
 import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
-import { corosync, managerOf } from '../cluster/units.ts';
+import { clusterDaemons, corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -66,6 +66,8 @@ export interface RunContext extends RunSettings {
   readonly wakeup: Wakeup;
   readonly orders: Orders;
   readonly progress: Progress;
+  /** The deadline as the file has it. `config` has a longer one after a restart of muster.service. */
+  readonly firstDeadline: Milliseconds;
   /** The wall-clock time at which the run began. */
   readonly beganAt: Date;
   /** Aborts when the run is over, which ends all monitoring of units and prerequisites. */
@@ -120,6 +122,9 @@ export class Progress {
 
 /** Returns the unit names of the services in muster.yaml, in start order. */
 export const unitsOf = ({ services }: Config): string[] => services.map(({ unit }) => unit);
+
+/** Returns those of corosync, pacemaker and pacemaker_remote that muster.yaml lists, in start order. */
+export const daemonsOf = (config: Config): string[] => unitsOf(config).filter(unit => clusterDaemons.includes(unit));
 
 /**
  * True if systemd has started this run at boot, and it is no dry run. systemd restarts such a run if it misses its

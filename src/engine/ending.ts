@@ -33,6 +33,8 @@ export interface Ending {
   readonly lostSystemd?: true;
   /** A machine-readable code for `reason`. It is set where the diagnosis of the failure needs it. */
   readonly reasonCode?: ReasonCode | undefined;
+  /** True if somebody has stopped a running daemon. muster then leaves corosync as that person has left it. */
+  readonly keepsCorosync?: true;
   /** True if another start cannot help. */
   readonly hopeless?: boolean;
   /** Tells the administrator that the cluster works although the run has failed. muster prints it before the advice. */

@@ -50,7 +50,7 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
   const { code, fact } = whyNotStarted(end);
   if (!final.includes(code)) return { is: 'failed', detail: `it ${fact}` };
   const failure = hopeless(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
-  return code === 'ended-for-good' ? { ...failure, reasonCode: code } : failure;
+  return code === 'ended-for-good' || code === 'start-cancelled' ? { ...failure, reasonCode: code } : failure;
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, type Job, type JobEnd, type JobRequest } from '../systemd/systemd.ts';
+import type { BootQueue } from './boot-queue.ts';
 import { stackOf, unitsOf, type RunContext } from './context.ts';
 import { dependenciesDown, requestStart } from './job.ts';
 
@@ -25,6 +26,7 @@ export class JointStart {
    */
   joined = false;
   readonly #context: RunContext;
+  readonly #queue: BootQueue;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
   #job: Job | undefined;
   /**
@@ -33,8 +35,9 @@ export class JointStart {
    */
   #bringsDevice = false;
 
-  constructor(context: RunContext) {
+  constructor(context: RunContext, queue: BootQueue) {
     this.#context = context;
+    this.#queue = queue;
   }
 
   /**
@@ -69,12 +72,12 @@ export class JointStart {
       .toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...own);
   }
 
-  /** Asks systemd to start pacemaker, which pulls in corosync. Resolves with corosync's start job. */
+  /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
   async request(): Promise<JobRequest> {
     const { progress, unitStates, ports } = this.#context;
     this.#bringsDevice = !isUp(unitStates.get(qdevice));
-    this.joined = stackOf(this.#context) === 'starting';
-    const asked = requestStart(this.#context, pacemaker);
+    this.joined = stackOf(this.#context) === 'starting' || this.#queue.bootWait.isRequested;
+    const asked = this.#queue.takeJob(pacemaker)?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
     progress.requested.add(corosync).add(pacemaker);
 
     const request = await asked;
@@ -84,7 +87,7 @@ export class JointStart {
     }
 
     this.#job = request.job;
-    const job = await ports.systemd.follow(corosync);
+    const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
     if (job.id !== 0) return { job };
     const ended = job.ended.then(async end => ({ ...end, result: await missedResult(this.#context, end) }));
     ended.catch(() => undefined);

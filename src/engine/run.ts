@@ -85,7 +85,8 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, finished: Ab
   const orders = new Orders({ wakeup, emit, finished });
   const progress = new Progress();
   const beganAt = ports.clock.wallTime();
-  const context = { ...request, config, probes, emit, stop, wakeup, unitStates, orders, progress, beganAt, finished };
+  const settings = { ...request, config, firstDeadline: request.config.deadline };
+  const context = { ...settings, probes, emit, stop, wakeup, unitStates, orders, progress, beganAt, finished };
 
   const startedAt = beganAt.toISOString();
   emit({ type: 'run-started', ...identity, dryRun, ...describePlan(config), services: unitsOf(config), startedAt });
@@ -133,12 +134,12 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
     context.emit({ type: 'run-held', reason, advice: wholeAdvice(context, ending), ...(step && { step }) });
 
   const advising = inquiry.diagnose(ending);
-  await stopLoneCorosync(context).catch(expected);
+  if (!ending.keepsCorosync) await stopLoneCorosync(context).catch(expected);
   if (outcome === 'interrupted') return interruptedEnding(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
-  if (!ending.lostSystemd) await queue.parkNow().catch(expected);
+  if (!ending.lostSystemd) await queue.leave({ willRestart: willRestart(context, ending) }).catch(expected);
   await startEvenIfHeld(context).catch(expected);
 
   const advised = { ...ending, ...(await advising) };

@@ -1,13 +1,5 @@
 /** Starts the services of the file one after the other, and decides the outcome from their results. */
-import {
-  behindTheCluster,
-  clusterDaemons,
-  corosync,
-  managerOf,
-  pacemaker,
-  pacemakerRemote,
-  qdevice,
-} from '../cluster/units.ts';
+import { behindTheCluster, corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import { clauses, listing } from '../lib/text.ts';
@@ -29,9 +21,11 @@ import { unusableEnding, type Waits } from './wait.ts';
 export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
   const { config } = context;
   const downBelow = await downBelowPacemaker(context);
-  const joint = JointStart.isPossible(context) ? new JointStart(context) : undefined;
-  await waits.queue.letThrough(joint ? comesFirst(context, corosync) : isOneDaemonLeft(context));
-  if (downBelow) return downBelow;
+  const joint = JointStart.isPossible(context) ? new JointStart(context, waits.queue) : undefined;
+  if (downBelow) {
+    await waits.queue.letThrough(managerOf(config));
+    return downBelow;
+  }
 
   using verifying = scope(context.finished);
   const verification = new Verification(context, verifying.signal);
@@ -121,21 +115,6 @@ class StartResults {
     if (failure) return besideTheCluster(context, failure);
     return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
   }
-}
-
-/** True if all services before this one are up, so that systemd may start it at once. */
-function comesFirst({ config, unitStates }: RunContext, unit: string): boolean {
-  const units = unitsOf(config);
-  return units.slice(0, units.indexOf(unit)).every(earlier => isUp(unitStates.get(earlier)));
-}
-
-/**
- * True if all services before the last cluster daemon in muster.yaml are up, so that systemd may start that daemon at
- * once. That is usual if the node has only one daemon, such as pacemaker_remote, or the cluster already runs.
- */
-function isOneDaemonLeft(context: RunContext): boolean {
-  const daemons = unitsOf(context.config).filter(unit => clusterDaemons.includes(unit));
-  return daemons.length > 0 && comesFirst(context, daemons.at(-1) ?? '');
 }
 
 /**

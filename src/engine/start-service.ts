@@ -1,7 +1,7 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
 import { invocationOf, lastLog } from '../cluster/logs.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, listing } from '../lib/text.ts';
@@ -56,7 +56,7 @@ export class Start {
   readonly #context: RunContext;
   readonly #waits: Waits | undefined;
   readonly #joint: JointStart | undefined;
-  /** The run's result if an unmet prerequisite has prevented another attempt to start corosync. */
+  /** The run's result if an unmet prerequisite or somebody's stop has prevented another attempt to start a daemon. */
   #unmet: Ending | undefined;
   /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
   #lastFailure: AttemptFailed | undefined;
@@ -80,7 +80,8 @@ export class Start {
 
     // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
-    if (isUp(unitStates.get(unit)) && !this.#joint?.holds(unit)) {
+    const isOwnStart = this.#joint?.holds(unit) === true || this.#waits?.queue.holds(unit) === true;
+    if (isUp(unitStates.get(unit)) && !isOwnStart) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
       progress.handled.add(unit);
       // Somebody else has started the service, so forget muster's earlier attempts. muster must not stop it as if it
@@ -138,6 +139,7 @@ export class Start {
   async #objectionToRetry(): Promise<string | undefined> {
     if (this.#pullsCorosyncUp()) return `${corosync} went down`;
     if (this.service.unit === corosync) this.#unmet = await this.#waits?.beforeRetry();
+    else if (clusterDaemons.includes(this.service.unit)) this.#unmet = await this.#waits?.stopOrders.heldNow();
     return this.#unmet?.reason;
   }
 
@@ -208,7 +210,8 @@ export class Start {
   async #request(both: JointStart | undefined): Promise<Job> {
     const { emit, progress } = this.#context;
     const { unit } = this.service;
-    const ask = () => both?.request() ?? requestStart(this.#context, unit);
+    const follow = () => this.#waits?.queue.takeJob(unit)?.then(job => ({ job }));
+    const ask = () => both?.request() ?? follow() ?? requestStart(this.#context, unit);
 
     const job = unit === pacemaker ? this.#joint?.take() : undefined;
     const asked = job ? { job } : ask();

@@ -1,119 +1,155 @@
 /**
- * Detects `pcs cluster stop` while muster waits at boot. No daemon runs yet, so muster watches muster-waiting.target,
- * which systemd stops along with corosync (PartOf=).
+ * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
+ * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
-import { fallbackUnit, waitingTarget } from '../boot/units.ts';
-import { corosync } from '../cluster/units.ts';
+import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../boot/units.ts';
+import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { isBoot, isRestarted, unitsOf, type RunContext } from './context.ts';
+import type { BootWait } from './boot-wait.ts';
+import { daemonsOf, isBoot, isRestarted, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
+import { StopSources } from './stop-sources.ts';
 
-/**
- * Returns the outcome `held` once an administrator has stopped the cluster during muster's wait, and undefined until
- * then.
- */
-export type HeldByStop = () => Ending | undefined;
-
-const held: Ending = {
+const advice = 'to start it: muster up';
+const heldInWait: Ending = {
   outcome: 'held',
   reason: 'the cluster was stopped on this node while muster waited, so muster does not start it in this boot',
-  advice: 'to start it: muster up',
+  advice,
 };
 
-/**
- * A stop of corosync within this time after its unit file changed may belong to a package upgrade. apt unpacks all
- * packages before it runs their scripts.
- */
-const longestUpgrade: Milliseconds = 30 * 60_000;
+/** Listens during one attempt to start the cluster. muster's own stops come after that. */
+export class StopOrders implements Disposable {
+  readonly #context: RunContext;
+  readonly #bootWait: BootWait;
+  readonly #listening = scope();
+  readonly #sources: StopSources;
+  /** The daemons that got a job while they ran, and have not come back. A daemon that dies gets none. */
+  readonly #stopped = new Set<string>();
+  #judging: Promise<void> = Promise.resolve();
+  #isHeld = false;
 
-/**
- * Watches for `pcs cluster stop` until muster next requests corosync. Resolves once it has also checked for a stop
- * before this run began.
- */
-export async function heedStops(context: RunContext): Promise<HeldByStop> {
-  const { config, ports, unitStates, wakeup, progress } = context;
-  if (!isBoot(context) || !unitsOf(config).includes(corosync)) return () => undefined;
+  constructor(context: RunContext, bootWait: BootWait) {
+    this.#context = context;
+    this.#bootWait = bootWait;
+    this.#sources = new StopSources(context, this.#listening.signal);
+    for (const unit of daemonsOf(context.config)) this.#watchDaemon(unit);
+  }
 
-  const requestsBefore = progress.attempts.get(corosync);
-  const atFirst = unitFileChangedAt(context);
-  let isHeld = false;
+  [Symbol.dispose](): void {
+    this.#listening[Symbol.dispose]();
+  }
 
-  const handleStop = async (): Promise<void> => {
-    // A package upgrade may stop corosync several times. Start muster-waiting.target again, because muster sees a stop
-    // of corosync only when that target stops.
-    if (await mayBeUpgrade(context, await atFirst)) {
-      await ports.systemd.start(waitingTarget);
-      return;
-    }
-    isHeld = true;
+  /** The outcome `held`, once somebody has stopped the cluster that muster was about to start. */
+  get held(): Ending | undefined {
+    return this.#isHeld ? heldInWait : undefined;
+  }
+
+  /** Like `held`, but it first finishes judging a stop that has just come. */
+  async heldNow(): Promise<Ending | undefined> {
+    await untilAborted(this.#judging, this.#context.stop.signal);
+    return this.held;
+  }
+
+  /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
+  async heed(): Promise<void> {
+    const { config, ports, unitStates, progress } = this.#context;
+    if (!isBoot(this.#context) || daemonsOf(config).length === 0) return;
+    await unitStates.follow([waitingTarget]);
+    if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return;
+
+    const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
+    this.#judging = this.#sources.follow().catch(() => undefined);
+    this.#watchTarget(wasUpAtFirst);
+    if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) await this.#judge();
+    // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
+    else if (!wasUpAtFirst) await ports.systemd.start(waitingTarget);
+  }
+
+  /** Turns the failure of a daemon into `held` if somebody's stop is its cause. */
+  async explain(ending: Ending): Promise<Ending> {
+    const { config, unitStates } = this.#context;
+    const { outcome, culprit = '', reasonCode } = ending;
+    if (outcome !== 'failed' || !daemonsOf(config).includes(culprit) || reasonCode === 'ended-for-good') return ending;
+
+    const reason = `somebody stopped ${culprit} before muster had verified the node, so muster does not start it again`;
+    if (this.#stopped.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
+      return { outcome: 'held', reason, advice, keepsCorosync: true };
+    if (reasonCode === 'start-cancelled' && (await this.heldNow())) return { outcome: 'held', reason, advice };
+    return ending;
+  }
+
+  #watchDaemon(unit: string): void {
+    const { unitStates } = this.#context;
+    let before = unitStates.get(unit);
+    const note = () => {
+      const state = unitStates.get(unit);
+      if (isUp(before) && state?.job && state.job.id !== before?.job?.id) this.#stopped.add(unit);
+      if (isUp(state) && !state?.job) this.#stopped.delete(unit);
+      before = state;
+    };
+    unitStates.onChange(unit, note, this.#listening.signal);
+  }
+
+  #watchTarget(wasUpAtFirst: boolean): void {
+    const { unitStates, ports } = this.#context;
+    const judgeIfStillDown = async () => {
+      // `systemctl restart corosync` also stops the target for a moment.
+      if ((await ports.systemd.list([waitingTarget])).every(isDown)) await this.#judge();
+      else await this.#dismiss();
+    };
+
+    let wasUp = wasUpAtFirst;
+    const note = () => {
+      const isUpNow = isUp(unitStates.get(waitingTarget));
+      if (wasUp && !isUpNow) this.#judging = this.#judging.then(judgeIfStillDown).catch(() => undefined);
+      wasUp = isUpNow;
+    };
+    unitStates.onChange(waitingTarget, note, this.#listening.signal);
+  }
+
+  /** Decides whether the latest stop of muster-waiting.target was an order that still holds. */
+  async #judge(): Promise<void> {
+    const { ports, wakeup } = this.#context;
+    const [target, requested] = await Promise.all(
+      [waitingTarget, requestedTarget].map(unit => ports.systemd.unit(unit)),
+    );
+    const stoppedAt = target?.activeExitAt ?? 0;
+    if (stoppedAt <= (await this.#dismissedUntil())) return;
+
+    // pacemaker's package stops the daemon, and then starts it.
+    if (isUp(requested)) await this.#bootWait.heedRequest();
+    if (isUp(requested) || (await this.#sources.wasOfOtherUnit(stoppedAt))) await this.#dismiss();
+    else this.#isHeld = true;
     wakeup.poke();
-  };
-  const handleStopIfStillDown = async (): Promise<void> => {
-    // Check that corosync and muster-waiting.target are still down, because `systemctl restart corosync` also stops
-    // that target for a moment.
-    const states = await ports.systemd.list([waitingTarget, corosync]);
-    if (states.every(isDown)) await handleStop();
-  };
+  }
 
-  await unitStates.follow([waitingTarget]);
-  if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return () => undefined;
+  /** Listens for the next stop, and keeps the next attempt of muster.service from taking this one for an order. */
+  async #dismiss(): Promise<void> {
+    const { files, systemd } = this.#context.ports;
+    const { activeExitAt } = await systemd.unit(waitingTarget);
+    await files.write(noOrderNote, `${Math.ceil(activeExitAt * 1000)}\n`).catch(() => undefined);
+    await systemd.start(waitingTarget);
+  }
 
-  const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
-  let wasUp = wasUpAtFirst;
-  unitStates.onChange(waitingTarget, state => {
-    wasUp ||= isUp(state);
-    const stillWaits = progress.attempts.get(corosync) === requestsBefore;
-    if (wasUp && isDown(state) && stillWaits) handleStopIfStillDown().catch(() => undefined);
-  });
+  async #dismissedUntil(): Promise<Milliseconds> {
+    const note = await this.#context.ports.files.read(noOrderNote).catch(() => undefined);
+    if (note === undefined) return -Infinity;
+    // The note is empty for a moment while the fallback writes it.
+    return note === '' ? Infinity : Number(note) / 1000;
+  }
 
-  if (progress.isUntouched && (await hasMissedStop(context, wasUpAtFirst))) await handleStop();
-  // muster-waiting.target, which stops along with corosync, is also down after muster's own stop of corosync. Start it
-  // again to notice the next stop.
-  else if (!wasUp) await ports.systemd.start(waitingTarget);
-  return () => (isHeld ? held : undefined);
-}
-
-/**
- * True if somebody stopped the cluster while muster was not running: before it began, or between two restarts of
- * muster.service.
- */
-async function hasMissedStop(context: RunContext, isTargetUp: boolean): Promise<boolean> {
-  const { ports, lastOwnStop = 0 } = context;
-  // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
-  // overrules the stop. An automatic restart also starts that target, but overrules nothing.
-  if (isTargetUp && !isRestarted(context)) return false;
-  const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
-  if (target.activeExitAt <= lastOwnStop) return false;
-  // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
-  // started after the last stop, that start has overruled the stop.
-  return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
-}
-
-/**
- * True if a package upgrade, which replaces corosync's unit file, may have stopped corosync. In doubt it is true,
- * because an upgrade must not keep the node down.
- */
-async function mayBeUpgrade(context: RunContext, atFirst: number | undefined): Promise<boolean> {
-  const { clock, systemd } = context.ports;
-  const changedAt = await unitFileChangedAt(context);
-  if (changedAt === undefined || changedAt !== atFirst) return true;
-
-  // The upgrade may have replaced corosync's unit file before systemd restarted muster.service, so check the file's age
-  // too.
-  const [target, fallback] = await Promise.all([systemd.unit(waitingTarget), systemd.unit(fallbackUnit)]);
-  const age = clock.wallTime().getTime() - changedAt;
-  const unpackedAt = clock.now() - age;
-  return age >= 0 && unpackedAt > Math.max(fallback.activeEnterAt, target.activeExitAt - longestUpgrade);
-}
-
-/** Returns the wall-clock time at which corosync's unit file changed, or undefined if the file cannot be read. */
-async function unitFileChangedAt({ ports }: RunContext): Promise<number | undefined> {
-  try {
-    const { fragmentPath } = await ports.systemd.unit(corosync);
-    return (await ports.files.entry(fragmentPath))?.changedAt;
-  } catch {
-    return undefined;
+  /** True if the target has stopped while muster was not running: before it began, or between two attempts. */
+  async #hasMissedStop(isTargetUp: boolean): Promise<boolean> {
+    const { ports, lastOwnStop = 0 } = this.#context;
+    // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
+    // overrules the stop. An automatic restart also starts that target, but overrules nothing.
+    if (isTargetUp && !isRestarted(this.#context)) return false;
+    const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
+    if (target.activeExitAt <= lastOwnStop) return false;
+    // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
+    // started after the last stop, that start has overruled the stop.
+    return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
   }
 }

@@ -12,13 +12,14 @@ import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isRestarted, stackOf, type RunContext, type StackState } from './context.ts';
+import { stackOf, type RunContext, type StackState } from './context.ts';
+import { doomOf } from './doomed-start.ts';
 import { failedBy, type Ending } from './ending.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
 import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
 import { changedFixedKeys, reload, withRelaxedTimeouts } from './run-config.ts';
-import type { HeldByStop } from './stop-orders.ts';
+import type { StopOrders } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { Watchlist } from './watchlist.ts';
 
@@ -56,6 +57,7 @@ interface GatePrerequisites {
 export class Waits {
   readonly watchlist: Watchlist;
   readonly queue: BootQueue;
+  readonly stopOrders: StopOrders;
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
@@ -75,9 +77,10 @@ export class Waits {
   /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
   #reportedJobs = '';
 
-  constructor(context: RunContext, queue: BootQueue) {
+  constructor(context: RunContext, queue: BootQueue, stopOrders: StopOrders) {
     this.#context = context;
     this.queue = queue;
+    this.stopOrders = stopOrders;
     this.watchlist = new Watchlist(context);
     this.#peers = new PeerFollower(context);
   }
@@ -86,7 +89,7 @@ export class Waits {
    * Waits until corosync may start: all required prerequisites are met at the same moment, and no systemd job is queued
    * ahead of the cluster.
    */
-  async atTheGate(gate: Gate, heldByStop?: HeldByStop): Promise<WaitResult> {
+  async atTheGate(gate: Gate): Promise<WaitResult> {
     const { ports, orders, progress } = this.#context;
     const began = Math.max(ports.clock.now(), progress.pausedUntil);
     orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
@@ -94,7 +97,7 @@ export class Waits {
     try {
       for (;;) {
         this.queue.startWaiting();
-        const result = await this.#untilOpen(gate, began + this.#context.config.deadline - this.#spent, heldByStop);
+        const result = await this.#untilOpen(gate, began + this.#context.config.deadline - this.#spent);
         if (result.is !== 'reloaded') return result;
       }
     } finally {
@@ -113,7 +116,7 @@ export class Waits {
     this.missing = new Set(this.#passed.missing);
     const result = await this.atTheGate(this.#passed.gate);
     if (result.is === 'ended') return result.ending;
-    this.queue.startAgain();
+    await this.queue.startAgain();
     return undefined;
   }
 
@@ -121,7 +124,7 @@ export class Waits {
    * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, and the random delay
    * `stack.stagger`. After any change it checks all of them again.
    */
-  async #untilOpen(gate: Gate, deadlineAt: Milliseconds, heldByStop?: HeldByStop): Promise<WaitResult | Reloaded> {
+  async #untilOpen(gate: Gate, deadlineAt: Milliseconds): Promise<WaitResult | Reloaded> {
     const context = this.#context;
     const { config, ports } = context;
     const isFirst = !this.#passed;
@@ -134,7 +137,7 @@ export class Waits {
     this.#reportedNames = '';
 
     for (;;) {
-      const early = this.#obeyOrders() ?? this.#resultFromUnits(heldByStop);
+      const early = this.#obeyOrders() ?? this.#resultFromUnits();
       if (early) return early;
 
       const { verdict, statuses } = this.#decideAtTheGate(prerequisites, deadlineAt);
@@ -165,12 +168,12 @@ export class Waits {
   }
 
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
-  #resultFromUnits(heldByStop: HeldByStop | undefined): WaitResult | undefined {
+  #resultFromUnits(): WaitResult | undefined {
     const { config, unitStates } = this.#context;
-    const stack = stackOf(this.#context);
+    const stack = this.queue.bootWait.isRequested ? 'starting' : stackOf(this.#context);
     if (stack !== 'down') return { is: 'started-elsewhere', stack };
 
-    const hopeless = unusableService(config, unitStates) ?? heldByStop?.();
+    const hopeless = unusableService(config, unitStates) ?? this.stopOrders.held;
     if (hopeless) return { is: 'ended', ending: hopeless };
     return undefined;
   }
@@ -183,7 +186,7 @@ export class Waits {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
-    this.queue.cannotStartAnyway = this.#cannotStartAnyway(lastFirst, statuses);
+    this.queue.doom = doomOf(lastFirst, statuses, this.watchlist);
     if (verdict.is === 'waiting' && this.#passed) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };
   }
@@ -224,25 +227,6 @@ export class Waits {
     this.watchlist.hush(all);
   }
 
-  /**
-   * True if only muster's built-in check of corosync.conf fails, so corosync would fail without muster too. A missing
-   * ring address counts only after the first deadline, because it is often just late.
-   */
-  #cannotStartAnyway(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
-    // A prerequisite no longer delays the start if it is skipped, or if it is optional and muster has given up on it.
-    const isMissing = ({ name, required }: Prerequisite) => {
-      const is = statuses.get(name)?.is;
-      return required ? is !== 'holds' && is !== 'skipped' : isOpen(is);
-    };
-    if (awaited.some(one => !one.implicit && isMissing(one))) return false;
-
-    const missing = awaited.find(isMissing);
-    if (!missing) return false;
-    const { status, reasonCode } = this.watchlist.observationOf(missing.name);
-    if (status !== 'unmet' && status !== 'broken') return false;
-    return reasonCode !== 'no-ring-address' || isRestarted(this.#context);
-  }
-
   /** True if the service waits for prerequisites of its own when its turn comes. */
   waitsFor(service: Service): boolean {
     const { config, unitStates } = this.#context;
@@ -250,13 +234,17 @@ export class Waits {
     return isBehind && service.requires.length > 0 && !isUp(unitStates.get(service.unit));
   }
 
-  /**
-   * Waits, with a new deadline, for the prerequisites in the service's `requires`. Returns the run's result if the
-   * service must not start.
-   */
+  /** Clears the way for a service. Returns the run's result if it must not start. */
   async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
-    if (!this.waitsFor(service)) return undefined;
+    const held =
+      stackOf(this.#context) === 'down' && !this.queue.bootWait.isRequested && (await this.stopOrders.heldNow());
+    if (held) return held;
+    await this.queue.letThrough(service.unit);
+    return this.waitsFor(service) ? this.#untilRequiredHold(service, earlier) : undefined;
+  }
 
+  /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
+  async #untilRequiredHold(service: Service, earlier: Verification): Promise<Ending | undefined> {
     const { unit, requires } = service;
     const { config, ports, unitStates, orders, progress, emit } = this.#context;
     const awaited = new Set(requires);

@@ -88,16 +88,21 @@ function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: s
   if (!refusals.includes(exitCode)) return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
   if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
     const hint = 'add a `nodelist` with the name and the addresses of each node, which corosync 3 needs';
-    return unmet(`${reason}, because it has no nodelist`, hint);
+    return unmet(`${reason}, because it has no nodelist`, hint, 'conf-mistake');
   }
 
   const missingFolder = missingFolders.map(pattern => pattern.exec(message)?.[1]).find(Boolean);
   if (missingFolder !== undefined)
-    return { ...unmet(reason, `create the directory: mkdir ${shellQuote(missingFolder)}`), missingFolder };
+    return {
+      ...unmet(reason, `create the directory: mkdir ${shellQuote(missingFolder)}`, 'conf-lacks-file'),
+      missingFolder,
+    };
 
   const hint = hints.find(([pattern]) => pattern.test(message))?.[1] ?? 'correct the file, and check it: corosync -t';
-  if (message === '' || noOwnNode.test(message)) return { ...unmet(reason, hint), mayLackRing: true };
-  return unmet(reason, hint);
+  if (message === '' || noOwnNode.test(message))
+    return { ...unmet(reason, hint, 'conf-lacks-name'), mayLackRing: true };
+  if (hasBadName) return unmet(reason, hint, 'conf-lacks-name');
+  return unmet(reason, hint, conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake');
 }
 
 /**

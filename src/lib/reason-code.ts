@@ -7,6 +7,8 @@ export type ReasonCode = NetworkReasonCode | ClusterReasonCode | UnitReasonCode;
 type UnitReasonCode =
   /** A mount point has neither a line in /etc/fstab nor a unit. */
   | 'no-mount-unit'
+  /** Somebody has cancelled or replaced the start job of the unit. */
+  | 'start-cancelled'
   /** The unit has failed, and muster starts it again. */
   | 'started-again';
 
@@ -27,6 +29,12 @@ export type NetworkReasonCode =
 
 /** The reasons why a node is not a working member of its cluster. */
 export type ClusterReasonCode =
+  /** corosync rejects what corosync.conf says. */
+  | 'conf-mistake'
+  /** corosync misses corosync.conf, its key or a folder, which may be on late storage. */
+  | 'conf-lacks-file'
+  /** corosync cannot resolve a name of corosync.conf or find this node there, which may be due to a late network. */
+  | 'conf-lacks-name'
   /** None of the node's ring addresses is on an interface. */
   | 'no-ring-address'
   /** The node's ring name resolves to a loopback address. */

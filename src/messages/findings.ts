@@ -150,8 +150,12 @@ export const findings = {
     'A comment in the prerequisites file has characters of an old encoding, such as Latin-1. muster can still read the file, but such characters in a value would be an error.',
     'Save the file as UTF-8: `iconv -f ISO-8859-1 -t UTF-8 FILE`.',
   ),
+  'met-after-boot': warning(
+    'Units after multi-user.target or remote-fs.target wait with the boot for up to `bootWait`. A prerequisite was met soon after they ran. If one of them provides it, each boot loses that time, or starts the cluster without an optional prerequisite.',
+    'Name that unit as a prerequisite, so that the boot does not wait. Or lower `bootWait`.',
+  ),
   parked: note(
-    'The cluster could not start at once, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
+    'The boot could not wait any longer for the cluster, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
     'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',
   ),
   'program-missing': finding(

@@ -5,6 +5,7 @@
  */
 import {
   bootUnit,
+  catchUpUnit,
   fallbackUnit,
   gateUnit,
   generatedDropIn,
@@ -69,6 +70,7 @@ export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, st
       lines: inSection('Service', 'Environment', [...holding, ...cluster]),
     },
     { unit: unparkUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
+    { unit: catchUpUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
     { unit: stopOrderTarget, what: 'the stop order', lines: inSection('Unit', 'After', stopLater) },
   ];
 }

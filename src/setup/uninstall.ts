@@ -4,7 +4,9 @@
  * uninstall can be repeated.
  */
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
+import { readParked } from '../boot/parked-list.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
+import { gateUnit } from '../boot/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
@@ -14,7 +16,7 @@ import { shellQuote } from '../systemd/unit-name.ts';
 import { dropInSteps } from './drop-ins.ts';
 import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
 import { unitsToEnable, withUnrecorded } from './files.ts';
-import { byHand, recordPath, replacedFolder } from './layout.ts';
+import { byHand, layoutOf, recordPath, replacedFolder } from './layout.ts';
 import type { InstallContext, InstallRecord, Step } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, fileSteps } from './steps.ts';
 import { isOfTheCluster } from './takeover.ts';
@@ -52,6 +54,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
 
   const steps: Step[] = [
+    { run: () => handBackParkedUnits(context) },
     ...fileSteps(earlier.removals),
     ...earlier.relinking.filter(({ unit }) => toRelink.includes(unit)),
     ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
@@ -80,6 +83,17 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
   say(await whoStartsNow(context));
   return missing.length === 0;
+}
+
+/**
+ * Parks the jobs of a boot that still waits, before the gate's file goes. The script also leaves in /run what starts the
+ * parked units with the cluster. Its failure must not prevent the removal.
+ */
+async function handBackParkedUnits({ files, systemd, commands, program }: InstallContext): Promise<void> {
+  const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParked({ files, systemd })]);
+  if (gate.job === undefined && parked.length === 0) return;
+  const { fallback } = await layoutOf(files, program);
+  await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }
 
 async function whoStartsNow({ systemd }: InstallContext): Promise<string> {

@@ -86,6 +86,7 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     stop: unit => jobs.request('StopUnit', unit),
     stopAlone: unit => queueAlone('StopUnit', unit, 'ignore-dependencies'),
     startAlone: unit => queueAlone('StartUnit', unit, 'ignore-requirements'),
+    startAtOnce: unit => queueAlone('StartUnit', unit, 'ignore-dependencies'),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, toManager('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {

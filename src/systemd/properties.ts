@@ -73,6 +73,7 @@ const unitFields = {
   requisite: list('Requisite'),
   wants: list('Wants'),
   bindsTo: list('BindsTo'),
+  partOf: list('PartOf'),
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),

@@ -134,6 +134,11 @@ export interface Systemd {
    * units that this one wants or requires.
    */
   startAlone(unit: string): Promise<Refusal | undefined>;
+  /**
+   * Starts a unit with `--job-mode=ignore-dependencies`, so it neither waits for other units nor pulls them in. A start
+   * job that the unit has already stops waiting.
+   */
+  startAtOnce(unit: string): Promise<Refusal | undefined>;
   /** Cancels a job. Returns false if the job is already gone. */
   cancel(jobId: number): Promise<boolean>;
   /** Resets a failure and the start-limit counter. A unit that is not loaded has neither, and causes no error. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/boot/behind-the-gate.ts';
 import { writeParked } from '../../src/boot/parked-list.ts';
-import { keepClusterDown, leaveQueue, openGate, park, unpark } from '../../src/boot/parking.ts';
+import { keepClusterDown, leaveQueue, openGate, park, startWithoutCluster } from '../../src/boot/parking.ts';
 import { bootUnit, gateUnit } from '../../src/boot/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
@@ -94,7 +94,7 @@ test('a parked unit that only wants the cluster comes back without it, and the o
   await parkAll(one);
   await openGate(one.ports);
   await one.pass(5000);
-  await unpark(({ role }) => role !== 'needs', one.ports);
+  await startWithoutCluster(({ role }) => role !== 'needs', one.ports);
   await one.pass(5000);
   expect(one.started().toSorted()).toEqual([follows.name, multiUser, pcsd, wants.name]);
   expect(await one.parked()).toEqual([`${needs.name} needs`]);

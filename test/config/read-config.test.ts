@@ -10,6 +10,7 @@ describe('defaults', () => {
     expect(config('version: 1\n')).toEqual({
       sources: [main],
       deadline: 600_000,
+      bootWait: 90_000,
       onUnmet: 'first',
       prerequisites: [
         {

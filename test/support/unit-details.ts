@@ -26,6 +26,7 @@ export function plainUnit(name: string): UnitDetails {
     requisite: [],
     wants: [],
     bindsTo: [],
+    partOf: [],
     wantedBy: [],
     requiredBy: [],
     boundBy: [],

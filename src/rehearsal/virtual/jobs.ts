@@ -11,7 +11,7 @@ export interface VirtualJob {
   readonly id: number;
   readonly type: JobType;
   readonly unit: LiveUnit;
-  readonly ignoresOrder?: boolean;
+  ignoresOrder?: boolean;
   isRunning?: true;
 }
 
@@ -86,18 +86,19 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
-  /**
-   * Queues a start or stop for one unit in place of its current job, without touching other units. A stop queued this
-   * way ignores After= and Before=.
-   */
-  requestAlone(type: JobType, unit: LiveUnit): Refusal | undefined {
+  /** Queues a start or stop for one unit in place of its current job, without touching other units. */
+  requestAlone(type: JobType, unit: LiveUnit, ignoresOrder: boolean): Refusal | undefined {
     const queued = this.queue.get(unit);
-    if (queued?.type === type) return undefined;
+    if (queued?.type === type) {
+      queued.ignoresOrder ||= ignoresOrder;
+      this.#pump();
+      return undefined;
+    }
     if (queued) {
       this.queue.delete(unit);
       this.emit('removed', queued.id, 'canceled');
     }
-    this.enqueue({ id: ++this.#lastId, type, unit, ignoresOrder: type === 'stop' });
+    this.enqueue({ id: ++this.#lastId, type, unit, ignoresOrder });
     this.#pump();
     return undefined;
   }

@@ -108,11 +108,11 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     return await bus.answer(refused ? { refused } : { job: follow(name) });
   }
 
-  async function requestAlone(type: JobType, name: string): Promise<Refusal | undefined> {
+  async function requestAlone(type: JobType, name: string, ignoresOrder: boolean): Promise<Refusal | undefined> {
     await bus.ready(type);
     note(type, name);
     const unit = manager.find(name);
-    return unit ? manager.requestAlone(type, unit) : noSuchUnit(name);
+    return unit ? manager.requestAlone(type, unit, ignoresOrder) : noSuchUnit(name);
   }
 
   function follow(name: string): Job {
@@ -139,8 +139,9 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     start: (name, signal) => request('start', name, signal),
     follow: name => bus.ready('follow').then(() => follow(name)),
     stop: name => request('stop', name),
-    stopAlone: name => requestAlone('stop', name),
-    startAlone: name => requestAlone('start', name),
+    stopAlone: name => requestAlone('stop', name, true),
+    startAlone: name => requestAlone('start', name, false),
+    startAtOnce: name => requestAlone('start', name, true),
     async cancel(id) {
       await bus.ready('cancel');
       note('cancel', String(id));

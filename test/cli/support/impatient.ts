@@ -45,6 +45,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     stop: unit => ask('stop', systemd.stop(unit)),
     stopAlone: unit => ask('stopAlone', systemd.stopAlone(unit)),
     startAlone: unit => ask('startAlone', systemd.startAlone(unit)),
+    startAtOnce: unit => ask('startAtOnce', systemd.startAtOnce(unit)),
     cancel: job => ask('cancel', systemd.cancel(job)),
     resetFailed: unit => ask('resetFailed', systemd.resetFailed(unit)),
     jobsBefore: job => ask('jobsBefore', systemd.jobsBefore(job)),

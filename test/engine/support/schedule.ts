@@ -234,6 +234,7 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
   return {
     sources: ['/etc/muster/muster.yaml'],
     deadline: ms(deadline),
+    bootWait: 90_000,
     onUnmet,
     prerequisites: Object.entries(needs).map(([name, need]) => prerequisiteOf(name, need)),
     services: services.map(each => {

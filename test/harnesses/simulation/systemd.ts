@@ -148,9 +148,9 @@ class FullManager extends VirtualManager {
     super.finish(job, result);
   }
 
-  override requestAlone(type: JobType, unit: FullUnit): Refusal | undefined {
+  override requestAlone(type: JobType, unit: FullUnit, ignoresOrder: boolean): Refusal | undefined {
     const refused = refusalByHand(type, unit) ?? (type === 'start' ? unit.loadProblem : undefined);
-    return refused ?? super.requestAlone(type, unit);
+    return refused ?? super.requestAlone(type, unit, ignoresOrder);
   }
 
   protected override plan(transaction: Transaction & { readonly anchor: FullUnit }): Refusal | undefined {

@@ -158,6 +158,7 @@ export class FullUnit extends plain.LiveUnit {
     return {
       ...details,
       ...{ description, refuseManualStart, requires, requisite, bindsTo, upheldBy, triggeredBy, dropInPaths },
+      partOf: file.partOf ?? [],
       unitFileState: this.unitFileState,
       loadError: this.loadProblem?.message ?? '',
       conditions: this.#conditions(),

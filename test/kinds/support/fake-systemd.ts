@@ -103,6 +103,7 @@ const others = {
   start: never,
   stop: never,
   startAlone: never,
+  startAtOnce: never,
   stopAlone: never,
   order: never,
   jobsAfter: never,

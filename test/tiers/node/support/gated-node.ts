@@ -16,7 +16,8 @@ export const it = test.extend<{ node: LabNode }>({
   },
 });
 
-export const waitsForData = 'version: 1\nprerequisites:\n  data: { path: /srv/data }\n';
+/** With this file the boot ends soon, and the jobs are parked. */
+export const waitsForData = 'version: 1\nbootWait: 3s\nprerequisites:\n  data: { path: /srv/data }\n';
 export const daemons = ['corosync.service', 'pacemaker.service'] as const;
 export const follower = 'follower.service';
 /** Each of these would pull pacemaker in, or fail without it. */

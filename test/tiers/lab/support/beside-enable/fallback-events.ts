@@ -6,8 +6,8 @@ import {
   bootAndPark,
   debian11To13,
   debian12And13,
-  defaultConfig,
   nothingHasStarted,
+  parksSoon,
   sanReturns,
   waitFor,
   withMuster,
@@ -47,6 +47,7 @@ const secondAttemptGivesSigns: Step = async node =>
 export const damageLives: readonly Life[] = [
   {
     title: 'a damaged program',
+    config: parksSoon,
     suites: debian11To13,
     lab: { daemons: 'dummy' },
     site,
@@ -91,6 +92,7 @@ const crashWithoutPause = `
 export const lossLives: readonly Life[] = [
   {
     title: 'lost files',
+    config: parksSoon,
     suites: debian12And13,
     lab: { daemons: 'dummy' },
     site,
@@ -148,7 +150,7 @@ export const hangLives: readonly Life[] = [
     suites: debian11To13,
     lab: { daemons: 'dummy' },
     site,
-    config: `${defaultConfig}deadline: 10s\n`,
+    config: `${parksSoon}deadline: 10s\n`,
     events: [
       {
         title: 'in a later attempt',

@@ -58,6 +58,8 @@ export const debian11To13: readonly Suite[] = ['bullseye', ...debian12And13];
 const san = '/srv/san';
 
 export const defaultConfig = `version: 1\nprerequisites:\n  san: { path: ${san} }\n`;
+/** With this file the boot ends soon, and the jobs are parked. */
+export const parksSoon = `${defaultConfig}bootWait: 3s\n`;
 export const sanReturns = `touch ${san}`;
 
 export async function boot(node: LabNode): Promise<void> {

@@ -5,8 +5,8 @@ import {
   boot,
   bootAndPark,
   debian11To13,
-  defaultConfig,
   nothingHasStarted,
+  parksSoon,
   sanReturns,
   withMuster,
   type Life,
@@ -46,7 +46,7 @@ export const restartLives: readonly Life[] = [
     lab: { daemons: 'dummy' },
     files: { '/root/needrestart': needrestart },
     // A file that names pcsd asks for more than the default list does.
-    config: `${defaultConfig}services: [corosync, pacemaker, pcsd]\n`,
+    config: `${parksSoon}services: [corosync, pacemaker, pcsd]\n`,
     events: [
       {
         title: 'try-restart of the daemons, and then the SAN',

@@ -6,8 +6,8 @@ import {
   bootAndPark,
   debian11To13,
   debian12And13,
-  defaultConfig,
   nothingHasStarted,
+  parksSoon,
   sanReturns,
   waitFor,
   withMuster,
@@ -63,6 +63,7 @@ const skipWithoutConf = `
 export const siteLives: readonly Life[] = [
   {
     title: 'units before, between and after the daemons',
+    config: parksSoon,
     suites: debian11To13,
     lab: { daemons: 'dummy', ring: 'late' },
     site: aroundTheDaemons,
@@ -113,6 +114,7 @@ export const siteLives: readonly Life[] = [
   },
   {
     title: 'a unit after multi-user.target',
+    config: parksSoon,
     suites: debian11To13,
     lab: { daemons: 'dummy', ring: 'late' },
     site: { 'cloud-final.service': oneshot({ unit: ['After=multi-user.target'], start: addRingAddress }) },
@@ -146,7 +148,7 @@ export const siteLives: readonly Life[] = [
     units: ['corosync.service'],
     site: platform,
     arrange: 'dpkg --force-depends --purge pacemaker',
-    config: `${defaultConfig}services: [corosync]\n`,
+    config: `${parksSoon}services: [corosync]\n`,
     events: [
       { title: 'a boot with the SAN', steps: [boot], wanted: 'up', checks: [platformInOrder, laterByAtMost(0)] },
       { title: 'a boot with a late SAN', steps: [...bootAndPark, sanReturns], wanted: 'up', checks: [platformInOrder] },

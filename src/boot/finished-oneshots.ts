@@ -1,0 +1,52 @@
+/**
+ * Keeps a late request for the cluster from running again the oneshots that the boot has finished. A second
+ * `ip route add` would fail, and corosync with it. The job mode `ignore-requirements` is no cure, because it leaves out
+ * sbd too, and other people's requests do not use it.
+ *
+ * Each such oneshot gets a condition that fails while a mark exists. muster-once.service makes the marks when the
+ * cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
+ */
+import type { Ports } from '../ports.ts';
+import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import { askOnce, reach } from './behind-the-gate.ts';
+import { pathInThisBoot } from './parked-list.ts';
+import { isOfMuster, onceUnit, runFolder } from './units.ts';
+
+type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
+
+/** The names of the oneshots, one in each line. muster-once.service runs only while this file exists. */
+const listPath = `${runFolder}/once`;
+
+/** Prepares the oneshots that a request for the `waiting` units would pull in. A full /run only lets them run again. */
+export async function spareFinishedOneshots(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
+  const oneshots = await oneshotsPulledIn(waiting, ports);
+  if (oneshots.length === 0) return;
+
+  const { files, systemd } = ports;
+  const marks = await pathInThisBoot('finished', ports);
+  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${onceUnit}\nConditionPathExists=!${marks}/%n\n`;
+  const unprepared = oneshots.filter(({ conditions }) => !conditions.some(one => one.parameter.startsWith(marks)));
+
+  await Promise.allSettled([
+    files.write(listPath, oneshots.map(({ id }) => `${id}\n`).join('')),
+    ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
+  ]);
+  if (unprepared.length > 0) await systemd.reload();
+}
+
+async function oneshotsPulledIn(waiting: readonly string[], { systemd }: OneshotPorts): Promise<UnitFacts[]> {
+  const factsOf = askOnce(systemd);
+  // systemd starts nothing for a unit that is active already.
+  const pulledIn = (facts: UnitFacts) =>
+    isUp(facts) ? [] : [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isOfMuster(unit));
+  const reached = [...(await reach(waiting, factsOf, pulledIn))].filter(unit => !waiting.includes(unit));
+
+  const oneshots: UnitFacts[] = [];
+  for (const facts of await Promise.all(reached.map(factsOf))) {
+    const isOfThisBoot = facts.inactiveExitAt > 0 || facts.job !== undefined;
+    if (isUp(facts) || !isOfThisBoot) continue;
+    const { service } = await systemd.details(facts.name);
+    if (service?.type === 'oneshot' && !service.remainAfterExit) oneshots.push(facts);
+  }
+  return oneshots;
+}

@@ -1,0 +1,30 @@
+/**
+ * Records since when the boot waits, for later attempts of muster.service. The one line is `JOB SINCE`. While the gate
+ * has that job, units/muster-fallback lets a request for the cluster through.
+ */
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { pathInThisBoot } from './parked-list.ts';
+
+export interface WaitRecord {
+  /** The id of the gate's start job. A gate that shuts again has another one. */
+  readonly gateJob: number;
+  readonly since: Milliseconds;
+}
+
+type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
+
+export async function readWaitRecord(ports: RecordPorts): Promise<WaitRecord | undefined> {
+  const text = await ports.files.read(await pathInThisBoot('boot-waits', ports)).catch(() => undefined);
+  const [, gateJob, since] = /^(\d+) (\d+)$/m.exec(text ?? '') ?? [];
+  return gateJob === undefined ? undefined : { gateJob: Number(gateJob), since: Number(since) };
+}
+
+/** Returns false if the record could not be written. */
+export async function writeWaitRecord({ gateJob, since }: WaitRecord, ports: RecordPorts): Promise<boolean> {
+  const writing = ports.files.write(await pathInThisBoot('boot-waits', ports), `${gateJob} ${Math.round(since)}\n`);
+  return writing.then(
+    () => true,
+    () => false,
+  );
+}
