@@ -8,6 +8,7 @@ import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
 import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
+import type { WaitingUnit } from './waiting-units.ts';
 
 /** The output of `muster status --format json`. Other programs parse it, so its keys must stay compatible. */
 export interface StatusDocument {
@@ -28,10 +29,13 @@ export interface StatusDocument {
   readonly cluster: ReportedCluster | null;
   /** Whether the node would start after a reboot. It is null unless the cluster runs on this node. */
   readonly nextBoot: NextBoot | null;
+  /** The units that wait for the cluster. */
+  readonly waiting: readonly WaitingUnit[];
 }
 
 export function statusDocument(view: StatusView): StatusDocument {
   const { report: run = null, running, obstacles, daemons, bootId, cluster = null, nextBoot = null } = view;
+  const { waiting = [] } = view;
   const inProgress = running !== undefined;
   const head = headlineOf(view);
   const { message, reason, remedy } = head;
@@ -41,7 +45,7 @@ export function statusDocument(view: StatusView): StatusDocument {
   // lockspace in the kernel. dlm's next start would find that lockspace and reset the node.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
-  return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot };
+  return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot, waiting };
 }
 
 /**

@@ -18,6 +18,7 @@ import { load } from './node-files.ts';
 import type { Observer } from './observer.ts';
 import { diagnoseLaterFailure, recheck } from './recheck.ts';
 import type { FileView, StatusView } from './view.ts';
+import { waitingUnits } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. It is short, because a person is waiting. */
 export const patienceOfPeople: Milliseconds = 2000;
@@ -46,14 +47,15 @@ export async function inspectNode(
 
   const asking = caller.withPortsToLook(async ports => {
     const inspection = { caller, ports, signal, patience };
-    const [units, rechecks, nextBoot] = await Promise.all([
+    const [units, rechecks, nextBoot, waiting] = await Promise.all([
       inspectUnits(config, inspection),
       ended && config ? recheck(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
+      caller.bus === 'system' ? waitingUnits(ports) : [],
     ]);
     const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
-    return { ...units, rechecks, fall, nextBoot, isDisabled: disabled === true, sawSystemd: true };
+    return { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
   });
 
   const live = await asking.catch(async (error: unknown) => {

@@ -1,6 +1,7 @@
 /** The text of `muster status`: the run in progress or the last one, and the daemons as they are now. */
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { shortList } from '../lib/text.ts';
 import { progressLines } from '../report/live/frame.ts';
 import type { Report } from '../report/report.ts';
 import { Page, present, type Style } from '../report/text/layout.ts';
@@ -20,6 +21,8 @@ import type { LiveDaemon, StatusView } from './view.ts';
 
 /** The most progress lines that `muster status` shows for a run in progress. `muster report` shows all of them. */
 const mostLines = 4;
+/** The most waiting units that the text names. The JSON has all of them. */
+const mostWaiting = 20;
 
 export function renderStatus(view: StatusView, style: Style): string {
   const { report, running, cluster, file } = view;
@@ -39,6 +42,7 @@ export function renderStatus(view: StatusView, style: Style): string {
     page.remedy('  to do:   ', 'muster check');
   }
 
+  addWaiting(page, view);
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
   return String(page);
@@ -85,6 +89,16 @@ function stateOf({ events, prerequisites }: Report): RunState {
     const observation = { status: seen, reason: detail };
     return { ...now, prerequisites: now.prerequisites.with(name, { ...row, observation }) };
   }, state);
+}
+
+function addWaiting(page: Page, { waiting = [] }: StatusView): void {
+  if (waiting.length === 0) return;
+  const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'the boot has ended';
+  const units = shortList(
+    waiting.map(({ unit }) => unit),
+    mostWaiting,
+  );
+  page.say('  units:   ', `${phase}, and these start with the cluster: ${units}`);
 }
 
 /** Lists the daemons in the words of `pcs status`, such as `corosync: active/enabled`. */

@@ -3,6 +3,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedCluster } from '../report/report.ts';
+import type { WaitingUnit } from './waiting-units.ts';
 
 export interface StatusView {
   readonly host: string;
@@ -37,6 +38,8 @@ export interface StatusView {
   readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */
   readonly nextBoot?: NextBoot | undefined;
+  /** The units that wait for the cluster. */
+  readonly waiting?: readonly WaitingUnit[];
   /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */
   readonly isDisabled?: boolean;
   /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
