@@ -45,6 +45,11 @@ const ofTheLogin =
 
 const isNeverParked = (unit: string): boolean => ofTheBoot.test(unit) || ofTheLogin.test(unit);
 
+/** False for targets, logins, and the units of systemd and muster. */
+export function isOfTheSite(unit: string): boolean {
+  return !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|\.target$/.test(unit);
+}
+
 /**
  * Returns all systemd jobs that wait for muster-gate.service, directly or through other jobs. The graph is empty if
  * that unit has no start job, or is ending.
@@ -119,7 +124,6 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
 /** Returns the units of the site that wait for the gate only through a target of the boot or a login service. */
 export async function unitsBeyondTheBoot(graph: JobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
   const before = new Set(inStartOrder(graph, [gateUnit]).map(({ unit }) => unit));
-  const isOfTheSite = (unit: string) => !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|\.target$/.test(unit);
   const jobs = inStartOrder(graph, [gateUnit], () => false).filter(
     ({ unit }) => !before.has(unit) && isOfTheSite(unit),
   );

@@ -8,6 +8,7 @@ import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { checkAutostart } from './autostart.ts';
 import { checkCircular, checkResourceUnits } from './circular.ts';
+import { checkClusterMounts } from './cluster-mounts.ts';
 import * as cluster from './cluster.ts';
 import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './delays.ts';
 import { checkFencing, checkSbd, checkSbdQuorum } from './fencing.ts';
@@ -84,6 +85,7 @@ export function findings(node: NodeFacts): Promise<Finding[]> {
 export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
   const byHand: typeof checks = [
     starsAsErrors,
+    [checkClusterMounts, 'mounts that need the cluster'],
     [checkGuesses, 'entries of an earlier muster init'],
     // `muster up` skips the checks that storage and network units stop after pacemaker at shutdown, because it writes
     // the drop-in for that order itself.

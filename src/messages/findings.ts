@@ -154,8 +154,12 @@ export const findings = {
     'Units after multi-user.target or remote-fs.target wait with the boot for up to `bootWait`. A prerequisite was met soon after they ran. If one of them provides it, each boot loses that time, or starts the cluster without an optional prerequisite.',
     'Name that unit as a prerequisite, so that the boot does not wait. Or lower `bootWait`.',
   ),
+  'mount-needs-cluster': warning(
+    'A line of /etc/fstab is ordered after a daemon of the cluster. While the boot waits, so do remote-fs.target and logins. After `bootWait` the boot ends without the mount, and a service may start on its empty directory.',
+    'Make the mount a resource of the cluster. Or give each unit that uses it `RequiresMountsFor=`, so that the unit starts with the cluster.',
+  ),
   parked: note(
-    'The boot could not wait any longer for the cluster, so muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
+    'The boot could not wait any longer for the cluster. So muster took the start jobs of the units that come after it off the queue. The boot then ended without them. systemd starts them with the cluster, no matter who starts that.',
     'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',
   ),
   'program-missing': finding(

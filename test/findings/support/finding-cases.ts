@@ -8,6 +8,7 @@ import { deviceCases } from './device-cases.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 import { guardCases } from './guard-cases.ts';
 import { kernelCases } from './kernel-cases.ts';
+import { mountCases } from './mount-cases.ts';
 import { optionalCases } from './optional-cases.ts';
 import { peerCases } from './peer-cases.ts';
 import { resourceCases } from './resource-cases.ts';
@@ -24,6 +25,7 @@ const needing = (unit: string): FakeUnit => ({ requires: [unit], after: [unit] }
 export const cases: Case[] = [
   { when: 'a node in order', found: [] },
   ...autostartCases,
+  ...mountCases,
   {
     when: 'a service is masked',
     units: { 'pacemaker.service': { loadState: 'masked', unitFileState: 'masked' } },
