@@ -65,7 +65,9 @@ export class BootQueue {
   begin(): void {
     if (!this.#isInUse) return;
     const { unitStates, config } = this.#context;
-    for (const unit of [gateUnit, ...unitsOf(config)]) unitStates.onChange(unit, () => this.#changes.poke());
+    const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
+    for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
+      unitStates.onChange(unit, () => this.#changes.poke());
     unitStates.follow([requestedTarget]).catch(() => undefined);
     this.#inTurn(() => this.#waiting.load()).catch(() => undefined);
     // The background loop rejects only when muster is told to stop or the run ends, so its error is ignored.

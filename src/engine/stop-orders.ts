@@ -96,7 +96,8 @@ export class StopOrders implements Disposable {
     const { unitStates, ports } = this.#context;
     const judgeIfStillDown = async () => {
       // `systemctl restart corosync` also stops the target for a moment.
-      if ((await ports.systemd.list([waitingTarget])).every(isDown)) await this.#judge();
+      const { unit } = await (await ports.systemd.follow(waitingTarget)).ended;
+      if (isDown(unit)) await this.#judge();
       else await this.#dismiss();
     };
 
@@ -112,10 +113,12 @@ export class StopOrders implements Disposable {
   /** Decides whether the latest stop of muster-waiting.target was an order that still holds. */
   async #judge(): Promise<void> {
     const { ports, wakeup } = this.#context;
-    const [target, requested] = await Promise.all(
-      [waitingTarget, requestedTarget].map(unit => ports.systemd.unit(unit)),
-    );
-    const stoppedAt = target?.activeExitAt ?? 0;
+    const [target, requested] = await Promise.all([
+      ports.systemd.unit(waitingTarget),
+      ports.systemd.unit(requestedTarget),
+    ]);
+    // systemd forgets the time if nothing refers to the target any more, as after the removal of muster.
+    const stoppedAt = target.activeExitAt || ports.clock.now();
     if (stoppedAt <= (await this.#dismissedUntil())) return;
 
     // pacemaker's package stops the daemon, and then starts it.

@@ -5,8 +5,8 @@
 import { askOnce, reach } from '../boot/behind-the-gate.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isUp, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import { daemonsOf, isGateShut, type RunContext } from './context.ts';
+import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
+import { daemonsOf, isGateShut, isInactive, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const together: Milliseconds = 1000;
@@ -58,14 +58,15 @@ export class StopSources {
 
   #watch(unit: string): void {
     const { unitStates, ports } = this.#context;
-    let latest = unitStates.get(unit)?.job?.id;
+    let before = unitStates.get(unit);
     const note = (state: UnitState) => {
-      const id = state.job?.id;
-      if (id !== undefined && id !== latest && !this.#isRecent(unit))
-        this.#stops.set(unit, { id, at: ports.clock.now() });
-      latest = id ?? latest;
-      const isStart = id === undefined && isUp(state);
-      if (isStart && this.#stops.get(unit)?.id === latest) this.#stops.delete(unit);
+      const { job } = state;
+      const isNew = job !== undefined && job.id !== before?.job?.id;
+      if (isNew && !this.#isRecent(unit)) this.#stops.set(unit, { id: job.id, at: ports.clock.now() });
+
+      const hasStarted = isInactive(before) && !isInactive(state);
+      if (hasStarted && this.#stops.get(unit)?.id === (job ?? before?.job)?.id) this.#stops.delete(unit);
+      before = state;
     };
     unitStates.onChange(unit, note, this.#signal);
   }

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
-import { readParked, writeParked, type ParkedUnit } from '../../src/boot/parked-list.ts';
+import { readParked, writeList, writeParked, type ParkedUnit } from '../../src/boot/parked-list.ts';
 import { runFolder } from '../../src/boot/units.ts';
 import { boot } from './support/boot.ts';
 
-const own: ParkedUnit = { unit: 'corosync.service', role: 'own', isLate: false };
-const late: ParkedUnit = { unit: 'app.service', role: 'needs', isLate: true };
+const own: ParkedUnit = { unit: 'corosync.service', role: 'own', isLate: false, wasEnabled: false, wasQueued: false };
+const late: ParkedUnit = { unit: 'app.service', role: 'needs', isLate: true, wasEnabled: true, wasQueued: true };
 const mark = `${runFolder}/unpark`;
 
 test('the list has the lines that the fallback reads, and the mark only while a unit of the site is on it', async () => {
   const { ports, stores } = await boot();
   const list = `${runFolder}/parked.${(await ports.systemd.unit('sysinit.target')).invocationId}`;
   await writeParked([own, late], ports);
-  expect([stores.text(list), stores.text(mark)]).toEqual(['corosync.service own\napp.service needs late\n', '']);
+  expect([stores.text(list), stores.text(mark)]).toEqual([
+    'corosync.service own\napp.service needs late enabled queued\n',
+    '',
+  ]);
   expect(await readParked(ports)).toEqual([own, late]);
   await writeParked([own], ports);
   expect(stores.names()).toEqual([list]);
@@ -40,4 +43,16 @@ test('a full /run fails neither writing nor reading', async () => {
   stores.fail(runFolder, 'ENOSPC');
   await writeParked([own, late], ports);
   expect(await readParked(ports)).toEqual([]);
+});
+
+test('a parked service of the file needs the mark too, or `pcs cluster start` would leave it down', async () => {
+  const { ports, stores } = await boot();
+  await writeParked([own, { ...own, unit: 'agent.service' }], ports);
+  expect(stores.text(mark)).toBe('');
+});
+
+test('a list of units that still have their jobs delays no start by the mark', async () => {
+  const { ports, stores } = await boot();
+  await writeList([own, late], ports);
+  expect([await readParked(ports), stores.text(mark)]).toEqual([[own, late], undefined]);
 });

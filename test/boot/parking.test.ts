@@ -53,7 +53,7 @@ describe('parking', () => {
     await parkAll(one);
     await openGate(one.ports);
     await one.pass(5000);
-    expect(one.requests().slice(-2)).toEqual([`cancel ${sbd?.job?.id}`, 'stop muster-gate']);
+    expect(one.requests().slice(-3)).toEqual([`cancel ${sbd?.job?.id}`, 'stop muster-boot.target', 'stop muster-gate']);
     expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`, `${needs.name} needs`]);
     expect(one.started()).toEqual([pcsd, multiUser]);
   });
@@ -89,15 +89,15 @@ test('a cluster that stays down keeps only the units that need it from starting'
   expect(one.requests()).toEqual(before);
 });
 
-test('a parked unit that only wants the cluster comes back without it, and the others stay on the list', async () => {
+test('a parked unit that only wants the cluster comes back without it, and the others stay parked', async () => {
   const one = await boot({ enabled: [follows, wants, needs] });
   await parkAll(one);
   await openGate(one.ports);
   await one.pass(5000);
-  await startWithoutCluster(({ role }) => role !== 'needs', one.ports);
+  await startWithoutCluster(({ role }) => role === 'wants' || role === 'follows', one.ports);
   await one.pass(5000);
   expect(one.started().toSorted()).toEqual([follows.name, multiUser, pcsd, wants.name]);
-  expect(await one.parked()).toEqual([`${needs.name} needs`]);
+  expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`, `${needs.name} needs`]);
 });
 
 describe('the job of muster.service', () => {

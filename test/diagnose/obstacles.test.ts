@@ -173,7 +173,7 @@ test('the name of a peer leads to this node itself', async () => {
 
 test('a corosync that dies while muster looks for the peer fails the run', async () => {
   const one = among(['silent']);
-  one.world.host.clock.schedule(500, () => one.world.systemd.administrator.stop('corosync.service'));
+  one.world.host.clock.schedule(500, () => one.world.systemd.kill('corosync.service', { signal: 9 }));
   expect((await one.run('up')).out).toMatch(/^FAILED /);
 });
 

@@ -5,11 +5,15 @@ import { bootUnit, gateUnit, runFolder } from '../../src/boot/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import {
   boot,
-  dataComes,
+  afterBoot,
+  failsAtFirst,
   follows,
+  lateBy,
   multiUser,
   needs,
+  reportOf,
   sbdUnit,
+  startsOfAll,
   waitsForData,
   wants,
   withSbd,
@@ -22,23 +26,15 @@ const site = [follows, wants, needs];
 const siteNames = site.map(({ name }) => name);
 const failsOnce = { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }, { takes: 300 }] } };
 
-const stops = (one: Boot) => one.requests().filter(request => request.startsWith('stop'));
-const startsOfAll = (one: Boot, units: readonly string[]) => units.map(unit => one.startsOf(unit));
-const reportOf = async (one: Boot) => (await one.run('report', '--format', 'json')).out;
-const isolate = (one: Boot) => one.world.systemd.administrator.start(multiUser);
-
-/** A boot whose storage comes at `time`. */
-async function lateBy(time: number, options: BootOptions = {}): Promise<Boot> {
-  const one = await boot({ file: waitsForData(), ...options });
-  dataComes(one, time);
-  return one;
-}
+const stops = (one: Boot) =>
+  one.requests().filter(request => request.startsWith('stop') && !request.endsWith('.target'));
+const parksSoon = (more = '') => waitsForData(`bootWait: 3s\n${more}`);
 
 describe('with the prerequisites there in time', () => {
-  test.each([0, 2900])('after %ims, the jobs of the boot run, and none is parked', async time => {
+  test.each([0, 2900, 89_000])('after %ims, the jobs of the boot run, and none is parked', async time => {
     const one = await lateBy(time, { ...withSbd, enabled: site });
     expect((await one.run('up')).code).toBe(0);
-    expect(one.requests()).toEqual(expect.arrayContaining(['stop muster-gate', 'start pacemaker']));
+    expect(one.requests().filter(request => /^start (?!pcsd)/.test(request))).toEqual([]);
     expect(stops(one)).toEqual(['stop muster-gate']);
     expect(startsOfAll(one, [corosync, pacemaker, ...siteNames])).toEqual(Array(5).fill([time + 300]));
     expect(one.startsOf(multiUser)).toEqual([Math.max(time + 300, 1700)]);
@@ -68,9 +64,9 @@ describe('with the prerequisites there in time', () => {
   });
 });
 
-describe('in a longer wait', () => {
+describe('in a wait beyond `bootWait: 3s`', () => {
   test('the boot ends after 3s, and the parked units start after the cluster', async () => {
-    const one = await lateBy(60_000, { ...withSbd, enabled: site });
+    const one = await lateBy(60_000, { file: parksSoon(), ...withSbd, enabled: site });
     const run = await one.begin('up');
     await one.pass(2999);
     expect(one.requests()).toEqual([]);
@@ -89,7 +85,7 @@ describe('in a longer wait', () => {
 
   test('nothing is parked while another job is ahead of the daemons', async () => {
     const slow: VirtualUnit = { name: 'slow.service', before: [corosync], starts: [{ takes: 20_250 }] };
-    const one = await lateBy(60_000, { enabled: [slow] });
+    const one = await lateBy(60_000, { file: parksSoon(), enabled: [slow] });
     await one.run('up');
     expect(one.startsOf(multiUser)).toEqual([23_000]);
   });
@@ -108,7 +104,7 @@ describe('in a longer wait', () => {
     expect((await run.end()).code).toBe(124);
     expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`]);
 
-    isolate(one);
+    one.isolate();
     const next = await one.begin('up');
     await one.pass(3000);
     expect(await one.queued(gateUnit, corosync)).toEqual([]);
@@ -116,8 +112,8 @@ describe('in a longer wait', () => {
   });
 
   test('a gate that shuts again is opened again, and the cluster still waits', async () => {
-    const one = await lateBy(60_000, { enabled: [needs] });
-    one.at(20_000, () => isolate(one));
+    const one = await lateBy(60_000, { file: parksSoon(), enabled: [needs] });
+    one.at(20_000, () => one.isolate());
     const run = await one.begin('up');
     await one.pass(22_000);
     expect(await one.queued(gateUnit, pacemaker)).toEqual([gateUnit, pacemaker]);
@@ -128,7 +124,7 @@ describe('in a longer wait', () => {
   });
 
   test('a bus that is away when the jobs are due only delays the parking', async () => {
-    const one = await lateBy(60_000);
+    const one = await lateBy(60_000, { file: parksSoon() });
     one.at(1200, () => one.world.systemd.loseBus());
     one.at(40_000, () => one.world.systemd.restoreBus());
     expect((await one.run('up')).code).toBe(0);
@@ -136,7 +132,7 @@ describe('in a longer wait', () => {
   });
 
   test('a full /run loses no unit', async () => {
-    const one = await lateBy(10_000, { enabled: site });
+    const one = await lateBy(10_000, { file: parksSoon(), enabled: site });
     one.stores.fail(runFolder, 'ENOSPC');
     expect((await one.run('up')).code).toBe(0);
     expect(startsOfAll(one, siteNames)).toEqual(Array(3).fill([10_300]));
@@ -150,11 +146,33 @@ describe('in a longer wait', () => {
   });
 
   test('`pcs cluster stop` at the shut gate holds the node, and the boot ends', async () => {
-    const one = await lateBy(60_000);
+    const one = await lateBy(60_000, { file: parksSoon() });
     one.at(1000, () => one.world.systemd.administrator.stop(corosync));
     expect((await one.run('up')).code).toBe(3);
     expect(one.started()).toEqual([pcsd, multiUser]);
   });
+});
+
+test('a request that parking has cancelled still starts the cluster', async () => {
+  const one = await lateBy(60_000, { file: parksSoon(), enabled: [needs] });
+  const { systemd } = one.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  systemd.stopAlone = unit => {
+    if (unit === pacemaker) systemd.administrator.start(pacemaker);
+    return stopAlone(unit);
+  };
+  await one.run('up');
+  expect(startsOfAll(one, [pacemaker, needs.name])).toEqual([[3300], [3300]]);
+});
+
+test('the parked units start even if muster was removed during the wait', async () => {
+  const one = await lateBy(60_000, { file: parksSoon(), enabled: [needs] });
+  one.at(10_000, () => {
+    one.world.systemd.erase(gateUnit);
+    one.world.systemd.daemonReload();
+  });
+  await one.run('up');
+  expect(one.startsOf(needs.name)).toEqual([60_300]);
 });
 
 describe('a run that starts no cluster', () => {
@@ -163,7 +181,7 @@ describe('a run that starts no cluster', () => {
     [
       'has a prerequisite that is named like systemd',
       124,
-      { file: 'version: 1\nprerequisites: { systemd: { path: /srv/data, timeout: 1s } }\n' },
+      { file: 'version: 1\ndeadline: 1s\nprerequisites: { systemd: { path: /srv/data } }\n' },
     ],
   ])('parks at once if it %s', async (_, code, options) => {
     const one = await boot({ ...options, enabled: [needs] });
@@ -191,7 +209,7 @@ describe('services of the file', () => {
     const run = await one.begin('up');
     await one.pass(10_000);
     expect(await one.parked()).toEqual([`${app.name} own`, `${afterApp.name} follows late`]);
-    isolate(one);
+    one.isolate();
     expect((await run.end()).code).toBe(0);
     await one.pass(0);
     expect(startsOfAll(one, [follows.name, app.name, afterApp.name])).toEqual([[300], [20_000], [20_000]]);
@@ -212,6 +230,44 @@ describe('services of the file', () => {
     const one = await boot({ file: `version: 1\nservices: ${services}\n`, enabled, gated: [app.name] });
     expect((await one.run('up')).code).toBe(0);
     expect(one.started().filter(unit => ![pcsd, multiUser].includes(unit))).toEqual([...order, needs.name]);
+  });
+
+  test.each<[string, Partial<VirtualUnit>, string[]]>([
+    ['[app, corosync, pacemaker]', {}, [app.name, corosync, pacemaker]],
+    ['[corosync, app, pacemaker]', { after: [corosync], before: [pacemaker] }, [corosync, app.name, pacemaker]],
+    ['[corosync, pacemaker, app]', { after: [pacemaker] }, [corosync, pacemaker, app.name]],
+  ])('%s keep their jobs, so the boot ends after them', async (services, orders, order) => {
+    const enabled = [{ ...app, ...orders, starts: [{ takes: 1000 }] }, afterBoot];
+    const one = await lateBy(20_000, { file: waitsForData(`services: ${services}\n`), enabled, gated: [app.name] });
+    expect([(await one.run('up')).code, stops(one)]).toEqual([0, ['stop muster-gate']]);
+    expect(one.started()).toEqual([pcsd, ...order, multiUser, afterBoot.name]);
+    expect(await reportOf(one)).not.toContain('service-found-active');
+  });
+
+  test('one before the daemons passes the shut gate again after a failure', async () => {
+    const file = 'version: 1\nservices: [app, corosync, pacemaker]\n';
+    const one = await boot({ file, enabled: [{ ...app, ...failsAtFirst }], gated: [app.name] });
+    expect([(await one.run('up')).code, stops(one)]).toEqual([0, ['stop muster-gate']]);
+  });
+
+  test('one before the daemons starts first even if systemd orders it after them', async () => {
+    const file = 'version: 1\nservices: [app, corosync, pacemaker]\n';
+    const one = await boot({ file, enabled: [{ ...app, after: [pacemaker] }], gated: [app.name] });
+    expect((await one.run('up')).code).toBe(0);
+    expect(startsOfAll(one, [app.name, corosync])).toEqual([[0], [300]]);
+  });
+
+  test('a stop while one before the daemons starts keeps the cluster down', async () => {
+    const file = 'version: 1\nservices: [app, corosync, pacemaker]\n';
+    const one = await boot({ file, enabled: [{ ...app, starts: [{ takes: 2000 }] }], gated: [app.name] });
+    one.systemctl(1500, 'stop', pacemaker);
+    expect([(await one.run('up')).code, one.startsOf(corosync)]).toEqual([3, []]);
+  });
+
+  test('a later one that systemd orders after pacemaker still waits for what it requires', async () => {
+    const file = waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }]\n');
+    const one = await lateBy(20_000, { file, enabled: [{ ...app, after: [pacemaker] }], gated: [app.name] });
+    expect([(await one.run('up')).code, one.startsOf(app.name)]).toEqual([0, [20_000]]);
   });
 
   test('a corosync without pacemaker keeps its job', async () => {
@@ -266,52 +322,18 @@ describe('a corosync that fails once', () => {
 
   test('is not parked in its next attempt by a gate that has shut again', async () => {
     const one = await lateBy(0, { daemons: failsOnce });
-    one.at(200, () => isolate(one));
+    one.at(200, () => one.isolate());
     expect((await one.run('up')).code).toBe(0);
     expect(stops(one).filter(request => request !== 'stop muster-gate')).toEqual([]);
-    expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(2);
+    expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(1);
   });
 
   test('is not parked by a gate that shuts again during a slow second attempt', async () => {
     const daemons = { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }, { takes: 10_000 }] } };
     const one = await lateBy(0, { daemons, enabled: [needs] });
-    one.at(2500, () => isolate(one));
+    one.at(2500, () => one.isolate());
     expect((await one.run('up')).code).toBe(0);
     expect(stops(one)).toEqual(['stop muster-gate', 'stop muster-gate']);
     expect(await reportOf(one)).not.toContain('parked');
   });
-});
-
-describe('a node without corosync.conf', () => {
-  const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 10s } }\n';
-
-  async function waitAMinute(file: string): Promise<Boot> {
-    const one = await boot({ file, enabled: site });
-    const stderr = "parser error: Can't read file /etc/corosync/corosync.conf: No such file or directory\n";
-    one.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
-    one.at(60_000, () => one.world.signal('SIGTERM'));
-    await one.run('up');
-    return one;
-  }
-
-  test.each([
-    ['at once', 'version: 1\n', 3000],
-    ['when an optional prerequisite is given up', optional, 10_000],
-  ])('starts the units that can do without the cluster %s', async (_, file, time) => {
-    const one = await waitAMinute(file);
-    expect(startsOfAll(one, [...siteNames, corosync])).toEqual([[time], [time], [], []]);
-  });
-
-  test('keeps them parked while a prerequisite of the site is missing too', async () => {
-    expect(startsOfAll(await waitAMinute(waitsForData()), siteNames)).toEqual([[], [], []]);
-  });
-});
-
-test('a ring address that is missing keeps the units parked for one deadline', async () => {
-  const one = await boot({ file: 'version: 1\ndeadline: 30s\n', enabled: site });
-  const text = 'totem {\n  version: 2\n}\nnodelist {\n  node {\n    ring0_addr: 10.99.0.11\n    nodeid: 1\n  }\n}\n';
-  one.world.host.files.put('/etc/corosync/corosync.conf', { text });
-  expect([(await one.run('up')).code, startsOfAll(one, siteNames)]).toEqual([124, [[], [], []]]);
-  await one.run('up');
-  expect(startsOfAll(one, siteNames)).toEqual([[30_000], [30_000], []]);
 });

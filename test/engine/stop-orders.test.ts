@@ -1,23 +1,19 @@
-import { describe } from 'vitest';
-import { fallbackUnit, waitingTarget } from '../../src/boot/units.ts';
-import type { RunEvent } from '../../src/engine/event.ts';
+import { describe, expect, test } from 'vitest';
+import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/boot/units.ts';
+import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../boot/support/boot.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';
 import type { World } from './support/world.ts';
 
-const file = '/usr/lib/systemd/system/corosync.service';
-const installed = (event: RunEvent, { host }: World) => {
-  if (event.type === 'run-started') host.files.put(file, { changedAt: 1 });
-};
-const upgraded = ({ host }: World) => host.files.put(file, { changedAt: 2 });
 /** As `pcs cluster stop` does, one after the other. */
 const stopCluster = ({ systemd }: World) => {
   systemd.administrator.stop('pacemaker.service');
   systemd.administrator.stop('corosync.service');
 };
 
-const target = { name: waitingTarget, partOf: ['corosync.service'] };
+const target = { name: waitingTarget, partOf: clusterDaemons };
 /** muster.service has pulled the target in. */
 const withTarget = (all: readonly Schedule[]) =>
   schedules(all.map(one => ({ ...one, units: [{ ...target, initially: 'active' }, ...(one.units ?? [])] })));
@@ -28,49 +24,29 @@ describe('a cluster that somebody stops while a boot waits', () => {
       title: 'is not started in this boot',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       happens: { '3s': stopCluster },
       comes: onlyPcsd('3s', 'held 3'),
       says: /^the cluster was stopped on this node/,
       advises: /^to start it: muster up$/,
     },
     {
-      title: 'is started where an upgrade of its package did that',
-      trigger: 'boot',
-      needs: { a: event('met 5s') },
-      onEvent: installed,
-      happens: { '2s': upgraded, '3s': stopCluster },
-      comes: [`3s start ${waitingTarget}`, ...bringsUp('5s')],
-    },
-    {
-      title: 'is started where an upgrade of its package did that twice',
-      trigger: 'boot',
-      needs: { a: event('met 5s') },
-      onEvent: installed,
-      happens: { '2s': upgraded, '3s': stopCluster, '4s': stopCluster },
-      comes: [`3s start ${waitingTarget}`, `4s start ${waitingTarget}`, ...bringsUp('5s')],
-    },
-    {
       title: 'is started after a try-restart, as needrestart and package scripts do it',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       happens: { '3s': ({ systemd }) => systemd.tryRestart('corosync.service') },
       comes: bringsUp('5s'),
     },
     {
-      title: 'is started where only pacemaker was stopped, as its package does before an upgrade',
+      title: 'is not started where only pacemaker was stopped',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       happens: { '3s': ({ systemd }) => systemd.administrator.stop('pacemaker.service') },
-      comes: bringsUp('5s'),
+      comes: onlyPcsd('3s', 'held 3'),
     },
     {
       title: 'is started where a start of somebody came to nothing',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       units: [{ name: 'san.service', starts: [{ takes: 100, ends: { exitStatus: 1 } }, { takes: 0 }] }],
       daemons: { corosync: { requires: ['san.service'], after: ['san.service'] } },
       happens: { '3s': ({ systemd }) => systemd.administrator.start('corosync.service') },
@@ -80,7 +56,6 @@ describe('a cluster that somebody stops while a boot waits', () => {
       title: 'is started where a start of somebody failed at once',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       daemons: { corosync: { starts: [{ takes: 0, ends: { exitStatus: 8 } }, { takes: 300 }] } },
       happens: { '3s': ({ systemd }) => systemd.administrator.start('corosync.service') },
       comes: bringsUp('5s'),
@@ -89,7 +64,6 @@ describe('a cluster that somebody stops while a boot waits', () => {
       title: 'is not started where corosync has failed before, either',
       trigger: 'boot',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       daemons: { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }] } },
       happens: { '2s': ({ systemd }) => systemd.administrator.start('corosync.service'), '3s': stopCluster },
       comes: onlyPcsd('3s', 'held 3'),
@@ -97,7 +71,6 @@ describe('a cluster that somebody stops while a boot waits', () => {
     {
       title: 'is started by hand all the same',
       needs: { a: event('met 5s') },
-      onEvent: installed,
       happens: { '3s': stopCluster },
       comes: bringsUp('5s'),
     },
@@ -109,7 +82,6 @@ describe('a cluster that somebody stops while a boot waits', () => {
       trigger: 'boot',
       needs: { a: event('met 5s') },
       units: [target],
-      onEvent: installed,
       happens: { '3s': stopCluster },
       comes: [`0s start ${waitingTarget}`, ...onlyPcsd('3s', 'held 3')],
     },
@@ -118,12 +90,10 @@ describe('a cluster that somebody stops while a boot waits', () => {
 
 describe('a cluster that somebody has stopped while no run listened', () => {
   const start = (unit: string) => (world: World) => world.systemd.administrator.start(unit);
-  const unpack = ({ host }: World) => host.files.put(file, { changedAt: host.clock.wallTime().getTime() });
   /** One step a second, and muster begins at 4 s. */
   const after =
     (...steps: readonly ((world: World) => unknown)[]) =>
     async (world: World): Promise<void> => {
-      world.host.files.put(file, { changedAt: 1 });
       for (const second of [0, 1, 2, 3]) {
         await world.host.clock.sleep(1000, new AbortController().signal);
         steps[second]?.(world);
@@ -168,19 +138,87 @@ describe('a cluster that somebody has stopped while no run listened', () => {
       earlier: after(stopCluster, watch, nextAttempt),
       comes: bringsUp('4s'),
     },
-    {
-      ...boot,
-      title: 'is started if apt has unpacked corosync during an earlier attempt',
-      attempt: 2,
-      earlier: after(watch, unpack, stopCluster, nextAttempt),
-      comes: [`4s start ${waitingTarget}`, ...bringsUp('4s')],
-    },
-    {
-      ...boot,
-      title: 'is not started if the upgrade came before the wait',
-      attempt: 2,
-      earlier: after(unpack, watch, stopCluster, nextAttempt),
-      comes: stays,
-    },
   ]);
+});
+
+describe.each([
+  { phase: 'the boot waits', time: 10_000 },
+  { phase: 'the boot has ended', time: 100_000 },
+])('when $phase', ({ time }) => {
+  test.each([corosync, pacemaker])('a stop of %s holds the node, and the boot ends', async unit => {
+    const one = await lateBy(200_000, withSbd);
+    one.systemctl(time, 'stop', unit);
+    expect((await one.run('up')).code).toBe(3);
+    expect(startsOfAll(one, [corosync, multiUser])).toEqual([[], [Math.min(time, 90_000)]]);
+  });
+
+  test('a stop of a daemon that this node does not use is no order, but the next stop is', async () => {
+    const one = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
+    one.systemctl(time, 'stop', pacemakerRemote);
+    one.systemctl(time + 5000, 'stop', pacemakerRemote, pacemaker);
+    expect([(await one.run('up')).code, one.world.host.clock.now()]).toEqual([3, time + 5000]);
+  });
+
+  test('a start right after a stop wins, and brings back the unit that has lost its job', async () => {
+    const one = await lateBy(200_000, { enabled: [needs] });
+    one.world.systemd.delaySignals(5);
+    one.systemctl(time + 100, 'stop', pacemaker);
+    one.systemctl(time + 101, 'start', pacemaker);
+    expect((await one.run('up')).code).toBe(0);
+    expect(
+      startsOfAll(one, [pacemaker, needs.name])
+        .flat()
+        .filter(at => at < time + 1000),
+    ).toHaveLength(2);
+  });
+});
+
+describe('a unit that pacemaker requires', () => {
+  const store = { name: 'store.service', type: 'simple' } as const;
+  const options = { enabled: [store, needs], daemons: { pacemaker: { requires: [corosync, store.name] } } };
+
+  test('can be stopped for a repair, and the next attempt takes that for no order either', async () => {
+    const one = await lateBy(60_000, { ...options, file: waitsForData('deadline: 30s\n') });
+    one.systemctl(10_000, 'stop', store.name);
+    one.systemctl(15_000, 'start', store.name);
+    expect([(await one.run('up')).code, (await one.run('up')).code]).toEqual([124, 0]);
+    expect(startsOfAll(one, [pacemaker, needs.name])).toEqual([[60_300], [60_300]]);
+  });
+
+  test('can be stopped for a repair before muster has begun', async () => {
+    const one = await lateBy(60_000, options);
+    one.systemctl(1000, 'stop', store.name);
+    await one.pass(2000);
+    expect((await one.run('up')).code).toBe(0);
+  });
+
+  test('does not hide a stop of the cluster by starting just before it', async () => {
+    const one = await lateBy(60_000, options);
+    one.at(5000, () => one.world.systemd.vanish(store.name));
+    one.systemctl(10_000, 'start', store.name);
+    one.systemctl(10_100, 'stop', pacemaker);
+    expect((await one.run('up')).code).toBe(3);
+  });
+});
+
+test('the stops with which the fallback parks the jobs are no order', async () => {
+  const one = await lateBy(60_000);
+  one.at(9999, () => one.stores.put(noOrderNote, 'Infinity\n'));
+  one.systemctl(10_000, 'stop', corosync);
+  expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([0, [60_300]]);
+});
+
+test.each(['corosync', 'pacemaker'])(
+  'a stop in the pause before another attempt of %s holds the node',
+  async daemon => {
+    const one = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
+    one.systemctl(5900, 'stop', pacemaker);
+    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
+  },
+);
+
+test('a stop of pacemaker while corosync starts holds the node', async () => {
+  const one = await lateBy(5000);
+  one.systemctl(5100, 'stop', pacemaker);
+  expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
 });

@@ -85,6 +85,7 @@ test('the fallback and muster-unpark.service learn that corosync is the whole cl
   expect(await written('services: [corosync]')).toEqual({
     'muster-fallback.service': alone,
     'muster-unpark.service': alone,
+    'muster-catch-up.service': alone,
   });
 });
 

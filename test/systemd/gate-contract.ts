@@ -83,6 +83,21 @@ export function describeGate(open: () => Promise<World>): void {
       expect(await stateOf(daemon)).toBe('inactive');
     });
 
+    it('lets one job pass the shut gate by a start at once', async () => {
+      await load();
+      await jobOf(world, gate);
+      const job = await jobOf(world, daemon);
+      expect(await world.wait(world.systemd.startAtOnce(daemon))).toBeUndefined();
+      expect([(await world.wait(job.ended)).result, await stateOf(gate)]).toEqual(['done', 'activating start']);
+    });
+
+    it('pulls nothing in at a start at once', async () => {
+      await load();
+      await world.wait(world.systemd.startAtOnce(app));
+      await until(app, 'active');
+      expect(await stateOf(daemon)).toBe('inactive');
+    });
+
     it.each<[string, Partial<VirtualUnit>]>([
       ['UnitMasked', { loadState: 'masked' }],
       ['OnlyByDependency', { refuseManualStart: true }],

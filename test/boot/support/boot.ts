@@ -2,8 +2,8 @@
 import { bootLink, enabledMark } from '../../../src/boot/enabled.ts';
 import { readParked } from '../../../src/boot/parked-list.ts';
 import type { Sign } from '../../../src/boot/signs-of-life.ts';
-import { bootUnit, gateUnit, waitingTarget } from '../../../src/boot/units.ts';
-import { corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
+import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
 import type { Trigger } from '../../../src/engine/event.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';
 import type { Ports } from '../../../src/ports.ts';
@@ -18,6 +18,9 @@ export const sbdUnit = 'sbd.service';
 export const follows: VirtualUnit = { name: 'follows.service', type: 'simple', after: [pacemaker] };
 export const wants: VirtualUnit = { ...follows, name: 'wants.service', wants: [pacemaker] };
 export const needs: VirtualUnit = { ...follows, name: 'needs.service', requires: [pacemaker] };
+export const afterBoot: VirtualUnit = { name: 'after-boot.service', type: 'simple', after: [multiUser] };
+/** The starts of a unit that fails at first. */
+export const failsAtFirst = { starts: [{ takes: 10, ends: { exitStatus: 1 } }, {}] } as const;
 
 /** What sbd's package adds to a node. */
 export const withSbd = {
@@ -40,7 +43,11 @@ export interface Boot extends CliNode {
   trigger: Trigger;
   pass(time: Milliseconds): Promise<void>;
   at(time: Milliseconds, action: () => unknown): void;
-  /** The lines of the list of parked units. */
+  /** Starts or stops units at this time, as an administrator does. */
+  systemctl(time: Milliseconds, verb: 'start' | 'stop', ...units: string[]): void;
+  /** Queues the jobs of the boot again. */
+  isolate(): void;
+  /** The lines of those listed units whose jobs muster has taken. */
   parked(): Promise<string[]>;
   /** Those of the units that have a job. */
   queued(...units: string[]): Promise<string[]>;
@@ -58,11 +65,19 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   let pid = 0;
   const one = node({
     ...options,
+    daemons: {
+      ...options.daemons,
+      corosync: { wants: [unparkUnit], ...options.daemons?.corosync },
+      pacemaker: { wants: ['resource-agents-deps.target', unparkUnit], ...options.daemons?.pacemaker },
+    },
     units: [
       { name: 'sysinit.target', initially: 'active' },
-      { name: waitingTarget, initially: 'active', partOf: [corosync] },
-      { name: gateUnit, ...never, before: [corosync, pacemaker, sbdUnit, ...gated] },
-      { name: bootUnit, ...never, initially: 'starting' },
+      { name: waitingTarget, initially: 'active', partOf: clusterDaemons },
+      { name: bootTarget },
+      { name: requestedTarget, partOf: clusterDaemons },
+      { name: unparkUnit, starts: [{ ends: 'condition-unmet' }], wants: [requestedTarget] },
+      { name: gateUnit, ...never, wants: [bootTarget], before: [corosync, pacemaker, sbdUnit, ...gated] },
+      { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
       ...units,
@@ -77,7 +92,9 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   const { clock } = host;
   host.files.put(enabledMark);
   host.files.put(bootLink(pacemaker));
-  host.files.put(`/usr/lib/systemd/system/${corosync}`, { changedAt: 1 });
+  // Of two conflicting targets, the real systemd starts only muster-boot.target.
+  const isNoRequest = () => systemd.administrator.stop(requestedTarget);
+  isNoRequest();
 
   const starts: { readonly unit: string; readonly at: Milliseconds }[] = [];
   for (const unit of [...names, multiUser, ...units.map(({ name }) => name)]) {
@@ -101,8 +118,15 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     run: (...argv) => one.run(...argv).finally(() => clock.advance(0)),
     pass: time => clock.advance(time),
     at: (time, action) => void clock.schedule(time - clock.now(), action),
+    systemctl: (time, verb, ...all) => booted.at(time, () => all.forEach(unit => systemd.administrator[verb](unit))),
+    isolate() {
+      systemd.administrator.start(multiUser);
+      isNoRequest();
+    },
     parked: async () =>
-      (await readParked(ports)).map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}`),
+      (await readParked(ports))
+        .filter(({ wasQueued }) => !wasQueued)
+        .map(({ unit, role, isLate }) => `${unit} ${role}${isLate ? ' late' : ''}`),
     queued: async (...all) => (await systemd.list(all)).filter(({ job }) => job).map(({ name }) => name),
     startsOf: name => starts.filter(({ unit }) => unit === name).map(({ at }) => at),
     started: () => starts.map(({ unit }) => unit),
@@ -115,4 +139,18 @@ export const waitsForData = (more = ''): string => `version: 1\nprerequisites: {
 
 export function dataComes(one: Boot, time: Milliseconds): void {
   one.at(time, () => one.world.host.files.put('/srv/data'));
+}
+
+/** A boot whose storage comes at `time`. */
+export async function lateBy(time: Milliseconds, options: BootOptions = {}): Promise<Boot> {
+  const one = await boot({ file: waitsForData(), ...options });
+  dataComes(one, time);
+  return one;
+}
+
+export const startsOfAll = (one: Boot, units: readonly string[]): Milliseconds[][] =>
+  units.map(unit => one.startsOf(unit));
+
+export async function reportOf(one: Boot): Promise<string> {
+  return (await one.run('report', '--format', 'json')).out;
 }

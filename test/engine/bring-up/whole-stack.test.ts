@@ -150,9 +150,9 @@ describe('it is not started again, and why is said', () => {
         happens: {
           '5s': ({ systemd }) => systemd.administrator.stop('pacemaker.service'),
         },
-        comes: [...firstStart, '5s stop corosync', '5s failed 1'],
+        comes: [...firstStart, '5s held 3'],
       },
-      /went down.*not started again: another attempt would not help/,
+      /somebody stopped pacemaker.*does not start it again/,
     ),
     left(
       'when pacemaker shut itself down for good',

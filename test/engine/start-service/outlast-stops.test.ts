@@ -168,8 +168,8 @@ describe('the wait has an end', () => {
         pacemaker: { initially: 'stopping', stopTakes: 8000 },
       },
       happens: { '3s': ({ systemd }) => systemd.administrator.stop('corosync.service') },
-      comes: ['0s start pacemaker', '8s start pacemaker', ...onlyPcsd('8.1s', 'failed 1')],
-      says: /^corosync\.service does not work, because it was up for/,
+      comes: ['0s start pacemaker', '8s start pacemaker', ...onlyPcsd('8.1s', 'held 3')],
+      says: /^somebody stopped corosync\.service/,
     },
   ]);
 });

@@ -214,8 +214,8 @@ describe('a daemon that goes down', () => {
     {
       title: 'stopped by an administrator while it joins',
       happens: { '1s': ({ systemd }) => systemd.administrator.stop('pacemaker.service') },
-      comes: [...starts, '2s stop corosync', '2s failed 1'],
-      says: /^pacemaker\.service does not work, because it went down/,
+      comes: [...starts, '2s held 3'],
+      says: /^somebody stopped pacemaker\.service before muster had verified the node/,
     },
     {
       title: 'corosync is left when the file says so',

@@ -12,9 +12,13 @@ export const stopOrder = `${folder}/muster-stop-order.target.d/60-muster.conf`;
 
 /** The units of an installation by hand, in the order in which they are written before the boot unit. */
 export const unitFiles = [
+  'muster-boot.target',
+  'muster-catch-up.service',
   'muster-fallback.service',
   'muster-gate.service',
   'muster-guard.service',
+  'muster-once.service',
+  'muster-requested.target',
   'muster-stop-order.service',
   'muster-stop-order.target',
   'muster-unpark.service',

@@ -42,8 +42,10 @@ export const properties = [
   'InactiveExitTimestampMonotonic',
   'InvocationID',
   'Job',
+  'LoadState',
   'MainPID',
   'Result',
+  'UnitFileState',
 ];
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so there are no newer ones. */

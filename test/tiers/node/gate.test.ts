@@ -217,6 +217,15 @@ describe.concurrent('parking', () => {
     await expectAllUpInOrder(node);
   });
 
+  it.runIf(isFull)('warns if a unit after multi-user.target brings the prerequisite', async ({ node }) => {
+    await deploySite(node, waitsForData.replace('3s', '10s'));
+    await addUnit(node, 'final.service', oneshot('After=multi-user.target', '/bin/touch /srv/data'));
+    await node.boot();
+    await node.waitForUnit('muster.service');
+    const { findings } = await readReport(node);
+    expect(findings.find(({ code }) => code === 'met-after-boot')?.message).toContain('final.service');
+  });
+
   it('takes try-restart of a daemon for no order to stop', async ({ node }) => {
     await deploySite(node);
     await bootAndPark(node);

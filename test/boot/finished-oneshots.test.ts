@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { spareFinishedOneshots } from '../../src/boot/finished-oneshots.ts';
+import { pathInThisBoot } from '../../src/boot/parked-list.ts';
+import { runFolder, unparkUnit } from '../../src/boot/units.ts';
+import { corosync, pacemaker } from '../../src/cluster/units.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
+import { boot, failsAtFirst, lateBy, type BootOptions } from './support/boot.ts';
+
+const list = `${runFolder}/once`;
+const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
+
+function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOptions {
+  return {
+    units: [unit, ...(unit.name === route.name ? [] : [route])],
+    daemons: { corosync: { requires: [unit.name], wants: [unparkUnit], ...more } },
+  };
+}
+
+test('a finished oneshot gets a condition that only a mark of this boot fails', async () => {
+  const one = await boot(requiring(route));
+  await spareFinishedOneshots([corosync, pacemaker], one.ports);
+  const marks = await pathInThisBoot('finished', one.ports);
+  expect(one.stores.text('/run/systemd/system/route.service.d/60-muster-once.conf')).toContain(
+    `After=muster-once.service\nConditionPathExists=!${marks}/%n\n`,
+  );
+  expect([one.stores.text(list), one.world.systemd.requests.map(({ method }) => method)]).toEqual([
+    'route.service\n',
+    ['reload'],
+  ]);
+});
+
+test.each<[string, VirtualUnit]>([
+  ['one that stays active', { ...route, remainAfterExit: true, starts: [{ takes: 1000 }] }],
+  ['a daemon', { ...route, type: 'notify', starts: [{ takes: 1000 }] }],
+  ['one that only an active unit pulls in', { name: 'up.target', wants: [route.name] }],
+])('%s costs no reload', async (_, unit) => {
+  const one = await boot(requiring(unit));
+  await spareFinishedOneshots([corosync, pacemaker], one.ports);
+  expect([one.stores.names(), one.requests()]).toEqual([[], []]);
+});
+
+test.each([
+  { when: 'a boot without a wait', time: 0, corosync: {}, listed: undefined },
+  { when: 'a wait in which somebody may request the cluster', time: 10_000, corosync: {}, listed: 'route.service\n' },
+  { when: 'another attempt of corosync', time: 0, corosync: failsAtFirst, listed: 'route.service\n' },
+])('$when lists $listed', async ({ time, corosync, listed }) => {
+  const one = await lateBy(time, requiring(route, corosync));
+  expect([(await one.run('up')).code, one.stores.text(list)]).toEqual([0, listed]);
+});

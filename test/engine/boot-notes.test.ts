@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { afterBoot, lateBy, reportOf, waitsForData } from '../boot/support/boot.ts';
+
+const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 20s } }\n';
+
+test.each([
+  { when: 'right after the boot has ended', file: waitsForData(), time: 91_000, warns: true },
+  { when: 'long after that', file: waitsForData(), time: 200_000, warns: false },
+  { when: 'while the boot waits', file: waitsForData(), time: 60_000, warns: false },
+  { when: 'right after it was given up', file: optional, time: 20_500, warns: true },
+  { when: 'long after it was given up', file: optional, time: 60_000, warns: false },
+])('a prerequisite is met $when, so muster names the units after the boot: $warns', async ({ file, time, warns }) => {
+  const one = await lateBy(time, { file, enabled: [afterBoot] });
+  await one.run('up');
+  expect((await reportOf(one)).includes(`a unit that waited with the boot: ${afterBoot.name}`)).toBe(warns);
+});
+
+test('without a unit after the boot there is no such warning', async () => {
+  const one = await lateBy(91_000);
+  await one.run('up');
+  expect(await reportOf(one)).not.toContain('met-after-boot');
+});

@@ -1,0 +1,139 @@
+/** How long a boot waits with its jobs queued, and what ends that wait. */
+import { describe, expect, test } from 'vitest';
+import { bootTarget, gateUnit, runFolder, unparkUnit } from '../../src/boot/units.ts';
+import { readWaitRecord } from '../../src/boot/wait-record.ts';
+import { corosync, pacemaker } from '../../src/cluster/units.ts';
+import {
+  afterBoot,
+  boot,
+  failsAtFirst,
+  follows,
+  lateBy,
+  multiUser,
+  reportOf,
+  startsOfAll,
+  waitsForData,
+  type Boot,
+} from '../boot/support/boot.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
+
+const login: VirtualUnit = { name: 'login.service', type: 'oneshot', remainAfterExit: true, ...failsAtFirst };
+const waitsForLogin = (more = '') => `version: 1\nprerequisites: [${login.name}]\n${more}`;
+
+/** Runs muster.service as systemd does, and returns the times at which the boot ended and pacemaker started. */
+async function timesOf(one: Boot): Promise<number[]> {
+  while ((await one.run('up')).code === 124) await one.pass(1000);
+  return startsOfAll(one, [multiUser, pacemaker]).flat();
+}
+
+describe('the boot ends', () => {
+  test.each([
+    ['after 90s', '', 90_000],
+    ['after `bootWait`', 'bootWait: 2min\n', 120_000],
+    ['at the deadline', 'deadline: 20s\n', 20_000],
+    ['with the cluster', 'bootWait: 1h\n', 200_300],
+  ])('%s', async (_, more, time) => {
+    expect(await timesOf(await lateBy(200_000, { file: waitsForData(more) }))).toEqual([time, 200_300]);
+  });
+
+  test('90s after the last other job ahead of the daemons', async () => {
+    const slow: VirtualUnit = { name: 'slow.service', before: [corosync], starts: [{ takes: 20_250 }] };
+    expect(await timesOf(await lateBy(200_000, { enabled: [slow] }))).toEqual([110_000, 200_300]);
+  });
+
+  test('with the cluster if only an optional prerequisite lasts until the deadline', async () => {
+    const file = 'version: 1\ndeadline: 20s\nprerequisites: { data: { path: /srv/data, required: false } }\n';
+    expect(await timesOf(await boot({ file }))).toEqual([20_300, 20_300]);
+  });
+
+  test('at once if the unit of a prerequisite waits for the gate through a target', async () => {
+    const one = await boot({ file: `version: 1\nprerequisites: [${afterBoot.name}]\n`, enabled: [afterBoot] });
+    expect(await timesOf(one)).toEqual([3000, 3300]);
+  });
+
+  test('at once if a daemon has lost its job', async () => {
+    const one = await lateBy(60_000);
+    one.at(10_000, () => one.world.systemd.stopAlone(pacemaker));
+    expect(await timesOf(one)).toEqual([10_000, 60_300]);
+  });
+
+  test.each<[string, (one: Boot) => void]>([
+    ['/run is full', one => one.stores.fail(runFolder, 'ENOSPC')],
+    ['an older version has shut the gate', one => one.world.systemd.vanish(bootTarget)],
+    [
+      'an edited unit reports no request',
+      ({ world }) => {
+        world.systemd.write({ name: unparkUnit, type: 'oneshot' });
+        world.systemd.daemonReload();
+      },
+    ],
+  ])('at once if %s, because a request might block', async (_, arrange) => {
+    const one = await lateBy(60_000);
+    arrange(one);
+    expect(await timesOf(one)).toEqual([3000, 60_300]);
+  });
+
+  test('at once if a daemon does not want muster-unpark.service', async () => {
+    expect(await timesOf(await lateBy(60_000, { daemons: { corosync: { wants: [] } } }))).toEqual([3000, 60_300]);
+  });
+});
+
+describe('across attempts', () => {
+  test.each([
+    ['a login that works at the second try costs no order', '', 30_000, 30_300],
+    ['the deadline of the file still ends the boot', 'deadline: 20s\n', 30_000, 20_010],
+    ['the 90s count on', '', 200_000, 90_010],
+  ])('%s', async (_, more, repairedAt, endsAt) => {
+    const one = await boot({ file: waitsForLogin(more), enabled: [login], daemons: { pcsd: { starts: [{}] } } });
+    one.systemctl(repairedAt, 'start', login.name);
+    expect(await timesOf(one)).toEqual([endsAt, repairedAt + 300]);
+  });
+
+  test('a pcsd behind the gate ends the boot, because each attempt has to start it', async () => {
+    const one = await boot({ file: waitsForLogin(), enabled: [login], daemons: { pcsd: { after: [pacemaker] } } });
+    await one.run('up');
+    expect(one.world.host.clock.now()).toBeLessThan(3000);
+  });
+});
+
+describe('a request for a daemon', () => {
+  test.each([corosync, pacemaker])('lets the whole cluster through at once: %s', async unit => {
+    const one = await lateBy(60_000, { enabled: [follows] });
+    one.systemctl(10_100, 'start', unit);
+    expect([await timesOf(one), one.startsOf(follows.name)]).toEqual([[10_400, 10_400], [10_400]]);
+    expect(await reportOf(one)).not.toContain('corosync-alone');
+  });
+
+  test('skips no prerequisite in the first seconds, and does not block the boot', async () => {
+    const one = await lateBy(60_000);
+    one.systemctl(1000, 'start', pacemaker);
+    expect(await timesOf(one)).toEqual([3000, 60_300]);
+  });
+
+  test('is heard by the fallback from the same moment on', async () => {
+    const one = await lateBy(60_000);
+    const run = await one.begin('up');
+    await one.pass(2999);
+    expect(await readWaitRecord(one.ports)).toBeUndefined();
+    await one.pass(1);
+    const [gate] = await one.world.systemd.list([gateUnit]);
+    expect(await readWaitRecord(one.ports)).toEqual({ gateJob: gate?.job?.id, since: 0 });
+    await run.end();
+  });
+});
+
+test('a boot waits only once, even if the gate shuts again before systemd has finished it', async () => {
+  const hangs: VirtualUnit = {
+    name: 'hangs.service',
+    type: 'oneshot',
+    initially: 'starting',
+    starts: [{ ends: 'never' }],
+  };
+  const one = await lateBy(60_000, { units: [hangs] });
+  one.systemctl(1000, 'start', pacemaker);
+  one.at(10_000, () => one.isolate());
+  const run = await one.begin('up');
+  await one.pass(13_000);
+  expect(await one.queued(gateUnit, pacemaker)).toEqual([]);
+  await run.end();
+});
