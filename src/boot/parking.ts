@@ -72,6 +72,14 @@ export async function openGate({ systemd }: ParkingPorts): Promise<void> {
 }
 
 /**
+ * Lets the jobs behind the gate run by cancelling its job. Call `openGate` later, because the processes of a stop would
+ * compete with the start of corosync.
+ */
+export async function passGate(gateJob: number, { systemd }: ParkingPorts): Promise<void> {
+  await Promise.all([systemd.cancel(gateJob), systemd.stopAlone(bootTarget)]);
+}
+
+/**
  * Removes the start jobs of the cluster and of units that need it, and then stops muster-gate.service. Other waiting
  * units then start, as they would without muster. With `isBrief`, units that want the cluster wait for its next start.
  */

@@ -13,7 +13,7 @@ import {
 } from '../boot/behind-the-gate.ts';
 import { spareFinishedOneshots } from '../boot/finished-oneshots.ts';
 import type { ParkedUnit } from '../boot/parked-list.ts';
-import { leaveQueue, openGate, park, startWithoutCluster } from '../boot/parking.ts';
+import { leaveQueue, openGate, park, passGate, startWithoutCluster } from '../boot/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../boot/units.ts';
 import { WaitingUnits } from '../boot/waiting-units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
@@ -36,6 +36,8 @@ const checkEvery: Milliseconds = 500;
  */
 export class BootQueue {
   readonly bootWait: BootWait;
+  /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
+  openedFor: 'prerequisites' | 'request' | undefined;
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
   readonly #waiting: WaitingUnits;
@@ -89,6 +91,12 @@ export class BootQueue {
     };
   }
 
+  /** The daemons whose jobs the boot had queued, once they are parked. */
+  get parkedDaemons(): string[] {
+    if (isGateShut(this.#context)) return [];
+    return this.#waiting.all.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
+  }
+
   /** Describes the wait of the boot, if it has lasted beyond its first seconds. */
   get keptBoot(): KeptBoot | undefined {
     if (!this.bootWait.isListening) return undefined;
@@ -99,6 +107,7 @@ export class BootQueue {
   /** Call this when a wait for prerequisites begins. That wait may need a parked unit. */
   startWaiting(): void {
     this.#isStarting = false;
+    this.openedFor = undefined;
     this.#review();
   }
 
@@ -227,8 +236,11 @@ export class BootQueue {
   }
 
   async #tendOnce(): Promise<void> {
-    const { ports, progress, wakeup, unitStates } = this.#context;
+    const { config, ports, progress, wakeup, unitStates } = this.#context;
     if (!isGateShut(this.#context)) {
+      const hasStarted = daemonsOf(config).every(unit => isUp(unitStates.get(unit)));
+      const isPassed = unitStates.get(gateUnit)?.activeState === 'activating';
+      if (isPassed && hasStarted) await openGate(ports);
       if (ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
       return;
     }
@@ -301,9 +313,11 @@ export class BootQueue {
     const areQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
     if (!areQueued) await this.#spareOneshots();
     stop.signal.throwIfAborted();
-    if (isGateShut(this.#context)) {
+    const gate = unitStates.get(gateUnit);
+    if (gate?.job && gate.activeState !== 'deactivating') {
+      this.openedFor = this.bootWait.isRequested ? 'request' : 'prerequisites';
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
-      openGate(ports).catch(() => undefined);
+      passGate(gate.job.id, ports).catch(() => undefined);
       this.#inTurn(() => this.#waiting.dropStopped()).catch(() => undefined);
     }
     if (areQueued) this.#follow(states);

@@ -18,7 +18,7 @@ import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { rollBack } from './stop-in-order.ts';
-import { StopOrders } from './stop-orders.ts';
+import { heldByConflict, StopOrders } from './stop-orders.ts';
 import { unusableService, Waits } from './wait.ts';
 
 /**
@@ -177,7 +177,11 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   warnOfUnproved(context, waits);
   if (context.dryRun) return dryRunEnding(context, waits);
   if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
-  const ending = (await heldAsDisabled(context)) ?? (await startInOrder(context, waits));
+  const [disabled, conflict] = await Promise.all([
+    heldAsDisabled(context),
+    heldByConflict(context, queue.parkedDaemons),
+  ]);
+  const ending = disabled ?? conflict ?? (await startInOrder(context, waits));
   if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
   return ending;
 }

@@ -76,7 +76,8 @@ export class JointStart {
   async request(): Promise<JobRequest> {
     const { progress, unitStates, ports } = this.#context;
     this.#bringsDevice = !isUp(unitStates.get(qdevice));
-    this.joined = stackOf(this.#context) === 'starting' || this.#queue.bootWait.isRequested;
+    const { openedFor } = this.#queue;
+    this.joined = openedFor ? openedFor === 'request' : stackOf(this.#context) === 'starting';
     const asked = this.#queue.takeJob(pacemaker)?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
     progress.requested.add(corosync).add(pacemaker);
 

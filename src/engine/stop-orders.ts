@@ -7,7 +7,7 @@ import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
-import { daemonsOf, isBoot, isRestarted, type RunContext } from './context.ts';
+import { daemonsOf, isBoot, isInactive, isRestarted, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
 import { StopSources } from './stop-sources.ts';
@@ -155,4 +155,26 @@ export class StopOrders implements Disposable {
     // started after the last stop, that start has overruled the stop.
     return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
   }
+}
+
+/**
+ * Returns the outcome `held` if somebody has started a unit with Conflicts= on a parked daemon. systemd reports no stop
+ * for a daemon without a job, but that start would have stopped a running one.
+ */
+export async function heldByConflict(
+  context: RunContext,
+  parkedDaemons: readonly string[],
+): Promise<Ending | undefined> {
+  if (!isBoot(context)) return undefined;
+  const factsOf = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
+  const conflicting = await factsOf((await factsOf(parkedDaemons)).flatMap(({ conflictedBy }) => conflictedBy));
+  const running = conflicting.filter(unit => !isInactive(unit));
+  if (running.length === 0) return undefined;
+
+  // A later `systemctl start muster` overrules it, and that starts the fallback too.
+  const { activeEnterAt } = await context.ports.systemd.unit(fallbackUnit);
+  const rival = running.find(({ inactiveExitAt }) => inactiveExitAt > activeEnterAt);
+  if (!rival) return undefined;
+  const reason = `${rival.name} was started while muster waited. It conflicts with the cluster, so muster does not start that`;
+  return { outcome: 'held', reason, advice };
 }

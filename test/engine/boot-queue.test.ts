@@ -333,7 +333,7 @@ describe('a corosync that fails once', () => {
     const one = await lateBy(0, { daemons, enabled: [needs] });
     one.at(2500, () => one.isolate());
     expect((await one.run('up')).code).toBe(0);
-    expect(stops(one)).toEqual(['stop muster-gate', 'stop muster-gate']);
+    expect(stops(one)).toEqual(['stop muster-gate']);
     expect(await reportOf(one)).not.toContain('parked');
   });
 });

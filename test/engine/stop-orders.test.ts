@@ -222,3 +222,12 @@ test('a stop of pacemaker while corosync starts holds the node', async () => {
   one.systemctl(5100, 'stop', pacemaker);
   expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
 });
+
+test.each([
+  { what: 'still runs', type: 'simple', code: 3 },
+  { what: 'has ended', type: 'oneshot', code: 0 },
+] as const)('a conflicting unit that was started on a parked node and $what gives $code', async ({ type, code }) => {
+  const one = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
+  one.systemctl(100_000, 'start', 'maintenance.service');
+  expect((await one.run('up')).code).toBe(code);
+});

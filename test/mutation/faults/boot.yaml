@@ -2,11 +2,11 @@ src/boot/behind-the-gate.ts:
   test: test/boot/behind-the-gate.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
-    code: '|| ofTheLogin.test(job.unit)'
+    code: '|| ofTheLogin.test(unit)'
     becomes: ''
   boot-target-parked:
     means: multi-user.target is parked with the cluster, so the boot never reaches it
-    code: '|| ofTheBoot.test(job.unit)'
+    code: 'ofTheBoot.test(unit) ||'
     becomes: ''
   requisite-only-follows:
     means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
@@ -29,8 +29,8 @@ src/boot/parking.ts:
     becomes: ''
   wanting-unit-starts-cluster:
     means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
-    code: await systemd.startAlone(unit);
-    becomes: await systemd.start(unit);
+    code: await systemd.startAlone(one.unit);
+    becomes: await systemd.start(one.unit);
 
 src/boot/signs-of-life.ts:
   test: test/boot/signs-of-life.test.ts
@@ -46,32 +46,39 @@ src/control/boot-run.ts:
     code: if (atBoot && !lostSystemd)
     becomes: if (atBoot)
 
-src/engine/boot-queue.ts:
+src/boot/waiting-units.ts:
   test: test/engine/boot-queue.test.ts
-  parked-behind-other-job:
-    means: the boot is called finished while the cluster only waits for what it also waits for without muster
-    code: '|| (await this.#hasJobsAhead())'
-    becomes: ''
-  later-service-let-through:
-    means: a service after pacemaker starts without what it requires
-    code: return role === 'own' || isLate;
-    becomes: return isLate;
-  late-unit-let-through:
-    means: a unit starts before the later service that it is ordered after
-    code: return role === 'own' || isLate;
-    becomes: return role === 'own';
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: if (facts.job === undefined && (isUntried || wasTakenDown)) await ports.systemd.start(unit);
-    becomes: ''
+    code: mergeLists(saved, this.#seen).map(asOwed)
+    becomes: saved.map(asOwed)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
-    code: this.#remember(await readParked(this.#context.ports))
-    becomes: undefined
+    code: this.#remember(await readParked(this.#ports));
+    becomes: ''
+
+src/engine/boot-wait.ts:
+  test: test/engine/boot-wait.test.ts
+  parked-behind-other-job:
+    means: the boot is called finished while the cluster only waits for what it also waits for without muster
+    code: '!isLate && (await this.#hasJobsAhead(graph))'
+    becomes: 'false'
+
+src/engine/boot-queue.ts:
+  test: test/engine/boot-queue.test.ts
+  later-service-let-through:
+    means: a service after pacemaker starts without what it requires
+    code: one.isLate || later.includes(one.unit)
+    becomes: one.isLate
+  late-unit-let-through:
+    means: a unit starts before the later service that it is ordered after
+    code: one.isLate || later.includes(one.unit)
+    becomes: later.includes(one.unit)
   retry-parked:
     means: muster parks the jobs that it has just requested itself
-    code: this.#isStarting = true; this.#changes.poke();
-    becomes: ''
+    code: this.#isStarting = true; this.#jobs.clear();
+    becomes: this.#jobs.clear();
+
 src/engine/stop-orders.ts:
   test: test/engine/stop-orders.test.ts
   missed-stop-forgotten:

@@ -109,8 +109,8 @@ src/engine/wait.ts:
   own-wait-skipped:
     test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
-    code: if (!this.waitsFor(service)) return undefined;
-    becomes: return undefined;
+    code: return this.waitsFor(service) ? this.#until
+    becomes: return false ? this.#until
   own-wait-without-fresh-look:
     test: test/engine/wait/requires.test.ts
     means: a service is started on the word of an old poll
@@ -441,7 +441,7 @@ src/engine/start-in-order.ts:
     becomes: return failure;
   below-pacemaker-started:
     means: muster starts a corosync below a pacemaker that runs without it
-    code: if (downBelow) return downBelow;
+    code: return downBelow;
     becomes: ''
 
 src/engine/start-service.ts:
@@ -464,8 +464,8 @@ src/engine/start-service.ts:
   asked-for-apart:
     test: test/engine/start-service/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
-    code: both?.request() ?? requestStart(
-    becomes: requestStart(
+    code: both?.request() ?? follow()
+    becomes: follow()
   stack-of-others-stopped:
     test: test/engine/bring-up/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
@@ -515,7 +515,7 @@ src/engine/start-service.ts:
   found-active-started:
     test: test/engine/bring-up/found-up.test.ts
     means: what is up already is asked for, and told as started by this run
-    code: if (isUp(unitStates.get(unit)) && !this.#joint?.holds(unit)) {
+    code: if (isUp(unitStates.get(unit)) && !isOwnStart) {
     becomes: if (false) {
 
 src/engine/joint-start.ts:
