@@ -8,7 +8,7 @@ import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { isInactive, stackOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { guardFolder, guardUnit, inDoubt, seeDisk, usesGuard, type RejoinGuard } from './guard.ts';
@@ -119,13 +119,24 @@ export async function watchOver(context: RunContext): Promise<void> {
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
   // message `guard-missing` reports that case.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
-  const reason = isUp(unit) ? await checkMark(context, guard) : await startGuard(context);
+  const reason = (await hasWrittenMark(context, unit)) ? await checkMark(context, guard) : await startGuard(context);
   if (reason === undefined) return;
 
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
   const message = `${guardUnit} does not watch the running cluster: ${reason}. If this node crashes, its next start will not notice`;
   const remedy = `make sure that ${guardFolder} can be written and has free space: ${seeDisk}; then: systemctl restart ${guardUnit}`;
   emit({ type: 'finding', finding: { code: 'guard-failed', severity, message, remedy } });
+}
+
+/** True if muster-guard.service has ended well. With Type=simple it is active while it still writes, so this waits. */
+async function hasWrittenMark({ ports, stop }: RunContext, atFirst: UnitState): Promise<boolean> {
+  const giveUpAt = ports.clock.now() + diskLimit;
+  let state = atFirst;
+  while (state.subState === 'running' && ports.clock.now() < giveUpAt) {
+    await ports.clock.sleep(50, stop.signal);
+    state = await ports.systemd.unit(guardUnit);
+  }
+  return isUp(state) && state.subState !== 'running';
 }
 
 /** Returns undefined if muster-guard.service has written its marker file `running`. Otherwise describes the problem. */
@@ -144,5 +155,7 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;
   const ended = await within(request.job.ended, guardSettles, context.ports.clock, context.stop.signal);
   if (ended === timedOut) return 'it does not finish';
-  return isUp(ended.unit) ? undefined : `it could not write its record: journalctl -b -u ${guardUnit}`;
+  return (await hasWrittenMark(context, ended.unit))
+    ? undefined
+    : `it could not write its record: journalctl -b -u ${guardUnit}`;
 }

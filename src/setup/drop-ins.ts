@@ -23,6 +23,7 @@ import {
   qdevice,
 } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
+import { guardUnit, usesGuard } from '../engine/guard.ts';
 import { collect, look, waysFrom, type NodeFacts } from '../findings/node-facts.ts';
 import { unitsToStopLater } from '../findings/stop-order.ts';
 import type { Files } from '../ports.ts';
@@ -71,6 +72,11 @@ export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, st
     },
     { unit: unparkUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
     { unit: catchUpUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
+    {
+      unit: guardUnit,
+      what: 'without rejoin settings, corosync does not wait for the guard',
+      lines: inSection('Service', 'Type', usesGuard(rejoin) ? [] : ['simple']),
+    },
     { unit: stopOrderTarget, what: 'the stop order', lines: inSection('Unit', 'After', stopLater) },
   ];
 }
@@ -181,7 +187,10 @@ export async function hasDropIns(files: Files): Promise<boolean> {
  * InstallError.
  */
 export async function refreshDropIns(config: Config, context: InstallContext): Promise<void> {
-  const steps = await dropInSteps(await dropInsOf(look(config, context)), context.files);
+  // After `muster plan --fix` alone, the node has no guard.
+  const hasGuard = (await context.files.entry(`${byHand.unitFolder}/${corosync}.wants/${guardUnit}`)) !== undefined;
+  const dropIns = (await dropInsOf(look(config, context))).filter(({ unit }) => hasGuard || unit !== guardUnit);
+  const steps = await dropInSteps(dropIns, context.files);
   await runSteps(steps.length > 0 ? [...steps, reloadStep(context)] : [], context);
   await enforceStopOrder(config, context);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { generatedDropIn } from '../../src/boot/units.ts';
 import { cibPath } from '../../src/cluster/cib.ts';
+import { guardUnit } from '../../src/engine/guard.ts';
 import { look } from '../../src/findings/node-facts.ts';
 import { writtenStopOrder } from '../../src/findings/stop-order.ts';
 import { dropInsOf, hasDropIns } from '../../src/setup/drop-ins.ts';
@@ -14,10 +15,10 @@ const usual: FakeUnit = { after: ['basic.target'] };
 const storage = config('prerequisites: { store: { unit: store } }');
 const stopOrder = generatedDropIn('muster-stop-order.target');
 
-/** By unit, the settings of each drop-in that needs a file. */
+/** By unit, the settings of each drop-in that needs a file, except that of the guard. */
 async function written(file: string, units: Record<string, FakeUnit> = {}): Promise<Record<string, string>> {
   const dropIns = await dropInsOf(look(config(file), { systemd: fakeSystemd(node(units)), files: files({}) }));
-  const filled = dropIns.filter(({ lines }) => lines.length > 0);
+  const filled = dropIns.filter(({ unit, lines }) => lines.length > 0 && unit !== guardUnit);
   return Object.fromEntries(
     filled.map(({ unit, lines }) => [unit, lines.slice(1).join(' ').replaceAll('.service', '')]),
   );
@@ -90,6 +91,18 @@ test('the fallback and muster-unpark.service learn that corosync is the whole cl
 });
 
 describe('a refresh', () => {
+  test.each(['afterUncleanShutdown: hold', 'maxUncleanBoots: 3', 'pause: 1min'])(
+    'makes corosync wait for the guard with %s',
+    async setting => {
+      const one = machine();
+      await one.install(config());
+      await one.refresh(config());
+      expect(one.tree.text(generatedDropIn(guardUnit))).toContain('Type=simple');
+      await one.refresh(config(`rejoin: { ${setting} }`));
+      expect(one.tree.text(generatedDropIn(guardUnit))).toBeUndefined();
+    },
+  );
+
   test('removes the drop-in that is needed no more, and keeps the other', async () => {
     const one = machine();
     await one.install(config('fallback: hold\nprerequisites: { store: { unit: store } }'));

@@ -253,6 +253,7 @@ test('removes the login message, and its own folders that are empty', async () =
     '/etc/needrestart',
     '/etc/needrestart/conf.d',
     '/etc/systemd/system-preset',
+    `${unitFolder}/muster-guard.service.d`,
     `${unitFolder}/muster.service.d`,
     `${unitFolder}/pcsd.service.d`,
     '/usr/local/lib/muster',

@@ -8,7 +8,7 @@ import { poll } from '../../harnesses/lab/poll.ts';
 import { addUnit, cluster } from '../../tiers/lab/support/site.ts';
 import { addStorage, installMuster } from '../support/cluster-node.ts';
 
-const config = 'version: 1\nprerequisites: { storage: { unit: storage.service } }\n';
+const config = 'version: 1\nbootWait: 4s\nprerequisites: { storage: { unit: storage.service } }\n';
 const ordering = '[Unit]\nRequires=storage.service\nAfter=storage.service\n';
 const script = (pause: string) => `[Service]
 Type=oneshot
@@ -47,17 +47,17 @@ export const boot: Bench = {
       unit: 'times' as const,
       ...(atMost === undefined ? {} : { atMost }),
     });
-    const besideScript = (what: string, contestant: string) => ({
+    const besideScript = (what: string, contestant: string, atMost: number) => ({
       what: `${what}, beside the script with sleep 0.1`,
       value: ratio(turns.of(contestant, reaction), turns.of('script with sleep 0.1', reaction)),
       unit: 'times' as const,
-      atMost: 1,
+      atMost,
     });
     return {
       series: turns.all(),
       checks: [
-        besideScript('storage -> corosync', 'muster'),
-        besideScript('parked: storage -> corosync', 'muster, after parking'),
+        besideScript('storage -> corosync', 'muster', 0.5),
+        besideScript('parked: storage -> corosync', 'muster, after parking', 1),
         beside('storage -> corosync', 'muster', reaction),
         beside('corosync -> pacemaker', 'muster', gap, 1.2),
         beside('parked: storage -> corosync', 'muster, after parking', reaction),

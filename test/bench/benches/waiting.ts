@@ -42,7 +42,30 @@ export const waiting: Bench = {
       checks: [
         { what: `wake-ups in ${seconds} s: timers that fired`, value: wakeUps, unit: 'count', atMost: 0 },
         { what: 'CPU in a minute', value: (cpu * 60) / seconds, unit: 'ms', atMost: 5 },
+        {
+          what: 'the fallback after the boot: CPU in a minute',
+          value: await fallbackCpu(seconds),
+          unit: 'ms',
+          atMost: 30,
+        },
       ],
     };
   },
 };
+
+/** Returns the milliseconds of CPU that muster-fallback.service uses in a minute, once the boot has ended without the cluster. */
+async function fallbackCpu(seconds: number): Promise<number> {
+  await using lab = await Lab.create({ daemons: 'dummy' });
+  const node = lab.node('n1');
+  await installMuster(node, true, 'version: 1\nbootWait: 3s\nprerequisites: { path: { path: /srv/never } }\n');
+  await node.boot();
+  await node.waitForBoot();
+  // It looks more often during the first 20 s of an attempt.
+  await sleep(25_000);
+
+  const used = async (): Promise<number> =>
+    Number(await node.systemctl('show', '--value', '--property=CPUUsageNSec', 'muster-fallback.service')) / 1e6;
+  const before = await used();
+  await sleep(seconds * 1_000);
+  return (((await used()) - before) * 60) / seconds;
+}

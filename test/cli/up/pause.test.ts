@@ -8,7 +8,10 @@ const file = 'version: 1\ndeadline: 10s\nrejoin: { pause: 1min }\nprerequisites:
 
 /** Process 1 began 1000 s after the kernel, as in a container. */
 function booted(seconds: number, mark?: 'running' | 'clean'): CliNode {
-  const one = node({ file, units: [{ name: 'muster-guard.service', unitFileState: 'enabled' }] });
+  const one = node({
+    file,
+    units: [{ name: 'muster-guard.service', type: 'oneshot', remainAfterExit: true, unitFileState: 'enabled' }],
+  });
   one.world.host.files.put('/proc/uptime', { text: `${1000 + seconds}.00 7.00\n` });
   one.world.host.files.put('/proc/1/stat', { text: `1 (a) b) S ${'0 '.repeat(18)}100000 5 6\n` });
   if (mark) one.stores.put(`${folder}/${mark}`, 'run-1\n');

@@ -5,7 +5,12 @@ import { bootId, node, type NodeOptions } from '../support/node.ts';
 const folder = '/var/lib/muster/guard';
 const hold = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\nprerequisites: { ready: { path: /srv/ready } }\n';
 const limited = 'version: 1\nrejoin: { maxUncleanBoots: 1 }\nprerequisites: { ready: { path: /srv/ready } }\n';
-const guard = { name: 'muster-guard.service', unitFileState: 'enabled' } as const;
+const guard = {
+  name: 'muster-guard.service',
+  type: 'oneshot',
+  remainAfterExit: true,
+  unitFileState: 'enabled',
+} as const;
 const boot = { name: 'muster.service', unitFileState: 'enabled' } as const;
 
 function crashed({ mark = 'run-1\n', ...options }: NodeOptions & { readonly mark?: string } = {}) {

@@ -8,6 +8,7 @@ const own = [
   'muster-gate.service',
 ];
 
+export const quickGuard = `${folder}/muster-guard.service.d/60-muster.conf`;
 export const stopOrder = `${folder}/muster-stop-order.target.d/60-muster.conf`;
 
 /** The units of an installation by hand, in the order in which they are written before the boot unit. */
@@ -33,12 +34,17 @@ export const takeover = [
   'write /etc/systemd/system-preset/50-muster.preset (keeps presets from disabling muster)',
   'write /etc/needrestart/conf.d/muster.conf (needrestart leaves a waiting muster alone)',
   `write ${folder}/pcsd.service.d/50-muster.conf (pcsd.service starts pcsd-ruby.service too)`,
+  `write ${quickGuard} (without rejoin settings, corosync does not wait for the guard)`,
   `write ${stopOrder} (the stop order)`,
   `write ${folder}/muster.service.d/50-enabled.conf (muster starts the cluster as long as it is enabled)`,
   'reload the unit files of systemd',
 ];
 
-export const takenBack = [...own.toReversed().map(unit => `disable ${unit}`), `remove ${stopOrder}`];
+export const takenBack = [
+  ...own.toReversed().map(unit => `disable ${unit}`),
+  `remove ${quickGuard}`,
+  `remove ${stopOrder}`,
+];
 
 export const lastRemovals = [
   'remove /etc/systemd/system-preset/50-muster.preset',
