@@ -38,7 +38,7 @@ export const exitStatusMeanings: readonly (readonly [status: string, meaning: st
     'a service does not work; check: a required prerequisite is unmet, or a name has a *, which muster does not expand; plan: an error was found',
   ],
   ['2', 'wrong usage'],
-  ['3', 'held: the node may not join (rejoin guard, or nocluster on the kernel command line)'],
+  ['3', 'held: the node may not join (rejoin guard, nocluster, or somebody has stopped it)'],
   ['4', 'a required prerequisite or a service is broken and needs a repair'],
   ['75', 'another run is in progress'],
   ['78', 'the prerequisites file is invalid'],
