@@ -138,6 +138,16 @@ export function waitsForAny(graph: JobGraph, unit: string, firsts: readonly stri
   return inStartOrder(graph, firsts, () => false).some(job => job.unit === unit);
 }
 
+/** True if one of these jobs waits for a job that the gate does not block. */
+export async function waitsOutside(
+  jobs: readonly { readonly id: number }[],
+  graph: JobGraph,
+  systemd: Systemd,
+): Promise<boolean> {
+  const ahead = await Promise.all(jobs.map(({ id }) => systemd.jobsBefore(id)));
+  return ahead.flat().some(job => !graph.has(job.slice(0, job.lastIndexOf('/'))));
+}
+
 /**
  * True if muster itself asks systemd to start this service at boot. It is false for pcsd, which starts without muster,
  * and for corosync-qdevice, which corosync pulls in.

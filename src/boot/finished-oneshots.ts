@@ -31,7 +31,8 @@ export async function spareFinishedOneshots(waiting: readonly string[], ports: O
     files.write(listPath, oneshots.map(({ id }) => `${id}\n`).join('')),
     ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
   ]);
-  if (unprepared.length > 0) await systemd.reload();
+  // systemd refuses a reload if /run is nearly full. That must keep neither the boot nor the cluster waiting.
+  if (unprepared.length > 0) await systemd.reload().catch(() => undefined);
 }
 
 async function oneshotsPulledIn(waiting: readonly string[], { systemd }: OneshotPorts): Promise<UnitFacts[]> {

@@ -3,13 +3,20 @@
  * of the cluster makes systemd drop these jobs or run them too early.
  */
 import { clusterDaemons, sbds } from '../cluster/units.ts';
+import { within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
 import { mergeLists, readParked, writeList, writeParked, type ParkedUnit } from './parked-list.ts';
 import { boundUnits, startOwed } from './parking.ts';
 import { isOfMuster } from './units.ts';
 
-type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
+type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
+
+/** A dependency that has gone down within this time may be why a unit has lost its job. */
+const lately: Milliseconds = 5000;
+/** The units after the boot's targets wait at most this long for the parked ones. */
+const catchUpLimit: Milliseconds = 30_000;
 
 export class WaitingUnits {
   readonly #ports: WaitingPorts;
@@ -72,12 +79,28 @@ export class WaitingUnits {
   }
 
   /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
-  async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }): Promise<void> {
+  async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
     const saved = await readParked(this.#ports);
     // With the cluster, systemd has also stopped the units that need it.
     const asOwed = (one: ParkedUnit) => (hasStoppedStack && one.role === 'needs' ? { ...one, wasQueued: false } : one);
-    await startOwed(mergeLists(saved, this.#seen).map(asOwed), this.#ports);
+    const all = mergeLists(saved, this.#seen).map(asOwed);
+    const beyond = all.filter(({ role }) => role === 'beyond');
+    const before = all.filter(one => !beyond.includes(one));
+    await startOwed(before, this.#ports);
+    await this.#letComeFirst(before, beyond, signal);
+    await startOwed(beyond, this.#ports);
     if (saved.length > 0) await writeParked([], this.#ports);
+  }
+
+  /** No order makes a failed web server wait for a parked mount any more, because remote-fs.target has been reached. */
+  async #letComeFirst(first: readonly ParkedUnit[], then: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
+    const { systemd, clock } = this.#ports;
+    const statesOf = (units: readonly ParkedUnit[]) => systemd.list(units.map(({ unit }) => unit));
+    if (!(await statesOf(then)).some(({ activeState }) => activeState === 'failed')) return;
+
+    const starting = (await statesOf(first)).filter(({ job }) => job !== undefined);
+    const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
+    await within(Promise.allSettled(ends), catchUpLimit, clock, signal);
   }
 
   #remember(units: readonly ParkedUnit[]): void {
@@ -100,14 +123,15 @@ export class WaitingUnits {
       .map(({ name }) => name);
   }
 
-  /** True if the unit may have lost its job to a dependency that did not come, such as a disk of the late storage. */
+  /** True if the unit may have lost its job to a dependency that went down or did not come, such as a disk of the late storage. */
   async #lacksDependency(unit: string, stopped: readonly string[]): Promise<boolean> {
-    const { systemd } = this.#ports;
+    const { systemd, clock } = this.#ports;
     const { requires, bindsTo } = await systemd.unit(unit);
     const names = [...requires, ...bindsTo].filter(name => !stopped.includes(name));
     const needed = await Promise.all(names.map(name => systemd.unit(name)));
-    return needed.some(({ job, activeState, inactiveExitAt }) => {
-      if (activeState === 'failed') return true;
+    return needed.some(({ job, activeState, inactiveExitAt, inactiveEnterAt }) => {
+      if (activeState === 'failed' || job?.type === 'stop') return true;
+      if (inactiveEnterAt > 0 && clock.now() < inactiveEnterAt + lately) return true;
       return activeState === 'inactive' && inactiveExitAt === 0 && job === undefined;
     });
   }

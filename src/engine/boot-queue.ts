@@ -7,7 +7,6 @@ import {
   isOwn,
   jobsBehindTheGate,
   unitsBehindTheGate,
-  waitsForAny,
   type JobGraph,
   type QueuedUnit,
 } from '../boot/behind-the-gate.ts';
@@ -25,7 +24,7 @@ import { noteParked, type KeptBoot } from './boot-notes.ts';
 import { BootWait } from './boot-wait.ts';
 import { daemonsOf, isBoot, isGateShut, stackOf, unitsOf, Wakeup, type RunContext } from './context.ts';
 import { letCorosyncFail, type Doom } from './doomed-start.ts';
-import { comesBeforeDaemons, hasOnlyDaemons, isStackInOrder, laterServicesToPark } from './turns.ts';
+import { comesBeforeDaemons, hasOnlyDaemons, isStackInOrder, laterServicesToPark, letPass } from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const checkEvery: Milliseconds = 500;
@@ -172,6 +171,8 @@ export class BootQueue {
   takeJob(unit: string): Promise<Job> | undefined {
     const job = this.#jobs.get(unit);
     this.#jobs.delete(unit);
+    // A daemon is requested again, so the jobs of the later services have run without it.
+    if (!job && clusterDaemons.includes(unit)) this.#jobs.clear();
     return job;
   }
 
@@ -198,7 +199,9 @@ export class BootQueue {
     // to wait for the cluster.
     const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (this.#isInUse && hasCluster)
-      await this.#inTurn(() => this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }));
+      await this.#inTurn(() =>
+        this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, this.#context.stop.signal),
+      );
   }
 
   get #isInUse(): boolean {
@@ -257,10 +260,12 @@ export class BootQueue {
     this.#reviewAt = 0;
     const graph = await this.#look();
     if (graph.size === 0) return;
-    const isOver = !(await this.#pass(graph)) || (await this.bootWait.isOver(graph));
+    const isStuck = this.#passing !== undefined && !(await letPass(this.#passing, graph, ports.systemd));
+    const isOver = isStuck || (await this.bootWait.isOver(graph));
     if (this.bootWait.isRequested) wakeup.poke();
     else if (isOver) await this.#endBootUnlessStarting(graph);
-    else if (this.bootWait.isListening) await this.#spareOneshots();
+    // A reload would let the jobs run that wait for the passing service.
+    else if (this.bootWait.isListening && this.#passing === undefined) await this.#spareOneshots();
   }
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
@@ -275,27 +280,6 @@ export class BootQueue {
     }
     this.#graph = graph;
     return graph;
-  }
-
-  /** Lets a service before the daemons pass once only the gate holds it. Returns false if it can never pass. */
-  async #pass(graph: JobGraph): Promise<boolean> {
-    const { systemd } = this.#context.ports;
-    const unit = this.#passing;
-    if (unit === undefined || !graph.has(unit)) return true;
-
-    const atGate = graph.get(gateUnit) ?? [];
-    const job = atGate.find(one => one.unit === unit);
-    if (
-      !job ||
-      waitsForAny(
-        graph,
-        unit,
-        atGate.map(one => one.unit),
-      )
-    )
-      return false;
-    const ahead = await systemd.jobsBefore(job.id);
-    return ahead.length !== 1 || (await systemd.startAtOnce(unit)) === undefined;
   }
 
   /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */

@@ -2,8 +2,8 @@
  * Decides how long the boot waits with all its jobs queued. That is only for the plain wait, and only once in a boot.
  * Whatever else happens ends it, because a node with parked jobs blocks nobody.
  */
-import type { JobGraph } from '../boot/behind-the-gate.ts';
-import { bootTarget, gateUnit, requestedTarget, unparkUnit } from '../boot/units.ts';
+import { waitsOutside, type JobGraph } from '../boot/behind-the-gate.ts';
+import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../boot/units.ts';
 import { readWaitRecord, writeWaitRecord } from '../boot/wait-record.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
@@ -16,6 +16,8 @@ import { daemonsOf, isGateShut, isRestarted, type RunContext } from './context.t
  * that fires early in the boot must not skip them.
  */
 const quietTime: Milliseconds = 3000;
+/** muster gets this long to judge the stop that has taken a daemon's job. Its own parking would look like more stops. */
+const judgingTime: Milliseconds = 2000;
 
 export class BootWait {
   /** Set this while corosync.conf has a mistake, which no wait mends. */
@@ -24,6 +26,7 @@ export class BootWait {
   /** The time at which the first attempt of muster.service began. */
   readonly #triesSince: Milliseconds;
   #gateJob = 0;
+  #stoppedAt: Milliseconds | undefined;
   /** The time since which the gate is the only job ahead of the daemons. */
   #since: Milliseconds = 0;
   /** `listening` means that a request opens the gate, and `spent` that this boot has waited before. */
@@ -61,6 +64,7 @@ export class BootWait {
       if (!isLate && (await this.#hasJobsAhead(graph))) this.#since = ports.clock.now();
       if (ports.clock.now() < this.#since + Math.min(quietTime, config.bootWait)) return false;
     }
+    if (this.#isStopBeingJudged()) return false;
     return isLate || !(await this.#mayGoOn(graph)) || !(await this.#listen());
   }
 
@@ -84,6 +88,17 @@ export class BootWait {
   /** Records that this boot waits no more, even if the gate shuts again. */
   async end(): Promise<void> {
     await writeWaitRecord({ gateJob: 0, since: this.#since }, this.#context.ports);
+  }
+
+  #isStopBeingJudged(): boolean {
+    const { unitStates, ports } = this.#context;
+    const target = unitStates.get(waitingTarget);
+    if (target?.loadState !== 'loaded' || (isUp(target) && !target.job)) {
+      this.#stoppedAt = undefined;
+      return false;
+    }
+    this.#stoppedAt ??= ports.clock.now();
+    return ports.clock.now() < this.#stoppedAt + judgingTime;
   }
 
   get #deadlineAt(): Milliseconds {
@@ -143,7 +158,7 @@ export class BootWait {
   async #hasJobsAhead(graph: JobGraph): Promise<boolean> {
     const { systemd } = this.#context.ports;
     const daemons = await systemd.list(clusterDaemons);
-    const ahead = await Promise.all(daemons.flatMap(({ job }) => (job ? [systemd.jobsBefore(job.id)] : [])));
-    return ahead.flat().some(job => !graph.has(job.slice(0, job.lastIndexOf('/'))));
+    const jobs = daemons.flatMap(({ job }) => job ?? []);
+    return waitsOutside(jobs, graph, systemd);
   }
 }

@@ -1,6 +1,8 @@
 /** If corosync could not start without muster either, the node behaves like an enabled one while muster goes on waiting. */
 import { corosync } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import { isBoot, stackOf, type RunContext } from './context.ts';
 import { isOpen, type WaitStatuses } from './decide-wait.ts';
 import { usesGuard } from './guard.ts';
@@ -49,6 +51,19 @@ export async function letCorosyncFail(context: RunContext): Promise<void> {
   // systemd's own restart would pull the guard in after all.
   if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
 
+  if (!(await isStillRejected(context))) return;
   stop.signal.throwIfAborted();
   await ports.systemd.startAtOnce(corosync);
+}
+
+const checkLimit: Milliseconds = 10_000;
+
+/** A unit that has waited for the end of the boot may just have mended the file. corosync would then really start. */
+async function isStillRejected({ config, probes, ports, stop }: RunContext): Promise<boolean> {
+  const check = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
+  if (!check) return false;
+  using checking = scope(stop.signal);
+  const looking = probes.condition(check.spec, check.polling).look(checking.signal);
+  const seen = await within(looking, checkLimit, ports.clock, stop.signal);
+  return seen !== timedOut && seen.reasonCode?.startsWith('conf-') === true;
 }

@@ -7,7 +7,7 @@ import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
-import { daemonsOf, isBoot, isInactive, isRestarted, type RunContext } from './context.ts';
+import { daemonsOf, isBoot, isGateShut, isInactive, isRestarted, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
 import { StopSources } from './stop-sources.ts';
@@ -62,9 +62,13 @@ export class StopOrders implements Disposable {
     const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
     this.#judging = this.#sources.follow().catch(() => undefined);
     this.#watchTarget(wasUpAtFirst);
-    if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) await this.#judge();
-    // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
-    else if (!wasUpAtFirst) await ports.systemd.start(waitingTarget);
+    if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) {
+      await this.#judging;
+      await this.#judge();
+    } else if (!wasUpAtFirst) {
+      // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
+      await ports.systemd.start(waitingTarget);
+    }
   }
 
   /** Turns the failure of a daemon into `held` if somebody's stop is its cause. */
@@ -113,18 +117,15 @@ export class StopOrders implements Disposable {
   /** Decides whether the latest stop of muster-waiting.target was an order that still holds. */
   async #judge(): Promise<void> {
     const { ports, wakeup } = this.#context;
-    const [target, requested] = await Promise.all([
-      ports.systemd.unit(waitingTarget),
-      ports.systemd.unit(requestedTarget),
-    ]);
     // systemd forgets the time if nothing refers to the target any more, as after the removal of muster.
-    const stoppedAt = target.activeExitAt || ports.clock.now();
+    const stoppedAt = (await ports.systemd.unit(waitingTarget)).activeExitAt || ports.clock.now();
     if (stoppedAt <= (await this.#dismissedUntil())) return;
 
-    // pacemaker's package stops the daemon, and then starts it.
-    if (isUp(requested)) await this.#bootWait.heedRequest();
-    if (isUp(requested) || (await this.#sources.wasOfOtherUnit(stoppedAt))) await this.#dismiss();
-    else this.#isHeld = true;
+    const wasOrder = await this.#sources.wasOrder(stoppedAt);
+    const isStartedSince = (await ports.systemd.list([requestedTarget])).some(isUp);
+    if (isStartedSince) await this.#bootWait.heedRequest();
+    if (wasOrder && !isStartedSince) this.#isHeld = true;
+    else await this.#dismiss();
     wakeup.poke();
   }
 
@@ -137,10 +138,12 @@ export class StopOrders implements Disposable {
   }
 
   async #dismissedUntil(): Promise<Milliseconds> {
+    const mayBeParking = isGateShut(this.#context);
     const note = await this.#context.ports.files.read(noOrderNote).catch(() => undefined);
     if (note === undefined) return -Infinity;
-    // The note is empty for a moment while the fallback writes it.
-    return note === '' ? Infinity : Number(note) / 1000;
+    if (/^\d+\n/.test(note)) return Number(note) / 1000;
+    // The fallback notes no time until it has parked the jobs. A script that was killed must not silence later stops.
+    return mayBeParking ? Infinity : -Infinity;
   }
 
   /** True if the target has stopped while muster was not running: before it began, or between two attempts. */

@@ -1,15 +1,18 @@
 /**
- * Tells a stop of the cluster from the stop of another unit that has only reached muster-waiting.target. An
- * administrator may stop a unit that pacemaker requires, to repair it, or a daemon that this node does not use.
+ * Tells an order to stop the cluster from other stops that reach muster-waiting.target. An administrator may stop a unit
+ * that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops the daemon
+ * for the time of an upgrade.
  */
 import { askOnce, reach } from '../boot/behind-the-gate.ts';
-import { clusterDaemons } from '../cluster/units.ts';
+import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
 import { daemonsOf, isGateShut, isInactive, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const together: Milliseconds = 1000;
+/** `systemctl stop` with several units has requested them all after this time. */
+const restOfCommand: Milliseconds = 200;
 
 /** systemd passes a stop of these units on to this one. Nobody repairs the slices and the targets of the early boot. */
 const stoppedBy = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[] =>
@@ -17,12 +20,19 @@ const stoppedBy = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[
     unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
   );
 
+interface SeenJob {
+  readonly unit: string;
+  readonly id: number;
+  readonly at: Milliseconds;
+}
+
 export class StopSources {
   readonly #context: RunContext;
   readonly #signal: AbortSignal;
-  /** The latest job of each unit, unless it has turned out to be a start. Signals omit the type of a job. */
-  readonly #stops = new Map<string, { readonly id: number; readonly at: Milliseconds }>();
-  #finding: Promise<string[]> | undefined;
+  /** For each daemon of muster.yaml, the units whose stop systemd passes on to it. */
+  readonly #below = new Map<string, ReadonlySet<string>>();
+  /** The latest jobs, except those that have turned out to be starts. Signals omit the type of a job. */
+  #jobs: SeenJob[] = [];
   #followsSince: Milliseconds = Infinity;
 
   constructor(context: RunContext, signal: AbortSignal) {
@@ -32,28 +42,44 @@ export class StopSources {
 
   /** Begins to note the jobs of the units whose stop can reach the target. */
   async follow(): Promise<void> {
-    const { unitStates, ports } = this.#context;
+    const { config, unitStates, ports, progress } = this.#context;
+    const ask = askOnce(ports.systemd);
+    const factsOf = async (unit: string) => progress.facts.get(unit) ?? (await ask(unit));
     // systemd passes a stop on only through a daemon that has a job.
-    const units = [...clusterDaemons, ...(isGateShut(this.#context) ? await this.#required() : [])];
+    for (const daemon of isGateShut(this.#context) ? daemonsOf(config) : [])
+      this.#below.set(daemon, await reach([daemon], factsOf, stoppedBy));
+
+    const units = [...clusterDaemons, ...this.#required];
     await unitStates.follow(units);
     for (const unit of units) this.#watch(unit);
     this.#followsSince = ports.clock.now();
   }
 
-  /** True if the stop at this time was given to another unit than the daemons of muster.yaml. */
-  async wasOfOtherUnit(stoppedAt: Milliseconds): Promise<boolean> {
-    if (stoppedAt < this.#followsSince) return this.#hasRequiredChanged(stoppedAt);
+  /** True if a person has given the stop at this time to a daemon of muster.yaml. */
+  async wasOrder(stoppedAt: Milliseconds): Promise<boolean> {
+    if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
+    const { config, ports } = this.#context;
+    const recent = () => this.#jobs.filter(({ at }) => at >= stoppedAt - together);
 
     // systemd numbers the job of the unit that somebody has named before the jobs that follow from it.
-    const recent = [...this.#stops].filter(([, { at }]) => at >= stoppedAt - together);
-    const [first] = recent.sort(([, one], [, other]) => one.id - other.id).map(([unit]) => unit);
-    this.#stops.clear();
-    if (first === undefined) return false;
+    const [named] = recent()
+      .sort((one, other) => one.id - other.id)
+      .map(({ unit }) => unit);
+    if (named === undefined) return true;
+    if (daemonsOf(config).includes(named) && !(await this.#isBeingUpgraded(named))) return true;
 
-    const own = daemonsOf(this.#context.config);
-    // A script may stop all three daemons in a row.
-    if (clusterDaemons.includes(first)) return !recent.some(([unit]) => own.includes(unit));
-    return true;
+    await ports.clock.sleep(restOfCommand, this.#signal);
+    const jobs = recent();
+    this.#jobs = [];
+    return daemonsOf(config).some(daemon => {
+      const explained = daemon === named || this.#below.get(daemon)?.has(named) ? 1 : 0;
+      return jobs.filter(({ unit }) => unit === daemon).length > explained;
+    });
+  }
+
+  get #required(): string[] {
+    const units = new Set([...this.#below.values()].flatMap(below => [...below]));
+    return [...units].filter(unit => !clusterDaemons.includes(unit));
   }
 
   #watch(unit: string): void {
@@ -61,37 +87,31 @@ export class StopSources {
     let before = unitStates.get(unit);
     const note = (state: UnitState) => {
       const { job } = state;
-      const isNew = job !== undefined && job.id !== before?.job?.id;
-      if (isNew && !this.#isRecent(unit)) this.#stops.set(unit, { id: job.id, at: ports.clock.now() });
+      const at = ports.clock.now();
+      if (job && job.id !== before?.job?.id)
+        this.#jobs = [...this.#jobs.filter(old => old.at > at - 10 * together), { unit, id: job.id, at }];
 
-      const hasStarted = isInactive(before) && !isInactive(state);
-      if (hasStarted && this.#stops.get(unit)?.id === (job ?? before?.job)?.id) this.#stops.delete(unit);
+      const startJob = isInactive(before) && !isInactive(state) ? (job ?? before?.job) : undefined;
+      if (startJob) this.#jobs = this.#jobs.filter(({ id }) => id !== startJob.id);
       before = state;
     };
     unitStates.onChange(unit, note, this.#signal);
   }
 
-  /** A start that follows a stop at once must not hide it. */
-  #isRecent(unit: string): boolean {
-    const at = this.#stops.get(unit)?.at ?? -Infinity;
-    return this.#context.ports.clock.now() < at + together / 2;
+  /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */
+  async #isBeingUpgraded(daemon: string): Promise<boolean> {
+    if (daemon === corosync) return false;
+    const argv = ['dpkg-query', '--status', daemon === pacemaker ? 'pacemaker' : 'pacemaker-remote'];
+    const { stdout } = await this.#context.ports.commands.run(argv, { timeout: 5000, signal: this.#signal });
+    return /^Status: install \w+ (half-|unpacked)/m.test(stdout);
   }
 
   /** muster has no signals from before this run. So it asks whether a required unit has stopped or started since. */
   async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {
-    if (!isGateShut(this.#context)) return false;
-    const required = await Promise.all((await this.#required()).map(unit => this.#context.ports.systemd.unit(unit)));
+    const required = await Promise.all(this.#required.map(unit => this.#context.ports.systemd.unit(unit)));
     return required.some(({ activeExitAt, inactiveEnterAt, inactiveExitAt, job }) => {
       const isStartedAgain = inactiveEnterAt > 0 && inactiveExitAt > Math.max(stoppedAt, inactiveEnterAt);
       return job?.type === 'stop' || (activeExitAt > 0 && activeExitAt >= stoppedAt - together) || isStartedAgain;
     });
-  }
-
-  #required(): Promise<string[]> {
-    const { config, ports, progress } = this.#context;
-    const known = daemonsOf(config).flatMap(unit => progress.facts.get(unit) ?? []);
-    const others = (facts: UnitFacts) => stoppedBy(facts).filter(unit => !clusterDaemons.includes(unit));
-    this.#finding ??= reach(known.flatMap(others), askOnce(ports.systemd), others).then(units => [...units]);
-    return this.#finding;
   }
 }

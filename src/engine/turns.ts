@@ -1,13 +1,32 @@
-/** Decides which services of muster.yaml systemd would start in their turn by itself, if the gate opened now. */
-import { isOwn, waitsForAny, type JobGraph } from '../boot/behind-the-gate.ts';
+/** Gives each service of muster.yaml its turn, with as few parked jobs as systemd's own orders allow. */
+import { isOfTheSite, isOwn, waitsForAny, waitsOutside, type JobGraph } from '../boot/behind-the-gate.ts';
+import { gateUnit } from '../boot/units.ts';
 import { behindTheCluster, clusterDaemons, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isUp, type Systemd } from '../systemd/systemd.ts';
 import { daemonsOf, unitsOf, type RunContext } from './context.ts';
 
 export function comesBeforeDaemons(unit: string, config: Config): boolean {
   const units = unitsOf(config);
   return units.indexOf(unit) < units.findIndex(other => clusterDaemons.includes(other));
+}
+
+/**
+ * Lets a service before the daemons pass the shut gate, once nothing else holds it. Returns false if muster has to park
+ * the other jobs instead.
+ */
+export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): Promise<boolean> {
+  if (!graph.has(unit)) return true;
+  const atGate = graph.get(gateUnit) ?? [];
+  const gated = atGate.map(one => one.unit);
+  const job = atGate.find(one => one.unit === unit);
+  if (!job || waitsForAny(graph, unit, gated)) return false;
+  if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
+
+  // A job that ignores its orders holds no other job back. systemd would notice that when another job ahead of one ends.
+  const followers = (graph.get(unit) ?? []).filter(one => isOfTheSite(one.unit) && !gated.includes(one.unit));
+  if (await waitsOutside(followers, graph, systemd)) return false;
+  return (await systemd.startAtOnce(unit)) === undefined;
 }
 
 /** True if no service stands between the daemons or waits behind the gate, so that no job can be out of turn. */

@@ -23,7 +23,8 @@ export const outcomes = {
     exit: exitStatus.held,
     cause:
       'The node went down uncleanly and the rejoin guard holds it, or the kernel command line has `nocluster`. Or somebody has stopped the cluster during the run. pcsd was started anyway.',
-    remedy: 'Find out why the node went down, then run `muster release`. Or boot without `nocluster`. After a stop, run `muster up`.',
+    remedy:
+      'Find out why the node went down, then run `muster release`. Or boot without `nocluster`. After a stop, run `muster up`.',
   },
   failed: {
     exit: exitStatus.failure,

@@ -3,8 +3,9 @@ import { spareFinishedOneshots } from '../../src/boot/finished-oneshots.ts';
 import { pathInThisBoot } from '../../src/boot/parked-list.ts';
 import { runFolder, unparkUnit } from '../../src/boot/units.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
+import { SystemdError } from '../../src/systemd/systemd.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import { boot, failsAtFirst, lateBy, type BootOptions } from './support/boot.ts';
+import { boot, failsAtFirst, lateBy, multiUser, startsOfAll, type BootOptions } from './support/boot.ts';
 
 const list = `${runFolder}/once`;
 const route: VirtualUnit = { name: 'route.service', type: 'oneshot', before: [corosync] };
@@ -46,4 +47,11 @@ test.each([
 ])('$when lists $listed', async ({ time, corosync, listed }) => {
   const one = await lateBy(time, requiring(route, corosync));
   expect([(await one.run('up')).code, one.stores.text(list)]).toEqual([0, listed]);
+});
+
+test('a refused reload keeps neither the boot nor the cluster waiting', async () => {
+  const one = await lateBy(200_000, requiring(route));
+  one.world.systemd.reload = () => Promise.reject(new SystemdError('systemd-late'));
+  await one.run('up');
+  expect(startsOfAll(one, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
 });

@@ -92,3 +92,22 @@ test.each<[string, (one: Boot) => unknown]>([
   await one.run('up');
   expect([requestsFor(one, needs), one.startsOf(follows.name)]).toEqual([0, [200_300]]);
 });
+
+test('a unit whose own dependency was stopped and started during the wait starts with the cluster', async () => {
+  const one = await lateBy(60_000, { enabled: [{ name: 'db.service' }, { ...follows, requires: ['db.service'] }] });
+  one.systemctl(10_100, 'stop', 'db.service');
+  one.systemctl(10_200, 'start', 'db.service');
+  await one.run('up');
+  expect(one.startsOf(follows.name)).toEqual([60_300]);
+});
+
+test('a unit that has failed after the end of the boot starts again only after the parked ones', async () => {
+  const one = await lateBy(100_000, {
+    enabled: [
+      { ...needs, starts: [{ takes: 2000 }] },
+      { ...afterBoot, ...failsAtFirst },
+    ],
+  });
+  await one.run('up');
+  expect(startsOfAll(one, [needs.name, afterBoot.name])).toEqual([[102_300], [102_300]]);
+});

@@ -257,6 +257,13 @@ describe('services of the file', () => {
     expect(startsOfAll(one, [app.name, corosync])).toEqual([[0], [300]]);
   });
 
+  test('one before the daemons does not pass the gate if another job could then overtake it', async () => {
+    const slow: VirtualUnit = { name: 'slow.service', starts: [{ takes: 500 }] };
+    const enabled = [{ ...app, starts: [{ takes: 2000 }] }, slow, { ...afterApp, after: [app.name, slow.name] }];
+    const one = await boot({ file: 'version: 1\nservices: [app, corosync, pacemaker]\n', enabled, gated: [app.name] });
+    expect([(await one.run('up')).code, stops(one)]).toEqual([0, expect.arrayContaining(['stop after-app'])]);
+  });
+
   test('a stop while one before the daemons starts keeps the cluster down', async () => {
     const file = 'version: 1\nservices: [app, corosync, pacemaker]\n';
     const one = await boot({ file, enabled: [{ ...app, starts: [{ takes: 2000 }] }], gated: [app.name] });

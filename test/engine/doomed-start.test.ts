@@ -84,3 +84,10 @@ describe('without the ring address, the units that can do without the cluster st
     expect([startRequests(one), ...startsOfAll(one, siteNames)]).toEqual([[], [time], [time], []]);
   });
 });
+
+test('corosync is not started alone if the file was mended since the last check', async () => {
+  const one = await rejecting(mistake, waitsForData());
+  one.at(2999, () => one.world.host.commands.answer(['corosync', '-t'], { exitCode: 0 }));
+  await one.run('up');
+  expect(startRequests(one)).toEqual([]);
+});

@@ -156,7 +156,18 @@ describe.each([
     const one = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
     one.systemctl(time, 'stop', pacemakerRemote);
     one.systemctl(time + 5000, 'stop', pacemakerRemote, pacemaker);
-    expect([(await one.run('up')).code, one.world.host.clock.now()]).toEqual([3, time + 5000]);
+    expect([(await one.run('up')).code, one.world.host.clock.now()]).toEqual([3, time + 5200]);
+  });
+
+  test.each([
+    { by: "pacemaker's package", status: 'reinstreq half-installed', units: [pacemaker], code: 0 },
+    { by: 'a person', status: 'ok installed', units: [pacemaker], code: 3 },
+    { by: 'pcs during an upgrade', status: 'ok unpacked', units: [pacemaker, corosync], code: 3 },
+  ])('a stop by $by ends the run with $code', async ({ status, units, code }) => {
+    const one = await lateBy(200_000);
+    one.world.host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: `Status: install ${status}\n` });
+    one.systemctl(time, 'stop', ...units);
+    expect((await one.run('up')).code).toBe(code);
   });
 
   test('a start right after a stop wins, and brings back the unit that has lost its job', async () => {
@@ -192,6 +203,13 @@ describe('a unit that pacemaker requires', () => {
     expect((await one.run('up')).code).toBe(0);
   });
 
+  test('does not hide a stop of the cluster in the same command', async () => {
+    const one = await lateBy(60_000, options);
+    one.systemctl(10_000, 'stop', store.name);
+    one.systemctl(10_005, 'stop', pacemaker);
+    expect((await one.run('up')).code).toBe(3);
+  });
+
   test('does not hide a stop of the cluster by starting just before it', async () => {
     const one = await lateBy(60_000, options);
     one.at(5000, () => one.world.systemd.vanish(store.name));
@@ -199,6 +217,13 @@ describe('a unit that pacemaker requires', () => {
     one.systemctl(10_100, 'stop', pacemaker);
     expect((await one.run('up')).code).toBe(3);
   });
+});
+
+test('a fallback that was killed while it parked silences no later stop', async () => {
+  const one = await lateBy(200_000);
+  one.stores.put(noOrderNote, 'Infinity\n');
+  one.systemctl(100_000, 'stop', corosync);
+  expect((await one.run('up')).code).toBe(3);
 });
 
 test('the stops with which the fallback parks the jobs are no order', async () => {
