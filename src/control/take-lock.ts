@@ -109,6 +109,7 @@ export async function takeLockToStart(caller: Operator, ports: Ports): Promise<H
 function tryRunLock(caller: Operator, verb: Verb): Promise<Lock> {
   const { pid, trigger } = caller.system.identity();
   const since = caller.host.clock.wallTime().toISOString();
+  // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
   return tryLock(caller, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 

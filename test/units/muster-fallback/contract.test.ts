@@ -1,0 +1,265 @@
+/** muster and its fallback share files and rules. Here the real code of one side writes, and that of the other reads. */
+import { readdirSync } from 'node:fs';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { spareFinishedOneshots } from '../../../src/boot/finished-oneshots.ts';
+import {
+  isOwed,
+  readParked,
+  writeList,
+  writeParked,
+  type ParkedUnit,
+  type Role,
+} from '../../../src/boot/parked-list.ts';
+import type { Sign } from '../../../src/boot/signs-of-life.ts';
+import { requestedTarget, runFolder, unparkUnit } from '../../../src/boot/units.ts';
+import { writeWaitRecord } from '../../../src/boot/wait-record.ts';
+import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import type { Operator } from '../../../src/control/operator.ts';
+import { takeLock } from '../../../src/control/take-lock.ts';
+import { createRejoinGuard, guardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
+import { acquireLock } from '../../../src/host/system.ts';
+import type { Ports } from '../../../src/ports.ts';
+import type { UnitFacts } from '../../../src/systemd/systemd.ts';
+import { boot } from '../../boot/support/boot.ts';
+import { fakeSystemd } from '../../findings/support/fake-systemd.ts';
+import { config } from '../../findings/support/node.ts';
+import type { Machine, Properties, Run } from './support/machine.ts';
+import { configure, filesOf, portsOf } from './support/muster-side.ts';
+import {
+  active,
+  bootId,
+  clusterRuns,
+  daemons,
+  escapedMount,
+  fallBack,
+  gateJob,
+  giveSign,
+  idleNode,
+  list,
+  musterEnds,
+  musterExits,
+  musterRuns,
+  openedAt,
+  parkedNode,
+  queued,
+  waitingNode,
+} from './support/scenes.ts';
+
+describe('muster and the fallback decide a hold alike', () => {
+  const hold = 'rejoin: { afterUncleanShutdown: hold }';
+  const limit = 'rejoin: { maxUncleanBoots: 1 }';
+  const both = 'rejoin: { afterUncleanShutdown: hold, maxUncleanBoots: 1 }';
+  const loop = 'crash, boot, muster, crash, boot, muster';
+
+  /** Plays the events of a history, and returns the guard of its last boot. Only units/muster-guard writes marks. */
+  async function liveThrough(node: Machine, file: string, history: string): Promise<RejoinGuard> {
+    let [thisBoot, run] = [bootId, 0];
+    const clock = { wallTime: (): Date => new Date(0) };
+    const guard = (): RejoinGuard =>
+      createRejoinGuard({ files: filesOf(node), clock, bootId: thisBoot, rejoin: config(file).rejoin });
+    const mark = (name: string, text = `run-${++run}\n`): void => {
+      for (const old of ['running', 'clean']) node.remove(`${guardFolder}/${old}`);
+      node.write(`${guardFolder}/${name}`, text);
+    };
+    const events: Readonly<Record<string, () => unknown>> = {
+      boot: () => node.write('/proc/sys/kernel/random/boot_id', `${(thisBoot += '1')}\n`),
+      muster: () => guard().enter(),
+      crash: () => mark('running'),
+      'crash on a full disk': () => mark('running', ''),
+      'orderly stop': () => mark('clean'),
+      'damaged record': () => node.write(`${guardFolder}/record.json`, '{'),
+      release: () => guard().release(false),
+      'release --once': () => guard().release(true),
+    };
+    for (const name of history.split(', ')) await (events[name] ?? expect.unreachable(name))();
+    return guard();
+  }
+
+  test.each<[string, string, boolean]>([
+    ['fallback: start', 'crash, boot', false],
+    [both, 'boot', false],
+    [hold, 'orderly stop, boot, muster', false],
+    [hold, 'crash, boot', true],
+    [hold, 'crash on a full disk, boot, muster', true],
+    [hold, 'crash, boot, muster, release', false],
+    [hold, 'crash, boot, release, crash, boot', true],
+    [hold, 'crash, boot, release, damaged record', true],
+    [hold, 'crash, boot, release --once', false],
+    [hold, 'crash, boot, release --once, boot', true],
+    [limit, 'crash, boot, muster', false],
+    [limit, loop, true],
+    [limit, `${loop}, release`, false],
+    [limit, `${loop}, release --once`, false],
+    [limit, `${loop}, release --once, crash, boot`, true],
+    [both, 'muster, boot, muster, boot, muster', true],
+  ])('%s after %s: %s', async (file, history, isHeld) => {
+    const node = parkedNode();
+    configure(node, file);
+    const { held } = await (await liveThrough(node, file, history)).look();
+    expect(held !== undefined).toBe(isHeld);
+    expect(fallBack(node)).toMatchObject({ status: 1, started: isHeld ? [] : daemons });
+  });
+});
+
+describe('the drop-ins', () => {
+  test('tell of fallback: hold', () => {
+    const node = parkedNode();
+    configure(node, 'fallback: hold');
+    expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
+  });
+
+  test('tell that corosync is the whole cluster', () => {
+    const node = idleNode();
+    configure(node, 'services: [corosync]', unparkUnit);
+    list(node, ['app.service needs']);
+    node.set(corosync, queued);
+    expect(node.run('unpark').started).toEqual(['app.service']);
+  });
+});
+
+test('the lock leaves the services of the file to a `muster up` by hand, for as long as its process lives', async () => {
+  const node = parkedNode('agent.service own');
+  clusterRuns(node);
+  const system = {
+    identity: () => ({ pid: 4711, trigger: 'manual' }),
+    lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
+  };
+  const caller = { system, runtime: runFolder, host: { clock: { wallTime: () => new Date(0) } } };
+  const lock = await takeLock(caller as unknown as Operator, 'up');
+  onTestFinished(() => lock.release());
+  node.write('/proc/4711/stat', '');
+  expect(node.run('unpark').started).toEqual([]);
+  node.remove('/proc/4711');
+  expect(node.run('unpark').started).toEqual(['agent.service']);
+});
+
+test.each<[Sign, string, Run['status']]>([
+  ['alive', 'running', 'still runs'],
+  ['unable', 'running', 1],
+  ['again', 'activating', 'still runs'],
+  ['ended', 'failed', 0],
+])('the sign %s of a muster that is %s gives the watcher the status %s', (sign, state, status) => {
+  const node = parkedNode();
+  if (state === 'running') musterRuns(node);
+  else musterExits(node, state);
+  giveSign(node, sign);
+  expect(fallBack(node).status).toBe(status);
+});
+
+test.each([
+  ['this job of the gate lets a request through', gateJob, 2],
+  ['another job of the gate does not', gateJob * 10, undefined],
+])('the wait record of %s', async (_, job, opened) => {
+  const node = waitingNode();
+  musterRuns(node);
+  node.set(requestedTarget, active);
+  await writeWaitRecord({ gateJob: job, since: 3000.5 }, portsOf(node) as unknown as Ports);
+  expect(openedAt(node.run('watch', { seconds: 3 }))).toBe(opened);
+});
+
+test('the mark of a finished oneshot is where its condition looks for it', async () => {
+  const [node, route] = [idleNode(), 'route.service'];
+  const {
+    ports: { systemd },
+  } = await boot({ units: [{ name: route, type: 'oneshot' }], daemons: { corosync: { requires: [route] } } });
+  await spareFinishedOneshots(daemons, { files: filesOf(node), systemd });
+  node.set('sysinit.target', { InvocationID: (await systemd.unit('sysinit.target')).invocationId });
+  node.set(route, { InactiveExitTimestampMonotonic: 5 });
+  const dropIn = node.read(`/run/systemd/system/${route}.d/60-muster-once.conf`) ?? '';
+  const mark = /ConditionPathExists=!(.*)/.exec(dropIn)?.[1]?.replace('%n', route) ?? '';
+  expect(node.has(mark)).toBe(false);
+  node.run('once');
+  expect(node.has(mark)).toBe(true);
+});
+
+describe('the parked list', () => {
+  const either = [false, true];
+  const flags = either.flatMap(wasEnabled => either.map(wasQueued => ({ wasEnabled, wasQueued })));
+
+  test('the fallback requests a unit of each role with each set of flags', async () => {
+    const node = idleNode();
+    const roles: readonly Role[] = ['own', 'needs', 'wants', 'follows', 'beyond'];
+    const listed = roles
+      .flatMap(role => either.flatMap(isLate => flags.map(set => ({ role, isLate, ...set }))))
+      .filter(({ role, isLate }) => role !== 'beyond' || !isLate)
+      .map((one, index) => ({ ...one, unit: `a\\x2d${index}.mount` }));
+    for (const { unit } of listed) node.set(unit, { WantedBy: 'multi-user.target' });
+    await writeParked(listed, portsOf(node));
+    clusterRuns(node);
+    expect([...node.run('unpark').started, ...node.run('catch-up').started]).toEqual(listed.map(({ unit }) => unit));
+    expect(readdirSync(node.root + runFolder)).toEqual([]);
+  });
+
+  test('muster reads the lines that the fallback has changed or added', async () => {
+    const node = waitingNode();
+    const plain = { isLate: false, wasEnabled: true, wasQueued: false };
+    const app: ParkedUnit = { ...plain, unit: escapedMount, role: 'needs', isLate: true, wasQueued: true };
+    const log: ParkedUnit = { ...plain, unit: 'log.service', role: 'follows', wasEnabled: false };
+    node.set(app.unit, queued);
+    await writeList([app, log], portsOf(node));
+    musterEnds(node);
+    node.run('watch');
+    expect(await readParked(portsOf(node))).toEqual([
+      { ...app, wasQueued: false },
+      { ...log, wasQueued: true },
+      ...daemons.map(unit => ({ ...plain, unit, role: 'own' })),
+    ]);
+  });
+
+  const by = 'multi-user.target';
+  /** Each state of a unit as muster sees it, and as systemctl shows it. The cluster is up at 50ms, if at all. */
+  const states: Readonly<Record<string, readonly [Partial<UnitFacts>, Properties]>> = {
+    forgotten: [{}, {}],
+    wanted: [{ wantedBy: [by] }, { WantedBy: by }],
+    required: [{ requiredBy: [by] }, { RequiredBy: by }],
+    bound: [{ boundBy: [by] }, { BoundBy: by }],
+    upheld: [{ upheldBy: [by] }, { UpheldBy: by }],
+    triggered: [{ triggeredBy: [by] }, { TriggeredBy: by }],
+    queued: [{ job: { id: 20, type: 'start' } }, queued],
+    masked: [{ loadState: 'masked' }, { LoadState: 'masked' }],
+    disabled: [{ unitFileState: 'disabled' }, { UnitFileState: 'disabled' }],
+    active: [{ activeState: 'active' }, active],
+    restarting: [{ activeState: 'activating' }, { ActiveState: 'activating' }],
+    finished: [
+      { wantedBy: [by], inactiveExitAt: 9 },
+      { WantedBy: by, InactiveExitTimestampMonotonic: 9000 },
+    ],
+    skippedEarly: [
+      { wantedBy: [by], conditionAt: 49 },
+      { WantedBy: by, ConditionTimestampMonotonic: 49_000 },
+    ],
+    skippedLate: [
+      { wantedBy: [by], conditionAt: 51 },
+      { WantedBy: by, ConditionTimestampMonotonic: 51_000 },
+    ],
+    failedEarly: [
+      { activeState: 'failed', conditionAt: 49 },
+      { ActiveState: 'failed', ConditionTimestampMonotonic: 49_000 },
+    ],
+    failedLate: [
+      { activeState: 'failed', conditionAt: 50 },
+      { ActiveState: 'failed', ConditionTimestampMonotonic: 50_000 },
+    ],
+  };
+
+  test.each([
+    ['runs', 50],
+    ['starts', undefined],
+  ])('isOwed and is_owed agree while the cluster %s', async (_, upAt) => {
+    const node = idleNode();
+    if (upAt === undefined) node.set(pacemaker, queued);
+    else clusterRuns(node);
+    const usual = await fakeSystemd({ 'a.service': { unitFileState: 'enabled' } }).unit('a.service');
+    const rows = Object.entries(states).flatMap(([name, [facts, shown]]) =>
+      flags.map(set => {
+        const unit = `${name}${set.wasEnabled ? '-enabled' : ''}${set.wasQueued ? '-queued' : ''}.service`;
+        node.set(unit, shown);
+        return { unit, role: 'needs' as const, isLate: false, ...set, facts: { ...usual, ...facts } };
+      }),
+    );
+    await writeParked(rows, portsOf(node));
+    const owed = rows.filter(row => isOwed(row, row.facts, upAt)).map(({ unit }) => unit);
+    expect(owed).toContain('wanted-enabled-queued.service');
+    expect(node.run('unpark').started).toEqual(owed);
+  });
+});

@@ -1,0 +1,83 @@
+/** What the watcher leaves behind when muster ends in order. */
+import { describe, expect, test } from 'vitest';
+import { fallbackNote, waitingTarget } from '../../../src/boot/units.ts';
+import { pacemaker } from '../../../src/cluster/units.ts';
+import type { Machine } from './support/machine.ts';
+import {
+  clusterRuns,
+  daemonLines,
+  daemons,
+  idleNode,
+  inactive,
+  listPath,
+  loginMessage,
+  musterEnds,
+  musterRuns,
+  openedAt,
+  parkedNode,
+  queued,
+  waitingNode,
+  wantedTarget,
+} from './support/scenes.ts';
+
+test('with an open gate and no list, it ends at once and removes the note of an earlier fallback', () => {
+  const node = idleNode();
+  node.write(fallbackNote, 'earlier\n');
+  expect(node.run('watch')).toMatchObject({ status: 0, at: 1, orders: [] });
+  expect(node.has(fallbackNote)).toBe(false);
+});
+
+test('it outlasts the stop and start with which `muster up` takes over', () => {
+  const node = waitingNode();
+  musterEnds(node);
+  node.at(2, () => musterRuns(node, 2));
+  expect(node.run('watch', { seconds: 4 })).toMatchObject({ status: 'still runs', orders: [] });
+});
+
+describe('without the cluster', () => {
+  test.each([waitingTarget, wantedTarget])('a stop of %s ends the boot and removes the login message', target => {
+    const node = waitingNode('app.service needs', 'log.service follows');
+    node.set(target, inactive);
+    node.write(loginMessage, 'muster waits for its prerequisites\n');
+    const run = node.run('watch');
+    expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
+    expect(node.lines(listPath)).toEqual([...daemonLines, 'app.service needs', 'log.service follows queued']);
+  });
+
+  test('a login message that tells of a hold stays', () => {
+    const node = parkedNode();
+    node.set(wantedTarget, inactive);
+    node.write(loginMessage, 'This node is held.\n');
+    expect([node.run('watch').status, node.has(loginMessage)]).toEqual([0, true]);
+  });
+
+  test('a unit that has failed without it gets its next try only with the cluster', () => {
+    const node = parkedNode('log.service follows queued');
+    node.set('log.service', { ActiveState: 'failed' });
+    musterEnds(node);
+    expect(node.run('watch').started).toEqual([]);
+    for (const unit of daemons) node.set(unit, queued);
+    expect(node.run('unpark').started).toEqual(['log.service']);
+  });
+});
+
+describe('with the cluster', () => {
+  function endedNode(): Machine {
+    const node = parkedNode('agent.service own', 'app.service needs late', 'web.service beyond queued');
+    node.set('web.service', { ActiveState: 'failed' });
+    clusterRuns(node);
+    musterEnds(node);
+    return node;
+  }
+
+  test('the units of the site start, but no service that muster has chosen to leave down', () => {
+    expect(endedNode().run('watch')).toMatchObject({ status: 0, started: ['app.service', 'web.service'] });
+  });
+
+  test('after a stop and a start, the services of the file start too, and units beyond the boot wait for pacemaker', () => {
+    const node = endedNode();
+    node.set(waitingTarget, inactive);
+    node.set(pacemaker, { ActiveState: 'activating', ...queued });
+    expect(node.run('watch').started).toEqual(['agent.service', 'app.service']);
+  });
+});

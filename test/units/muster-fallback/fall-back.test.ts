@@ -1,0 +1,121 @@
+/** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
+import { describe, expect, test } from 'vitest';
+import { bootUnit, fallbackNote, waitingTarget } from '../../../src/boot/units.ts';
+import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import type { Machine } from './support/machine.ts';
+import {
+  active,
+  daemonLines,
+  daemons,
+  fallBack,
+  idleNode,
+  inactive,
+  list,
+  listPath,
+  loginMessage,
+  musterExits,
+  opening,
+  parkedNode,
+  waitingNode,
+  wantedTarget,
+} from './support/scenes.ts';
+
+describe('without a hold', () => {
+  test('the queued jobs run, and none is requested again', () => {
+    expect(fallBack(waitingNode('app.service needs'))).toMatchObject({ status: 1, orders: [opening] });
+  });
+
+  test('the parked units start in their order, except those beyond a target of the boot', () => {
+    const node = parkedNode('b.service needs', 'a.service follows late', 'web.service beyond queued');
+    expect(fallBack(node).started).toEqual([...daemons, 'b.service', 'a.service']);
+    expect(node.lines(listPath)).toEqual(['web.service beyond queued']);
+  });
+
+  test('the journal, the console and `muster status` learn of it, and the login message goes', () => {
+    const node = parkedNode();
+    node.write('/dev/console', '');
+    node.write(loginMessage, 'muster waits\n');
+    const message =
+      'muster could not run for 15s, so systemd has started the enabled cluster without waiting for any prerequisite';
+    expect(fallBack(node).said).toContain(`<2>${message}; see: journalctl -b -u muster\n`);
+    expect(node.read('/dev/console')).toContain(`muster: ${message}`);
+    expect([node.lines(fallbackNote), node.has(loginMessage)]).toEqual([[message], false]);
+  });
+
+  test('muster gets no further attempt, and that stop does not count as an order', () => {
+    const node = parkedNode();
+    node.set(bootUnit, { ActiveState: 'activating', ConsistsOf: wantedTarget });
+    const { orders, started } = fallBack(node);
+    expect([orders[0], started]).toEqual([`stop --no-block ${bootUnit}`, daemons]);
+  });
+
+  test('a target that is not installed is no order to stop', () => {
+    const node = parkedNode();
+    node.set(wantedTarget, { ...inactive, LoadState: 'not-found' });
+    expect(fallBack(node).started).toEqual(daemons);
+  });
+
+  test('an enabled pacemaker starts although corosync is not enabled', () => {
+    const node = idleNode();
+    list(node, [`${corosync} own`, `${pacemaker} own enabled`]);
+    node.set(corosync, { UnitFileState: 'disabled' });
+    expect(fallBack(node).started).toEqual(daemons);
+  });
+});
+
+describe('the cluster stays down', () => {
+  test.each<[string, (node: Machine) => void]>([
+    ['the file has fallback: hold', node => (node.environment['MUSTER_HOLDS'] = 'always')],
+    ['it is disabled', node => node.set(pacemaker, { UnitFileState: 'disabled' })],
+    [
+      'somebody has stopped it',
+      node => {
+        musterExits(node, 'activating');
+        node.set(waitingTarget, inactive);
+      },
+    ],
+  ])('because %s, and only units that are merely ordered after it start', (reason, prepare) => {
+    const node = parkedNode('a.service needs', 'b.service wants', 'c.service follows late enabled');
+    prepare(node);
+    expect(fallBack(node)).toMatchObject({ status: 1, started: ['c.service'] });
+    expect(node.read(loginMessage)).toContain(`the cluster stays down on this node because ${reason}.`);
+    expect(node.lines(listPath)).toEqual([
+      ...daemonLines,
+      'a.service needs',
+      'b.service wants',
+      'c.service follows late enabled queued',
+    ]);
+  });
+
+  test.each([corosync, 'pacemaker_remote.service'])('if 0.3.0 has parked only %s, which is disabled since', unit => {
+    const node = idleNode();
+    list(node, [`${unit} own`]);
+    node.set(unit, { UnitFileState: 'disabled' });
+    expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
+  });
+
+  test('if a crash would hold the node and the disk with the marks hangs', () => {
+    const node = parkedNode();
+    node.environment['MUSTER_HOLDS'] = 'crash';
+    node.begin('disk-hangs');
+    expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
+  });
+
+  test('in a waiting boot too, because the jobs go before the gate opens', () => {
+    const node = waitingNode();
+    node.environment['MUSTER_HOLDS'] = 'always';
+    expect(fallBack(node).orders).toEqual([
+      `stop --no-block -- ${corosync}`,
+      `start --job-mode=ignore-dependencies ${waitingTarget}`,
+      opening,
+    ]);
+    expect(node.lines(listPath)).toEqual(daemonLines);
+  });
+});
+
+test('a hold does not keep pacemaker from a node that votes already', () => {
+  const node = parkedNode();
+  node.environment['MUSTER_HOLDS'] = 'always';
+  node.set(corosync, active);
+  expect(fallBack(node).started).toEqual([pacemaker]);
+});

@@ -1,0 +1,105 @@
+/** A gate that ends although nobody has opened it parks the jobs behind it. */
+import { expect, test } from 'vitest';
+import { bootTarget, fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../../src/boot/units.ts';
+import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
+import type { Machine, Properties } from './support/machine.ts';
+import {
+  active,
+  daemonLines,
+  escapedMount,
+  inactive,
+  listPath,
+  queued,
+  unparkMark,
+  waitingNode,
+} from './support/scenes.ts';
+
+test.each<[string, (node: Machine) => void]>([
+  ['muster has opened the gate', node => node.set(bootTarget, inactive)],
+  ['the fallback has failed', node => node.set(fallbackUnit, { Result: 'exit-code' })],
+  ['the fallback cannot start', node => node.set(fallbackUnit, { Result: 'resources' })],
+  ['the node shuts down', node => node.begin('node-shuts-down')],
+  ['the node votes already', node => node.set(corosync, active)],
+  ['the remote node runs already', node => node.set('pacemaker_remote.service', active)],
+  ['the gate has no job', node => node.set(gateUnit, inactive)],
+])('the jobs stay if %s', (_, prepare) => {
+  const node = waitingNode();
+  prepare(node);
+  expect(node.run('gate-ended')).toMatchObject({ status: 0, orders: [] });
+});
+
+test.each<[string, (node: Machine) => void]>([
+  ['the watcher is killed', node => node.set(fallbackUnit, { Result: 'signal' })],
+  [
+    'somebody stops all units of muster',
+    node => {
+      node.set(bootTarget, inactive);
+      node.set(fallbackUnit, { ...queued, JobType: 'stop' });
+    },
+  ],
+])('the daemons are parked if %s', (_, prepare) => {
+  const node = waitingNode();
+  prepare(node);
+  expect(node.run('gate-ended').orders).toContain(`stop --no-block -- ${corosync}`);
+  expect(node.lines(listPath)).toEqual(daemonLines);
+});
+
+test('listed jobs go last first and before the daemons, except those that run or come beyond the boot', () => {
+  const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
+  node.set('c.service', { JobState: 'running' });
+  expect(node.run('gate-ended').orders).toEqual([
+    `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
+    `stop --no-block -- ${corosync}`,
+    `start --job-mode=ignore-dependencies ${waitingTarget}`,
+  ]);
+  expect(node.lines(listPath)).toEqual([
+    ...daemonLines,
+    `${escapedMount} needs`,
+    'b.service follows',
+    'c.service wants queued',
+    'web.service beyond queued',
+  ]);
+});
+
+test('without a list, each unit that loses its job is listed, unless it has run or comes back with corosync', () => {
+  const node = waitingNode();
+  const lost = ['app.service', 'ran.service', 'sbd.service', 'muster-guard.service'];
+  for (const unit of [...lost, escapedMount, qdevice, 'other.service']) node.set(unit, queued);
+  node.set('app.service', { UnitFileState: 'static' });
+  node.set('ran.service', { ConditionTimestampMonotonic: 5 });
+  node.set(pacemaker, { RequiredBy: lost.join(' ') });
+  node.set(gateUnit, { Before: `${corosync} ${pacemaker} ${qdevice} "srv-my\\\\x2ddata.mount" multi-user.target` });
+  node.run('gate-ended');
+  expect(node.lines(listPath)).toEqual([
+    ...daemonLines,
+    'app.service needs',
+    `${escapedMount} own enabled`,
+    `${qdevice} needs enabled`,
+  ]);
+  expect(node.has(unparkMark)).toBe(true);
+});
+
+test('a running service behind the gate is not stopped', () => {
+  const node = waitingNode();
+  node.set('agent.service', { ...active, ...queued });
+  node.set(gateUnit, { Before: `agent.service ${corosync}` });
+  expect(node.run('gate-ended').orders).toEqual([
+    `stop --no-block -- ${corosync}`,
+    `start --job-mode=ignore-dependencies ${waitingTarget}`,
+  ]);
+});
+
+test('muster learns that this stop of the daemons was no order', () => {
+  const node = waitingNode();
+  node.run('gate-ended');
+  expect(node.read(noOrderNote)).toBe('100000000\n');
+});
+
+test.each<[string, Properties]>([
+  ['is done', inactive],
+  ['is still queued', { ...queued, JobType: 'stop' }],
+])('an order to stop that %s stays in force', (_, target) => {
+  const node = waitingNode();
+  node.set(waitingTarget, target);
+  expect([node.run('gate-ended').orders, node.has(noOrderNote)]).toEqual([[`stop --no-block -- ${corosync}`], false]);
+});

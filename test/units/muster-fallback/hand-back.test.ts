@@ -1,0 +1,90 @@
+/** The removal of muster starts nothing early, and the parked units still start with the cluster. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, test } from 'vitest';
+import { catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { clusterDaemons } from '../../../src/cluster/units.ts';
+import { script, type Machine, type Run } from './support/machine.ts';
+import {
+  clusterRuns,
+  daemonLines,
+  daemons,
+  listPath,
+  opening,
+  parkedNode,
+  queued,
+  waitingNode,
+  wantedTarget,
+} from './support/scenes.ts';
+
+const copy = '/run/muster/muster-fallback';
+const runtimeUnits = '/run/systemd/system';
+const units = [unparkUnit, onceUnit, catchUpUnit, waitingTarget, wantedTarget];
+
+function handBack(node: Machine, installed: readonly string[] = units): Run {
+  for (const unit of installed) {
+    const text = readFileSync(`${dirname(script)}/${unit}`, 'utf8');
+    node.write(`/etc/systemd/system/${unit}`, text.replace('@fallback@', '/etc/systemd/muster-fallback'));
+  }
+  return node.run('hand-back');
+}
+
+function leftInRun(node: Machine): string[] {
+  const entries = readdirSync(`${node.root}/run`, { recursive: true, withFileTypes: true });
+  return entries.filter(entry => !entry.isDirectory()).map(({ name }) => name);
+}
+
+/** Runs the copy of the script for a unit, if one of the conditions of that unit holds. */
+function startCopy(node: Machine, unit: string): Run | undefined {
+  const text = node.read(`${runtimeUnits}/${unit}`) ?? '';
+  const paths = text.match(/(?<=^ConditionPathExists=\|?)\/.*/gm) ?? [];
+  if (paths.length > 0 && !paths.some(path => node.has(path))) return undefined;
+  const verb = /(?<=^ExecStart=.* )\S+$/m.exec(text)?.[0] ?? '';
+  return node.run(verb, { program: node.root + copy });
+}
+
+test('a waiting boot is parked before the gate opens', () => {
+  const node = waitingNode('log.service follows');
+  const { status, started, orders } = handBack(node);
+  expect([status, started, orders.at(-1)]).toEqual([0, [], opening]);
+  expect(node.lines(listPath)).toEqual([...daemonLines, 'log.service follows']);
+});
+
+test('each daemon wants a unit in /run that runs a copy of the script', () => {
+  const node = parkedNode('app.service needs');
+  handBack(node);
+  for (const daemon of clusterDaemons) {
+    expect(node.read(`${runtimeUnits}/${daemon}.wants/${unparkUnit}`)).toContain(
+      `ExecStart=/bin/sh ${node.root}${copy} unpark\n`,
+    );
+  }
+  expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual(units);
+});
+
+test('a unit that is not installed gets no empty file, which would mask it', () => {
+  const node = parkedNode('app.service needs');
+  handBack(node, [unparkUnit]);
+  expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual([unparkUnit]);
+});
+
+test.each<[string, string[]]>([['with a unit beyond the boot', ['web.service beyond queued']]])(
+  'the copies start the parked units with the cluster, and then remove themselves: %s',
+  (_, more) => {
+    const node = parkedNode('app.service needs', ...more);
+    handBack(node);
+    for (const unit of daemons) node.set(unit, queued);
+    expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
+    clusterRuns(node);
+    const orders = startCopy(node, catchUpUnit)?.orders;
+    expect([leftInRun(node), orders]).toEqual([[], ['daemon-reload']]);
+  },
+);
+
+test.each<[string, (node: Machine) => void]>([
+  ['nothing is parked', node => node.remove(listPath)],
+  ['the cluster runs', clusterRuns],
+])('nothing is copied if %s', (_, prepare) => {
+  const node = parkedNode();
+  prepare(node);
+  expect([handBack(node).status, node.has(copy), node.has(runtimeUnits)]).toEqual([0, false, false]);
+});

@@ -1,0 +1,130 @@
+/** The verbs that run when somebody starts the cluster after the boot has ended. */
+import { readdirSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import type { Machine } from './support/machine.ts';
+import {
+  clusterRuns,
+  daemonLines,
+  daemons,
+  escapedMount,
+  idleNode,
+  list,
+  listPath,
+  musterRuns,
+  parkedNode,
+  queued,
+  sysinitId,
+  unparkMark,
+} from './support/scenes.ts';
+
+const oneshots = '/run/muster/once';
+const marks = `/run/muster/finished.${sysinitId}`;
+
+describe('unpark', () => {
+  function requestedNode(...lines: string[]): Machine {
+    const node = parkedNode(...lines);
+    for (const unit of daemons) node.set(unit, queued);
+    return node;
+  }
+
+  test('clears start limits, requests the units in order without overruling a stop, and leaves nothing behind', () => {
+    const node = requestedNode(`${escapedMount} needs enabled`, 'agent.service own');
+    const units = `${escapedMount} agent.service`;
+    expect(node.run('unpark')).toMatchObject({
+      orders: [`reset-failed -- ${units}`, `start --no-block --job-mode=fail -- ${units}`],
+      said: `requesting the parked units: ${units}\n`,
+    });
+    expect(readdirSync(`${node.root}/run/muster`)).toEqual([]);
+  });
+
+  test('reads a list of 0.3.0, which does not say whether a unit was enabled', () => {
+    const node = requestedNode();
+    list(node, [`${corosync} own`, 'a.service needs', 'b.service wants late', 'c.service follows']);
+    node.set('a.service', { UnitFileState: 'disabled' });
+    expect(node.run('unpark').started).toEqual(['a.service', 'b.service', 'c.service']);
+  });
+
+  test('leaves the services of the file and the late units to a running muster', () => {
+    const later = ['agent.service own', 'b.service needs late enabled'];
+    const node = requestedNode('a.service wants', ...later);
+    musterRuns(node);
+    expect(node.run('unpark').started).toEqual(['a.service']);
+    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([[...daemonLines, ...later], true]);
+  });
+
+  test('delays no further start once only the daemons are listed', () => {
+    const node = requestedNode('a.service wants');
+    musterRuns(node);
+    node.run('unpark');
+    expect([node.lines(listPath), node.has(unparkMark)]).toEqual([daemonLines, false]);
+  });
+
+  test('does nothing if only corosync starts', () => {
+    const node = parkedNode('a.service needs');
+    node.set(corosync, queued);
+    expect([node.run('unpark').orders, node.has(unparkMark)]).toEqual([[], true]);
+  });
+
+  test('serves a remote node', () => {
+    const node = idleNode();
+    list(node, ['a.service needs']);
+    node.set('pacemaker_remote.service', queued);
+    expect(node.run('unpark').started).toEqual(['a.service']);
+  });
+
+  test('ignores the list from before a soft-reboot', () => {
+    const node = requestedNode('a.service needs');
+    node.set('sysinit.target', { InvocationID: 'sysinit-2' });
+    expect(node.run('unpark')).toMatchObject({ status: 0, orders: [] });
+  });
+});
+
+test('once marks a finished oneshot, but none that has failed, still runs or has not begun', () => {
+  const node = idleNode();
+  const finished = 'route@a\\x2db.service';
+  node.write(oneshots, `failed.service\n${finished}\nrunning.service\nnew.service\n`);
+  node.set(finished, { InactiveExitTimestampMonotonic: 5 });
+  node.set('failed.service', { ActiveState: 'failed', InactiveExitTimestampMonotonic: 5 });
+  node.set('running.service', { ActiveState: 'activating', InactiveExitTimestampMonotonic: 5 });
+  expect([node.run('once').status, readdirSync(node.root + marks)]).toEqual([0, [finished]]);
+});
+
+describe('catch-up', () => {
+  function startingNode(): Machine {
+    const node = parkedNode('web.service beyond enabled queued');
+    node.set('web.service', { ActiveState: 'failed', ConditionTimestampMonotonic: 5 });
+    node.set(pacemaker, queued);
+    node.write(oneshots, 'route.service\n');
+    node.write(`${marks}/route.service`, '');
+    return node;
+  }
+
+  test('waits for pacemaker, starts what has failed without it, and lets the oneshots run again', () => {
+    const node = startingNode();
+    node.at(4, () => clusterRuns(node));
+    const run = node.run('catch-up');
+    expect(run).toMatchObject({ status: 0, at: 4, started: ['web.service'] });
+    expect([node.has(marks), node.has(oneshots), run.orders.includes('daemon-reload')]).toEqual([false, false, false]);
+  });
+
+  test('keeps its lists for the next start if pacemaker fails', () => {
+    const node = startingNode();
+    node.at(2, () => node.set(pacemaker, { ActiveState: 'failed', Job: '' }));
+    expect(node.run('catch-up')).toMatchObject({ status: 0, orders: [] });
+    expect([marks, oneshots, unparkMark].map(path => node.has(path))).toEqual([false, true, true]);
+  });
+
+  test('leaves the failed units to a running muster', () => {
+    const node = startingNode();
+    clusterRuns(node);
+    musterRuns(node);
+    expect(node.run('catch-up')).toMatchObject({ status: 0, orders: [] });
+  });
+});
+
+test('an unknown verb only prints the usage', () => {
+  const run = idleNode().run('start');
+  expect(run).toMatchObject({ status: 2, calls: [] });
+  expect(run.said).toMatch(/^<3>usage: /);
+});

@@ -1,0 +1,175 @@
+/** Runs the real units/muster-fallback under /bin/sh in a temporary tree, with the stand-ins of stand-ins.sh. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { temporaryFolder } from '../../../host/support/temporary-folder.ts';
+
+export const script = join(import.meta.dirname, '../../../../units/muster-fallback');
+const standIns = join(import.meta.dirname, 'stand-ins.sh');
+/** The script finds only these programs, so it cannot reach the real systemctl. */
+const programs = ['cat', 'cp', 'grep', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'sh', 'tr'];
+/** The stand-in for sleep exits with this status when the scenario is over. */
+const scenarioOver = 99;
+
+/** The properties of a unit. JobType and JobState are the columns of `systemctl list-jobs`. */
+const defaults = {
+  ActiveState: 'inactive',
+  LoadState: 'loaded',
+  UnitFileState: 'enabled',
+  Result: 'success',
+  InvocationID: '',
+  MainPID: 0,
+  Job: '',
+  JobType: 'start',
+  JobState: 'waiting',
+  ActiveEnterTimestampMonotonic: 0,
+  ActiveExitTimestampMonotonic: 0,
+  ConditionTimestampMonotonic: 0,
+  InactiveExitTimestampMonotonic: 0,
+  Before: '',
+  BoundBy: '',
+  ConsistsOf: '',
+  RequiredBy: '',
+  TriggeredBy: '',
+  UpheldBy: '',
+  WantedBy: '',
+};
+export type Properties = Partial<typeof defaults>;
+export type Trouble = 'systemd-is-deaf' | 'disk-hangs' | 'node-shuts-down';
+
+export interface RunOptions {
+  /** The length of the scenario. */
+  readonly seconds?: number;
+  /** Each pause lasts this many times as long as the script has asked for. Long scenarios need fewer looks with it. */
+  readonly slowness?: number;
+  readonly program?: string;
+}
+
+export interface Call {
+  readonly at: number;
+  readonly command: string;
+}
+
+export interface Run {
+  readonly status: number | 'still runs';
+  /** The second of the scenario in which the script has ended. */
+  readonly at: number;
+  readonly said: string;
+  readonly calls: readonly Call[];
+  /** The calls of systemctl that change something, without that word. */
+  readonly orders: readonly string[];
+  /** The units that the script has requested, in order and without those of muster. */
+  readonly started: readonly string[];
+}
+
+const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+const assignments = (properties: Properties): string =>
+  Object.entries(properties)
+    .map(([name, value]) => `${name}=${quoted(`${value}`)}\n`)
+    .join('');
+
+export class Machine {
+  readonly root: string = temporaryFolder();
+  readonly environment: Record<string, string> = {};
+  readonly #units = new Set<string>();
+  /** While this is set, a change becomes a step of the scenario. */
+  #second: number | undefined;
+
+  constructor() {
+    mkdirSync(`${this.root}/bin`);
+    for (const name of programs) {
+      symlinkSync(existsSync(`/bin/${name}`) ? `/bin/${name}` : `/usr/bin/${name}`, `${this.root}/bin/${name}`);
+    }
+    this.write('/stand-ins/defaults', assignments(defaults));
+  }
+
+  /** Makes the changes of `step` happen in this second of the next run. */
+  at(second: number, step: () => void): void {
+    this.#second = second;
+    step();
+    this.#second = undefined;
+  }
+
+  set(unit: string, properties: Properties): void {
+    this.#units.add(unit);
+    const [path, text] = [this.#prepare(`/stand-ins/units/${unit}`), assignments(properties)];
+    this.#change(`printf %s ${quoted(text)} >>${quoted(path)}`, () => appendFileSync(path, text));
+  }
+
+  write(name: string, text: string): void {
+    const path = this.#prepare(name);
+    this.#change(`printf %s ${quoted(text)} >${quoted(path)}`, () => writeFileSync(path, text));
+  }
+
+  remove(name: string): void {
+    const path = this.root + name;
+    this.#change(`rm -rf ${quoted(path)}`, () => rmSync(path, { recursive: true, force: true }));
+  }
+
+  begin(trouble: Trouble): void {
+    this.write(`/stand-ins/${trouble}`, '');
+  }
+
+  end(trouble: Trouble): void {
+    this.remove(`/stand-ins/${trouble}`);
+  }
+
+  has(name: string): boolean {
+    return existsSync(this.root + name);
+  }
+
+  read(name: string): string | undefined {
+    return this.has(name) ? readFileSync(this.root + name, 'utf8') : undefined;
+  }
+
+  lines(name: string): string[] {
+    return (this.read(name) ?? '').split('\n').slice(0, -1);
+  }
+
+  /** Throws if the shell complains, as it does about an unset variable or a missing program. */
+  run(verb: string, { seconds = 30, slowness = 1, program = script }: RunOptions = {}): Run {
+    this.write('/stand-ins/names', [...this.#units].map(unit => `${unit}\n`).join(''));
+    // A shell may take 08 for a wrong octal number.
+    this.write('/proc/uptime', '100.08 0.00\n');
+    const env = {
+      ...this.environment,
+      PATH: `${this.root}/bin`,
+      MUSTER_FALLBACK_ROOT: this.root,
+      STAND_IN_SECONDS: `${seconds}`,
+      STAND_IN_SLOWNESS: `${slowness}`,
+    };
+    const argv = ['-c', `. ${quoted(standIns)}; . "$0"`, program, verb];
+    const { status, stdout, stderr } = spawnSync('/bin/sh', argv, { env, encoding: 'utf8', timeout: 60_000 });
+    const complaint = stderr.replace(/^<\d>.*\n/gm, '') + (this.read('/stand-ins/unknown') ?? '');
+    if (status === null || complaint !== '') throw new Error(`muster-fallback ${verb}: ${complaint || 'killed'}`);
+
+    const calls = this.lines('/stand-ins/calls').map(line => ({
+      at: parseInt(line),
+      command: line.replace(/^\d+ /, ''),
+    }));
+    this.remove('/stand-ins/calls');
+    this.remove('/stand-ins/steps');
+    const orders = calls.flatMap(
+      ({ command }) => /^systemctl ((start|stop|reset-failed|daemon-reload).*)/.exec(command)?.[1] ?? [],
+    );
+    const starts = orders.filter(order => order.startsWith('start '));
+    return {
+      status: status === scenarioOver ? 'still runs' : status,
+      at: parseInt(this.read('/proc/uptime') ?? '') - 100,
+      said: stdout + stderr,
+      calls,
+      orders,
+      started: starts.flatMap(order => order.split(' ').slice(1)).filter(word => !/^(--|muster)/.test(word)),
+    };
+  }
+
+  #change(later: string, now: () => void): void {
+    if (this.#second === undefined) now();
+    else appendFileSync(this.#prepare(`/stand-ins/steps/${this.#second}`), `${later}\n`);
+  }
+
+  #prepare(name: string): string {
+    mkdirSync(dirname(this.root + name), { recursive: true });
+    return this.root + name;
+  }
+}

@@ -1,0 +1,97 @@
+# shellcheck shell=sh disable=SC1090,SC1091,SC2034,SC2154
+# The stand-ins for systemctl, sleep and timeout. They are functions, because a process for each call would be slow.
+# They share the shell with the script, so their own names begin with an underscore.
+_state=$MUSTER_FALLBACK_ROOT/stand-ins
+_second=0
+
+# A unit is a file of assignments, of which the last one counts.
+_load() { # UNIT
+  . "$_state/defaults"
+  [ ! -e "$_state/units/$1" ] || . "$_state/units/$1"
+}
+
+_change() { # UNIT ASSIGNMENTS
+  printf '%s\n' "$2" >>"$_state/units/$1"
+}
+
+_show() { # UNIT
+  _load "$1"
+  while [ -n "$_names" ]; do
+    _name=${_names%%,*} _names=${_names#*,}
+    eval "_value=\${$_name-unknown}"
+    [ "$_value" != unknown ] || _unknown "the property $_name"
+    case $_options in *--value*) printf '%s\n' "$_value" ;; *) printf '%s=%s\n' "$_name" "$_value" ;; esac
+  done
+}
+
+_list_jobs() {
+  while read -r _unit; do
+    _load "$_unit"
+    [ -z "$Job" ] || printf '%s %s %s %s\n' "$Job" "$_unit" "$JobType" "$JobState"
+  done <"$_state/names"
+}
+
+_start() { # UNIT
+  case $1 in *.target) _change "$1" ActiveState=active ;; *) _change "$1" Job=900 ;; esac
+}
+
+_stop() { # UNIT
+  _load "$1"
+  [ "$ActiveState" != active ] || _change "$1" "ActiveExitTimestampMonotonic=$((100 + _second))000000"
+  _change "$1" 'ActiveState=inactive Job= MainPID=0'
+  case $_options in *ignore-dependencies*) return 0 ;; esac
+  for _other in $RequiredBy $ConsistsOf; do _stop "$_other"; done
+}
+
+# The script hides some errors of systemctl, so this one goes to a file.
+_unknown() { # WHAT
+  printf 'the stand-in does not know %s\n' "$1" >>"$_state/unknown"
+}
+
+systemctl() {
+  printf '%s systemctl %s\n' "$_second" "$*" >>"$_state/calls"
+  [ ! -e "$_state/systemd-is-deaf" ] || return 1
+  _verb='' _units='' _options='' _names=''
+  for _word; do
+    case $_word in
+      --property=*) _names=${_word#*=}, ;;
+      --*) _options="$_options $_word" ;;
+      *) if [ -z "$_verb" ]; then _verb=$_word; else _units="$_units $_word"; fi ;;
+    esac
+  done
+  case $_verb in
+    list-jobs) _list_jobs ;;
+    is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
+    show) _show "${_units# }" ;;
+    cat) cat "$MUSTER_FALLBACK_ROOT/etc/systemd/system/${_units# }" 2>/dev/null ;;
+    start | stop) for _unit in $_units; do "_$_verb" "$_unit"; done ;;
+    is-active)
+      for _unit in $_units; do
+        _load "$_unit"
+        [ "$ActiveState" != active ] || return 0
+      done
+      return 3
+      ;;
+    reset-failed | daemon-reload) ;;
+    *) _unknown "systemctl $_verb" ;;
+  esac
+}
+
+# Plays the steps of the seconds that pass, and ends the script when the scenario is over.
+sleep() { # SECONDS
+  printf '%s sleep %s\n' "$_second" "$1" >>"$_state/calls"
+  _wake=$((_second + $1 * STAND_IN_SLOWNESS))
+  while [ "$_second" -lt "$_wake" ]; do
+    [ "$_second" -lt "$STAND_IN_SECONDS" ] || exit 99
+    _second=$((_second + 1))
+    [ ! -e "$_state/steps/$_second" ] || . "$_state/steps/$_second"
+  done
+  # The text never gets shorter, and to truncate a file costs a write to the disk.
+  echo "$((100 + _second)).08 0.00" 1<>"$MUSTER_FALLBACK_ROOT/proc/uptime"
+}
+
+timeout() { # SECONDS COMMAND...
+  shift
+  case $* in */var/lib/*) [ ! -e "$_state/disk-hangs" ] || return 124 ;; esac
+  "$@"
+}
