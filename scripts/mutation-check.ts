@@ -5,7 +5,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { readFaults, seed, type Fault } from '../test/mutation/faults.ts';
+import { isInShell, readFaults, seed, type Fault } from '../test/mutation/faults.ts';
 import { OneProcess, type Result } from '../test/mutation/one-process.ts';
 import { switched } from '../test/mutation/switched.ts';
 
@@ -79,6 +79,7 @@ function makeCopy(): string {
 /** Returns those that can have none. */
 function putSwitches(copy: string, faults: readonly Fault[]): readonly Fault[] {
   return [...Map.groupBy(faults, ({ file }) => file)].flatMap(([file, ofFile]) => {
+    if (ofFile.some(isInShell)) return ofFile;
     const { text, apart } = switched(readFileSync(join(root, file), 'utf8'), ofFile);
     writeFileSync(join(copy, file), text);
     return apart;

@@ -30,6 +30,11 @@ export function readFaults(): readonly Fault[] {
   );
 }
 
+/** True for a fault in a shell script, which can have no switch. */
+export function isInShell({ file }: Fault): boolean {
+  return /^units\/[^.]+$/.test(file);
+}
+
 export interface Place {
   readonly start: number;
   readonly end: number;

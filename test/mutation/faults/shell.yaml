@@ -1,0 +1,64 @@
+units/muster-fallback:
+  test: test/units/muster-fallback/contract.test.ts
+  shell-release-ignored:
+    means: a node that was released after a crash stays down if muster cannot run
+    code: '! record_has "\"released\": \"$run\"" &&'
+    becomes: ''
+  shell-fence-loop-starts:
+    means: a node in a fence loop starts if muster cannot run
+    code: '"tooMany": true'
+    becomes: '"tooMany":true'
+  shell-finished-unit-owed:
+    means: a unit that has finished without the cluster runs a second time
+    code: has_word "$facts" InactiveExitTimestampMonotonic=0 || return 1
+    becomes: ''
+  shell-disabled-cluster-starts:
+    test: test/units/muster-fallback/fall-back.test.ts
+    means: the fallback misses that the cluster was disabled during the wait
+    code: grep -qs "^$unit own"
+    becomes: grep -qsx "$unit own"
+  shell-slow-boot-counts:
+    test: test/units/muster-fallback/time-limits.test.ts
+    means: a long file system check before muster makes the cluster start without its prerequisites
+    code: '[ "$state" != queued ] || return 0'
+    becomes: ''
+  shell-reexec-ends-watch:
+    test: test/units/muster-fallback/time-limits.test.ts
+    means: a re-exec of systemd ends the watcher in the middle of a wait
+    code: gate_job=$(property "$gate" Job) || return 1
+    becomes: gate_job=$(property "$gate" Job)
+  shell-deaf-while-muster-lives:
+    test: test/units/muster-fallback/requests.test.ts
+    means: pcs cluster start blocks behind the gate while a muster that does not hear it gives signs
+    code: '[ -z "$gate_job" ] || return 1'
+    becomes: ''
+  shell-timer-releases-hold:
+    test: test/units/muster-fallback/requests.test.ts
+    means: a timer that requires pacemaker lets a held node in if muster cannot run
+    code: '&& [ -z "$(why_held)" ]'
+    becomes: ''
+  shell-one-look-ends-watch:
+    test: test/units/muster-fallback/end-of-watch.test.ts
+    means: muster up by hand ends the watcher and the waiting boot
+    code: '&& [ "$before" = ended ]'
+    becomes: ''
+  shell-first-job-parked-first:
+    test: test/units/muster-fallback/gate-ended.test.ts
+    means: a unit runs without the cluster as soon as the job before it is gone
+    code: last_first="$unit $last_first"
+    becomes: last_first="$last_first $unit"
+  shell-backslash-lost:
+    test: test/units/muster-fallback/late-start.test.ts
+    means: a parked mount with a hyphen in its path never starts
+    code: '| while read -r unit words'
+    becomes: '| while read unit words'
+  shell-catch-up-too-early:
+    test: test/units/muster-fallback/late-start.test.ts
+    means: a web server that has failed without the cluster stays down after pcs cluster start
+    code: while cluster_is has_job; do sleep 1; done
+    becomes: ''
+  shell-removal-starts-cluster:
+    test: test/units/muster-fallback/hand-back.test.ts
+    means: the removal of muster starts a waiting cluster without its prerequisites
+    code: find_parked_list || return 0 empty_gate
+    becomes: find_parked_list || return 0
