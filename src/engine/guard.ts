@@ -300,6 +300,6 @@ export function parseRecord(text: string): GuardRecord | undefined {
 }
 
 export function printRecord(record: GuardRecord): string {
-  // units/muster-fallback searches this text for `"key": value`, so the blank after each colon must stay.
+  // units/muster-fallback searches this text, so `run` must stay the first key of `seen` and of `once`.
   return `${JSON.stringify(record, null, 2)}\n`;
 }

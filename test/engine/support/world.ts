@@ -89,6 +89,7 @@ export function createWorld(options: WorldOptions): World {
     orders: undefined,
     takesAttributes: undefined,
   };
+  host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: 'Status: install ok installed\n' });
   host.commands.answer(hanging, { takes: Infinity });
   return world;
 }

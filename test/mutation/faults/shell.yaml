@@ -2,12 +2,12 @@ units/muster-fallback:
   test: test/units/muster-fallback/contract.test.ts
   shell-release-ignored:
     means: a node that was released after a crash stays down if muster cannot run
-    code: '! record_has "\"released\": \"$run\"" &&'
+    code: '! record_has "\"released\":$run" &&'
     becomes: ''
   shell-fence-loop-starts:
     means: a node in a fence loop starts if muster cannot run
-    code: '"tooMany": true'
-    becomes: '"tooMany":true'
+    code: '"tooMany":true'
+    becomes: '"tooMany": true'
   shell-finished-unit-owed:
     means: a unit that has finished without the cluster runs a second time
     code: has_word "$facts" InactiveExitTimestampMonotonic=0 || return 1

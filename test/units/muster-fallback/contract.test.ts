@@ -30,6 +30,7 @@ import {
   bootId,
   clusterRuns,
   daemons,
+  ended,
   escapedMount,
   fallBack,
   gateJob,
@@ -91,6 +92,10 @@ describe('muster and the fallback decide a hold alike', () => {
     [limit, `${loop}, release`, false],
     [limit, `${loop}, release --once`, false],
     [limit, `${loop}, release --once, crash, boot`, true],
+    [hold, 'crash, boot, release --once, crash', true],
+    [hold, 'crash on a full disk, boot, release', false],
+    [hold, 'orderly stop, boot, damaged record', true],
+    [limit, `${loop}, release --once, orderly stop, boot`, false],
     [both, 'muster, boot, muster, boot, muster', true],
   ])('%s after %s: %s', async (file, history, isHeld) => {
     const node = parkedNode();
@@ -164,7 +169,7 @@ test('the mark of a finished oneshot is where its condition looks for it', async
   } = await boot({ units: [{ name: route, type: 'oneshot' }], daemons: { corosync: { requires: [route] } } });
   await spareFinishedOneshots(daemons, { files: filesOf(node), systemd });
   node.set('sysinit.target', { InvocationID: (await systemd.unit('sysinit.target')).invocationId });
-  node.set(route, { InactiveExitTimestampMonotonic: 5 });
+  node.set(route, ended);
   const dropIn = node.read(`/run/systemd/system/${route}.d/60-muster-once.conf`) ?? '';
   const mark = /ConditionPathExists=!(.*)/.exec(dropIn)?.[1]?.replace('%n', route) ?? '';
   expect(node.has(mark)).toBe(false);

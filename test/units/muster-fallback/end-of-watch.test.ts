@@ -44,6 +44,16 @@ describe('without the cluster', () => {
     expect(node.lines(listPath)).toEqual([...daemonLines, 'app.service needs', 'log.service follows queued']);
   });
 
+  test('a job that stops pacemaker requests no parked unit', () => {
+    const node = parkedNode('agent.service own', 'app.service needs late');
+    clusterRuns(node);
+    node.set(pacemaker, { ActiveState: 'deactivating', ...queued, JobType: 'stop', JobState: 'running' });
+    node.set(waitingTarget, inactive);
+    musterEnds(node);
+    expect(node.run('watch').started).toEqual([]);
+    expect(node.lines(listPath)).toContain('app.service needs late');
+  });
+
   test('a login message that tells of a hold stays', () => {
     const node = parkedNode();
     node.set(wantedTarget, inactive);

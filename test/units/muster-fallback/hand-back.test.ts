@@ -67,18 +67,18 @@ test('a unit that is not installed gets no empty file, which would mask it', () 
   expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual([unparkUnit]);
 });
 
-test.each<[string, string[]]>([['with a unit beyond the boot', ['web.service beyond queued']]])(
-  'the copies start the parked units with the cluster, and then remove themselves: %s',
-  (_, more) => {
-    const node = parkedNode('app.service needs', ...more);
-    handBack(node);
-    for (const unit of daemons) node.set(unit, queued);
-    expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
-    clusterRuns(node);
-    const orders = startCopy(node, catchUpUnit)?.orders;
-    expect([leftInRun(node), orders]).toEqual([[], ['daemon-reload']]);
-  },
-);
+test.each<[string, string[]]>([
+  ['with only parked units', []],
+  ['with a unit beyond the boot', ['web.service beyond queued']],
+])('the copies start the parked units with the cluster, and then remove themselves: %s', (_, more) => {
+  const node = parkedNode('app.service needs', ...more);
+  handBack(node);
+  for (const unit of daemons) node.set(unit, queued);
+  expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
+  clusterRuns(node);
+  const orders = startCopy(node, catchUpUnit)?.orders;
+  expect([leftInRun(node), orders]).toEqual([[], ['daemon-reload']]);
+});
 
 test.each<[string, (node: Machine) => void]>([
   ['nothing is parked', node => node.remove(listPath)],

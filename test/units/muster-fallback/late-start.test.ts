@@ -7,6 +7,7 @@ import {
   clusterRuns,
   daemonLines,
   daemons,
+  ended,
   escapedMount,
   idleNode,
   list,
@@ -66,6 +67,13 @@ describe('unpark', () => {
     expect([node.run('unpark').orders, node.has(unparkMark)]).toEqual([[], true]);
   });
 
+  test('keeps a unit whose start systemd refuses', () => {
+    const node = requestedNode('a.service needs');
+    node.begin('starts-are-refused');
+    node.run('unpark');
+    expect(node.lines(listPath)).toContain('a.service needs queued');
+  });
+
   test('serves a remote node', () => {
     const node = idleNode();
     list(node, ['a.service needs']);
@@ -80,14 +88,24 @@ describe('unpark', () => {
   });
 });
 
-test('once marks a finished oneshot, but none that has failed, still runs or has not begun', () => {
+test('once marks a finished oneshot, but none that has failed, was reset, still runs or has not begun', () => {
   const node = idleNode();
   const finished = 'route@a\\x2db.service';
-  node.write(oneshots, `failed.service\n${finished}\nrunning.service\nnew.service\n`);
-  node.set(finished, { InactiveExitTimestampMonotonic: 5 });
-  node.set('failed.service', { ActiveState: 'failed', InactiveExitTimestampMonotonic: 5 });
-  node.set('running.service', { ActiveState: 'activating', InactiveExitTimestampMonotonic: 5 });
+  node.write(oneshots, `failed.service\n${finished}\nrunning.service\nnew.service\nreset.service\n`);
+  node.set('reset.service', { ...ended, StateChangeTimestampMonotonic: 9 });
+  node.set(finished, ended);
+  node.set('failed.service', { ActiveState: 'failed', ...ended });
+  node.set('running.service', { ActiveState: 'activating', ...ended });
   expect([node.run('once').status, readdirSync(node.root + marks)]).toEqual([0, [finished]]);
+});
+
+test('once lets each oneshot run in the boot after a soft-reboot', () => {
+  const node = idleNode();
+  node.write(oneshots, 'route.service\n');
+  node.write(`${marks}/route.service`, '');
+  node.set('route.service', ended);
+  node.set('sysinit.target', { ActiveState: 'inactive' });
+  expect([node.run('once').status, node.has(marks), node.has(oneshots)]).toEqual([0, false, false]);
 });
 
 describe('catch-up', () => {
@@ -106,6 +124,15 @@ describe('catch-up', () => {
     const run = node.run('catch-up');
     expect(run).toMatchObject({ status: 0, at: 4, started: ['web.service'] });
     expect([node.has(marks), node.has(oneshots), run.orders.includes('daemon-reload')]).toEqual([false, false, false]);
+  });
+
+  test('waits for the second request of `pcs cluster start`, and then for a parked mount', () => {
+    const node = startingNode();
+    node.set(pacemaker, { Job: '' });
+    node.set(escapedMount, queued);
+    node.at(2, () => clusterRuns(node));
+    node.at(6, () => node.set(escapedMount, { Job: '' }));
+    expect(node.run('catch-up')).toMatchObject({ at: 6, started: ['web.service'] });
   });
 
   test('keeps its lists for the next start if pacemaker fails', () => {

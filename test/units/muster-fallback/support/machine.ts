@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../../host/support/temporary-folder.ts';
 export const script = join(import.meta.dirname, '../../../../units/muster-fallback');
 const standIns = join(import.meta.dirname, 'stand-ins.sh');
 /** The script finds only these programs, so it cannot reach the real systemctl. */
-const programs = ['cat', 'cp', 'grep', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'sh', 'tr'];
+const programs = ['cat', 'cp', 'date', 'find', 'grep', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'sh', 'tr'];
 /** The stand-in for sleep exits with this status when the scenario is over. */
 const scenarioOver = 99;
 
@@ -25,6 +25,8 @@ const defaults = {
   ActiveEnterTimestampMonotonic: 0,
   ActiveExitTimestampMonotonic: 0,
   ConditionTimestampMonotonic: 0,
+  InactiveEnterTimestampMonotonic: 0,
+  StateChangeTimestampMonotonic: 0,
   InactiveExitTimestampMonotonic: 0,
   Before: '',
   BoundBy: '',
@@ -35,7 +37,7 @@ const defaults = {
   WantedBy: '',
 };
 export type Properties = Partial<typeof defaults>;
-export type Trouble = 'systemd-is-deaf' | 'disk-hangs' | 'node-shuts-down';
+export type Trouble = 'systemd-is-deaf' | 'disk-hangs' | 'node-shuts-down' | 'starts-are-refused';
 
 export interface RunOptions {
   /** The length of the scenario. */

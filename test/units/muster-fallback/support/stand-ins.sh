@@ -59,6 +59,7 @@ systemctl() {
       *) if [ -z "$_verb" ]; then _verb=$_word; else _units="$_units $_word"; fi ;;
     esac
   done
+  [ "$_verb" != start ] || [ ! -e "$_state/starts-are-refused" ] || return 1
   case $_verb in
     list-jobs) _list_jobs ;;
     is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
