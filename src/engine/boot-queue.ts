@@ -11,8 +11,7 @@ import {
   type QueuedUnit,
 } from '../boot/behind-the-gate.ts';
 import { spareFinishedOneshots } from '../boot/finished-oneshots.ts';
-import type { ParkedUnit } from '../boot/parked-list.ts';
-import { leaveQueue, openGate, park, passGate, startWithoutCluster } from '../boot/parking.ts';
+import { openGate, park, passGate } from '../boot/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../boot/units.ts';
 import { WaitingUnits } from '../boot/waiting-units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
@@ -23,7 +22,8 @@ import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd
 import { noteParked, type KeptBoot } from './boot-notes.ts';
 import { BootWait } from './boot-wait.ts';
 import { daemonsOf, isBoot, isGateShut, stackOf, unitsOf, Wakeup, type RunContext } from './context.ts';
-import { letCorosyncFail, type Doom } from './doomed-start.ts';
+import type { Doom } from './doomed-start.ts';
+import { EndedBoot } from './ended-boot.ts';
 import { comesBeforeDaemons, hasOnlyDaemons, isStackInOrder, laterServicesToPark, letPass } from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
@@ -40,6 +40,7 @@ export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
   readonly #waiting: WaitingUnits;
+  readonly #ended: EndedBoot;
   /** The queued jobs of services, which muster follows because a request would pull their dependencies in again. */
   readonly #jobs = new Map<string, Promise<Job>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
@@ -48,7 +49,6 @@ export class BootQueue {
   #graph: JobGraph = new Map();
   /** The service that muster starts while the gate is shut, because the file lists it before the daemons. */
   #passing: string | undefined;
-  #doom: Doom | undefined;
   #parkedAt: Milliseconds | undefined;
   #isStarting = false;
   #hasSparedOneshots = false;
@@ -59,6 +59,7 @@ export class BootQueue {
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWait(context);
+    this.#ended = new EndedBoot(context, this.bootWait);
     this.#waiting = new WaitingUnits(context.ports);
   }
 
@@ -127,13 +128,11 @@ export class BootQueue {
     this.#hasSparedOneshots = false;
   }
 
-  /**
-   * Set this while corosync would fail even without muster. muster then starts the parked units that do not need
-   * corosync, such as a web interface, as systemd would.
-   */
+  /** Set this while corosync would fail even without muster. */
   set doom(doom: Doom | undefined) {
-    if (doom?.isRejected === this.#doom?.isRejected && doom?.mayBeLate === this.#doom?.mayBeLate) return;
-    this.#doom = doom;
+    const before = this.#ended.doom;
+    if (doom?.isRejected === before?.isRejected && doom?.mayBeLate === before?.mayBeLate) return;
+    this.#ended.doom = doom;
     this.bootWait.isPointless = doom?.mayBeLate === false;
     this.#review();
   }
@@ -179,7 +178,7 @@ export class BootQueue {
   /** Call this when a run ends without the cluster. It ends the boot, unless the next attempt continues the same wait. */
   async leave({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
     if (!this.#isInUse) return;
-    if (!willRestart) this.#doom = undefined;
+    if (!willRestart) this.#ended.doom = undefined;
     this.#passing = undefined;
     await this.#inTurn(async () => {
       const stack = stackOf(this.#context);
@@ -239,31 +238,40 @@ export class BootQueue {
   }
 
   async #tendOnce(): Promise<void> {
-    const { config, ports, progress, wakeup, unitStates } = this.#context;
-    if (!isGateShut(this.#context)) {
-      const hasStarted = daemonsOf(config).every(unit => isUp(unitStates.get(unit)));
-      const isPassed = unitStates.get(gateUnit)?.activeState === 'activating';
-      if (isPassed && hasStarted) await openGate(ports);
-      if (ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
-      return;
-    }
-    if (unitStates.get(gateUnit)?.activeState === 'deactivating') return;
+    if (!isGateShut(this.#context)) return this.#tendOpenGate();
+    if (this.#context.unitStates.get(gateUnit)?.activeState === 'deactivating') return;
+    return this.#isStarting ? this.#reopen() : this.#tendShutGate();
+  }
 
-    if (this.#isStarting) {
-      // The gate has shut again although muster is already starting the cluster.
-      const graph = progress.handled.size > 0 ? await this.#look() : new Map();
-      if (graph.size > 0) await this.#parkOutOfTurn(graph).then(() => openGate(ports));
-      return;
-    }
+  async #tendOpenGate(): Promise<void> {
+    const { config, ports, unitStates } = this.#context;
+    const hasStarted = daemonsOf(config).every(unit => isUp(unitStates.get(unit)));
+    const isPassed = unitStates.get(gateUnit)?.activeState === 'activating';
+    if (isPassed && hasStarted) await openGate(ports);
+    if (ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
+  }
 
+  /** Opens a gate that has shut again although muster is already starting the cluster. */
+  async #reopen(): Promise<void> {
+    if (this.#context.progress.handled.size === 0) return;
+    const graph = await this.#look();
+    if (graph.size === 0) return;
+    await this.#parkOutOfTurn(graph);
+    await openGate(this.#context.ports);
+  }
+
+  async #tendShutGate(): Promise<void> {
+    const { ports, wakeup } = this.#context;
     // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
     this.#reviewAt = 0;
     const graph = await this.#look();
     if (graph.size === 0) return;
     const isStuck = this.#passing !== undefined && !(await letPass(this.#passing, graph, ports.systemd));
     const isOver = isStuck || (await this.bootWait.isOver(graph));
+    // The prerequisites may have been met while muster asked systemd about the jobs.
+    if (this.#isStarting) return;
     if (this.bootWait.isRequested) wakeup.poke();
-    else if (isOver) await this.#endBootUnlessStarting(graph);
+    else if (isOver) await this.#endBoot(graph);
     // A reload would let the jobs run that wait for the passing service.
     else if (this.bootWait.isListening && this.#passing === undefined) await this.#spareOneshots();
   }
@@ -335,11 +343,6 @@ export class BootQueue {
     );
   }
 
-  /** The prerequisites may have been met while muster asked systemd about the jobs. */
-  async #endBootUnlessStarting(graph: JobGraph): Promise<void> {
-    if (!this.#isStarting) await this.#endBoot(graph);
-  }
-
   /** Parks all jobs and opens the gate. A request for the cluster that comes meanwhile is not lost. */
   async #endBoot(graph: JobGraph): Promise<void> {
     const { config, ports } = this.#context;
@@ -361,22 +364,15 @@ export class BootQueue {
     this.#review();
     noteParked(
       this.#context,
-      parked.filter(one => one.role !== 'own' && !this.#isDue(one)),
+      parked.filter(one => one.role !== 'own' && !this.#ended.isDue(one)),
     );
   }
 
-  /** Does what a boot that has ended without the cluster still needs. */
   async #carryOnParked(): Promise<void> {
-    const { ports, progress } = this.#context;
-    const times = this.#doom ? [this.bootWait.dueAt, progress.pausedUntil] : [];
-    this.#reviewAt = Math.min(...times.filter(time => time > ports.clock.now()));
+    this.#reviewAt = this.#ended.changesAt;
     if (this.#isStarting || this.#waiting.all.length === 0 || stackOf(this.#context) !== 'down') return;
-
-    if (isBoot(this.#context) && progress.isUntouched) await leaveQueue(ports, { unlessAwaited: true });
     await this.#spareOneshots();
-    const isPaused = ports.clock.now() < progress.pausedUntil;
-    if (this.#isDoomed && this.#doom?.isRejected && !isPaused) await letCorosyncFail(this.#context);
-    await startWithoutCluster(parked => this.#isDue(parked), ports);
+    await this.#ended.carryOn();
   }
 
   async #spareOneshots(): Promise<void> {
@@ -392,15 +388,5 @@ export class BootQueue {
     // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
     // for that unit, so neither would start.
     return found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
-  }
-
-  get #isDoomed(): boolean {
-    if (this.#doom === undefined) return false;
-    return !this.#doom.mayBeLate || this.#context.ports.clock.now() >= this.bootWait.dueAt;
-  }
-
-  #isDue({ unit, role, isLate }: ParkedUnit): boolean {
-    if (role === 'own' || role === 'needs' || isLate) return false;
-    return this.#isDoomed || awaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
   }
 }

@@ -4,6 +4,7 @@ import { linesInOwnFile, ownWords } from '../cluster/logs.ts';
 import { chooseIpVersion, getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { ReasonCode } from '../lib/reason-code.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
@@ -81,9 +82,10 @@ const missingFolders = [
   /^Can't open logfile '(.+)\/[^/]+' for reason: No such file/,
 ];
 
+const badName = /failed to parse \w+ address '(?![\d.]+')/;
+
 function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: string): Tested {
-  const hasBadName = /failed to parse \w+ address '(?![\d.]+')/.test(message);
-  const problem = hasBadName ? 'has a name that does not resolve' : 'is not valid';
+  const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
   const reason = `${conf.path} ${problem}: ${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
   if (!refusals.includes(exitCode)) return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
   if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
@@ -101,8 +103,12 @@ function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: s
   const hint = hints.find(([pattern]) => pattern.test(message))?.[1] ?? 'correct the file, and check it: corosync -t';
   if (message === '' || noOwnNode.test(message))
     return { ...unmet(reason, hint, 'conf-lacks-name'), mayLackRing: true };
-  if (hasBadName) return unmet(reason, hint, 'conf-lacks-name');
-  return unmet(reason, hint, conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake');
+  return unmet(reason, hint, reasonCodeOf(message, conf));
+}
+
+function reasonCodeOf(message: string, conf: ConfFile): ReasonCode {
+  if (badName.test(message)) return 'conf-lacks-name';
+  return conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake';
 }
 
 /**

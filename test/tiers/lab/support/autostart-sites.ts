@@ -1,5 +1,5 @@
 /** States of a real node in which something starts its cluster past muster, or nothing does. */
-import { enabled, runs, shipped, type Site } from './finding-site.ts';
+import { after, enabled, runs, shipped, type Site } from './finding-site.ts';
 
 const musterLink = '/etc/systemd/system/multi-user.target.wants/muster.service';
 const gateLink = '/etc/systemd/system/multi-user.target.wants/muster-gate.service';
@@ -112,5 +112,13 @@ export const autostartSites: readonly Site[] = [
     when: 'muster is not installed',
     without: [musterLink, '/etc/systemd/system/muster.service'],
     found: ['not-at-boot note: muster.service is not installed'],
+  },
+  {
+    when: 'a line of fstab needs the cluster',
+    without: ['/etc/fstab'],
+    files: { '/etc/fstab': 'tmpfs /srv/www tmpfs _netdev,x-systemd.requires=pacemaker.service 0 0\n' },
+    units: { 'web.service': after('remote-fs.target') },
+    links: enabled('web.service'),
+    found: ['mount-needs-cluster warning: /srv/www only after pacemaker.service … 1min 30s … web.service'],
   },
 ];

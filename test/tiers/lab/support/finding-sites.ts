@@ -34,14 +34,6 @@ const units: Site[] = [
     ],
   },
   {
-    when: 'a line of fstab needs the cluster',
-    without: ['/etc/fstab'],
-    files: { '/etc/fstab': 'tmpfs /srv/www tmpfs _netdev,x-systemd.requires=pacemaker.service 0 0\n' },
-    units: { 'web.service': after('remote-fs.target') },
-    links: enabled('web.service'),
-    found: ['mount-needs-cluster warning: /srv/www only after pacemaker.service … 1min 30s … web.service'],
-  },
-  {
     when: 'systemd cannot start the services themselves',
     config: 'services: [corosync, pacemaker, missing, bad]',
     units: { 'bad.service': '[Service]\nType=oneshot\n' },
