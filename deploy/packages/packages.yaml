@@ -82,6 +82,7 @@ files:
   - { to: /usr/lib/systemd/system/muster-unpark.service, from: 'made:units/muster-unpark.service' }
   - { to: /usr/lib/systemd/system/muster-waiting.target, from: 'made:units/muster-waiting.target' }
   - { to: /usr/lib/systemd/system/muster-wanted.target, from: 'made:units/muster-wanted.target' }
+  - { to: /usr/lib/systemd/system/parked-by-muster@.target, from: 'made:units/parked-by-muster@.target' }
   - { to: /usr/lib/tmpfiles.d/muster.conf, from: deploy/packages/tmpfiles.conf }
   - { to: /usr/share/muster/schema.json, from: 'made:schema.json' }
   - { to: /usr/share/muster/muster.cdx.json, from: 'made:muster.cdx.json' }

@@ -1,6 +1,6 @@
 /**
  * Reads and writes the list of the units that wait for the cluster. The script units/muster-fallback does so too. Each
- * line is `UNIT ROLE [late] [enabled] [queued]`, in start order.
+ * line is `UNIT ROLE [late] [enabled] [watched] [queued]`, in start order.
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -27,6 +27,8 @@ export interface ParkedUnit {
   readonly isLate: boolean;
   /** True if the unit was enabled when muster listed it. If it is disabled later, somebody wants it to stay down. */
   readonly wasEnabled?: boolean;
+  /** True if a target stands in for the parked unit, so that a stop of it shows (stand-ins.ts). */
+  readonly isWatched?: boolean;
   /** True if the unit's job was left to systemd, so the unit may have run. Otherwise it is parked. */
   readonly wasQueued?: boolean;
 }
@@ -56,13 +58,24 @@ export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
     const [unit = '', word, ...flags] = line.split(' ');
     const role = roles.find(known => known === word);
     if (role === undefined) return [];
-    const isLate = flags.includes('late');
-    return [{ unit, role, isLate, wasEnabled: flags.includes('enabled'), wasQueued: flags.includes('queued') }];
+    const has = (flag: string) => flags.includes(flag);
+    return [
+      {
+        unit,
+        role,
+        isLate: has('late'),
+        wasEnabled: has('enabled'),
+        isWatched: has('watched'),
+        wasQueued: has('queued'),
+      },
+    ];
   });
 }
 
-function lineOf({ unit, role, isLate, wasEnabled, wasQueued }: ParkedUnit): string {
-  const flags = Object.entries({ late: isLate, enabled: wasEnabled, queued: wasQueued }).filter(([, isSet]) => isSet);
+function lineOf({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: ParkedUnit): string {
+  const flags = Object.entries({ late: isLate, enabled: wasEnabled, watched: isWatched, queued: wasQueued }).filter(
+    ([, isSet]) => isSet,
+  );
   return `${[unit, role, ...flags.map(([word]) => word)].join(' ')}\n`;
 }
 

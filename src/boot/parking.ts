@@ -7,7 +7,8 @@ import type { Ports } from '../ports.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
 import { isOwed, mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
-import { bootTarget, bootUnit, gateUnit } from './units.ts';
+import { startStandIn, stoppedWhileParked, watchedOf } from './stand-ins.ts';
+import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
 
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -18,7 +19,12 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
-  const listed = [...units.filter(({ comesWithDaemon }) => !comesWithDaemon), ...(await boundUnits(units, ports))];
+  const watching = units
+    .filter(({ comesWithDaemon }) => !comesWithDaemon)
+    .map(async (one): Promise<ParkedUnit> => {
+      return { ...one, isWatched: one.role !== 'own' && (await startStandIn(one.unit, systemd)) };
+    });
+  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
@@ -38,6 +44,9 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
 
   for (const jobId of cancelLast) await systemd.cancel(jobId);
   await stopsEnded(units, ports);
+  // A stop of the cluster in this moment has reached the stand-ins through the jobs, but it was not meant for the units.
+  if (!(await systemd.list([waitingTarget])).every(isUp))
+    await Promise.all(watchedOf(listed).map(unit => startStandIn(unit, systemd)));
   return listed;
 }
 
@@ -102,7 +111,8 @@ export async function keepClusterDown(
 /** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
 export async function startWithoutCluster(isDue: (parked: ParkedUnit) => boolean, ports: ParkingPorts): Promise<void> {
   const parked = await readParked(ports);
-  const due = parked.filter(one => !one.wasQueued && isDue(one));
+  const stopped = await stoppedWhileParked(watchedOf(parked), ports.systemd);
+  const due = parked.filter(one => !one.wasQueued && !stopped.has(one.unit) && isDue(one));
   if (due.length === 0) return;
 
   await startOwed(due, ports);

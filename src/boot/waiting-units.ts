@@ -9,6 +9,7 @@ import type { Ports } from '../ports.ts';
 import { unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
 import { mergeLists, readParked, writeList, writeParked, type ParkedUnit } from './parked-list.ts';
 import { boundUnits, startOwed } from './parking.ts';
+import { standInOf, stoppedWhileParked, watchedOf } from './stand-ins.ts';
 import { isOfMuster } from './units.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -24,6 +25,8 @@ export class WaitingUnits {
   #seen: ParkedUnit[] = [];
   /** The units that have a job behind the gate, with the first job that this run has seen of each. */
   readonly #jobs = new Map<string, number>();
+  /** The parked units with a stand-in. muster-unpark.service may take them off the saved list before muster has looked. */
+  #watched: readonly string[] = [];
 
   constructor(ports: WaitingPorts) {
     this.#ports = ports;
@@ -33,9 +36,11 @@ export class WaitingUnits {
     return this.#seen;
   }
 
-  /** Takes over what an earlier attempt or the fallback has listed. */
+  /** Takes over what parking, an earlier attempt or the fallback has listed. */
   async load(): Promise<void> {
-    this.#remember(await readParked(this.#ports));
+    const saved = await readParked(this.#ports);
+    this.#remember(saved);
+    this.#watched = [...new Set([...this.#watched, ...watchedOf(saved)])];
   }
 
   /** Lists the units whose jobs wait behind the gate. */
@@ -66,11 +71,14 @@ export class WaitingUnits {
       const isParked = saved.some(one => one.unit === unit && !one.wasQueued);
       if (!isParked && !(await this.#lacksDependency(unit, stopped))) stopped.push(unit);
     }
-    if (stopped.length === 0) return;
+    await this.#forget(new Set(stopped));
+  }
 
-    const stays = ({ unit }: ParkedUnit) => !stopped.includes(unit);
-    this.#seen = this.#seen.filter(stays);
-    await writeList(saved.filter(stays), this.#ports);
+  /** Does the same for parked units. Call this before a start, because a later stop of the cluster reaches them all. */
+  async dropStoppedWhileParked(): Promise<void> {
+    const watched = this.#watched;
+    this.#watched = [];
+    if (watched.length > 0) await this.#forget(await stoppedWhileParked(watched, this.#ports.systemd));
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
@@ -80,6 +88,8 @@ export class WaitingUnits {
 
   /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
   async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
+    await this.load();
+    await this.dropStoppedWhileParked();
     const saved = await readParked(this.#ports);
     // With the cluster, systemd has also stopped the units that need it.
     const asOwed = (one: ParkedUnit) => (hasStoppedStack && one.role === 'needs' ? { ...one, wasQueued: false } : one);
@@ -89,7 +99,18 @@ export class WaitingUnits {
     await startOwed(before, this.#ports);
     await this.#letComeFirst(before, beyond, signal);
     await startOwed(beyond, this.#ports);
-    if (saved.length > 0) await writeParked([], this.#ports);
+    if (this.#seen.length > 0) await writeParked([], this.#ports);
+    for (const { unit } of all.filter(({ isWatched }) => isWatched))
+      await this.#ports.systemd.stopAlone(standInOf(unit));
+  }
+
+  async #forget(units: ReadonlySet<string>): Promise<void> {
+    if (units.size === 0) return;
+    const stays = ({ unit }: ParkedUnit) => !units.has(unit);
+    const watched = this.#seen.filter(one => one.isWatched && !stays(one));
+    this.#seen = this.#seen.filter(stays);
+    await writeList((await readParked(this.#ports)).filter(stays), this.#ports);
+    for (const { unit } of watched) await this.#ports.systemd.stopAlone(standInOf(unit));
   }
 
   /** No order makes a failed web server wait for a parked mount any more, because remote-fs.target has been reached. */

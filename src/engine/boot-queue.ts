@@ -293,6 +293,7 @@ export class BootQueue {
   /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
   async #open(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
+    await this.#waiting.dropStoppedWhileParked();
     const own = config.services.filter(isOwn).map(({ unit }) => unit);
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
     const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
@@ -330,7 +331,7 @@ export class BootQueue {
     const isUnderWay = this.bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
     if (!isUnderWay && !isStackInOrder(this.#context, graph)) {
       await park(await this.#readQueued(graph), ports);
-      return;
+      return this.#waiting.load();
     }
 
     const later = laterServicesToPark(this.#context, graph);
@@ -355,6 +356,7 @@ export class BootQueue {
     }
 
     const parked = await park(queued, ports);
+    await this.#waiting.load();
     const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
     if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
     await openGate(ports);
@@ -371,6 +373,7 @@ export class BootQueue {
   async #carryOnParked(): Promise<void> {
     this.#reviewAt = this.#ended.changesAt;
     if (this.#isStarting || this.#waiting.all.length === 0 || stackOf(this.#context) !== 'down') return;
+    await this.#waiting.load();
     await this.#spareOneshots();
     await this.#ended.carryOn();
   }

@@ -212,7 +212,8 @@ async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
 
   const run = async () => {
     await systemd.reload();
-    for (const unit of ownUnits) {
+    // systemd loads no template by itself.
+    for (const unit of ownUnits.filter(name => !name.includes('@'))) {
       const { loadState, loadError } = await systemd.unit(unit);
       if (loadState === 'loaded') continue;
       for (const { path, text } of before) if (text !== undefined) await files.write(path, text, 0o644);

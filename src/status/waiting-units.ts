@@ -1,5 +1,6 @@
 /** Finds the units that wait for the cluster, for `muster status`. */
 import { isOwed, readParked } from '../boot/parked-list.ts';
+import { stoppedWhileParked, watchedOf } from '../boot/stand-ins.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
@@ -15,8 +16,9 @@ export async function waitingUnits(ports: Pick<Ports, 'files' | 'systemd'>): Pro
   const daemons = listed.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
   if (daemons.length > 0 && (await ports.systemd.list(daemons)).every(isUp)) return [];
 
+  const stopped = await stoppedWhileParked(watchedOf(listed), ports.systemd);
   const found = listed
-    .filter(({ unit }) => !daemons.includes(unit))
+    .filter(({ unit }) => !daemons.includes(unit) && !stopped.has(unit))
     .map(async (one): Promise<WaitingUnit[]> => {
       const facts = await ports.systemd.unit(one.unit);
       const queued = facts.job !== undefined && facts.activeState === 'inactive';

@@ -74,6 +74,7 @@ const unitFields = {
   wants: list('Wants'),
   bindsTo: list('BindsTo'),
   partOf: list('PartOf'),
+  consistsOf: list('ConsistsOf'),
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),

@@ -3,8 +3,22 @@ import { readParked, writeList, writeParked, type ParkedUnit } from '../../src/b
 import { runFolder } from '../../src/boot/units.ts';
 import { boot } from './support/boot.ts';
 
-const own: ParkedUnit = { unit: 'corosync.service', role: 'own', isLate: false, wasEnabled: false, wasQueued: false };
-const late: ParkedUnit = { unit: 'app.service', role: 'needs', isLate: true, wasEnabled: true, wasQueued: true };
+const own: ParkedUnit = {
+  unit: 'corosync.service',
+  role: 'own',
+  isLate: false,
+  wasEnabled: false,
+  isWatched: false,
+  wasQueued: false,
+};
+const late: ParkedUnit = {
+  unit: 'app.service',
+  role: 'needs',
+  isLate: true,
+  wasEnabled: true,
+  isWatched: true,
+  wasQueued: true,
+};
 const mark = `${runFolder}/unpark`;
 
 test('the list has the lines that the fallback reads, and the mark only while a unit of the site is on it', async () => {
@@ -12,7 +26,7 @@ test('the list has the lines that the fallback reads, and the mark only while a 
   const list = `${runFolder}/parked.${(await ports.systemd.unit('sysinit.target')).invocationId}`;
   await writeParked([own, late], ports);
   expect([stores.text(list), stores.text(mark)]).toEqual([
-    'corosync.service own\napp.service needs late enabled queued\n',
+    'corosync.service own\napp.service needs late enabled watched queued\n',
     '',
   ]);
   expect(await readParked(ports)).toEqual([own, late]);

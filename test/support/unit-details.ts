@@ -27,6 +27,7 @@ export function plainUnit(name: string): UnitDetails {
     wants: [],
     bindsTo: [],
     partOf: [],
+    consistsOf: [],
     wantedBy: [],
     requiredBy: [],
     boundBy: [],

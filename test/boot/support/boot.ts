@@ -2,6 +2,7 @@
 import { bootLink, enabledMark } from '../../../src/boot/enabled.ts';
 import { readParked } from '../../../src/boot/parked-list.ts';
 import type { Sign } from '../../../src/boot/signs-of-life.ts';
+import { standInOf } from '../../../src/boot/stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
 import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
 import type { Trigger } from '../../../src/engine/event.ts';
@@ -80,6 +81,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
+      ...enabled.map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
       ...units,
     ],
     system: {
@@ -111,6 +113,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   const ports = { files: one.stores.files, systemd };
   const booted: Boot = {
     ...one,
+    requests: () => one.requests().filter(request => !request.includes('parked-by-muster')),
     ports,
     signs,
     trigger: 'boot',

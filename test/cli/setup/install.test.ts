@@ -79,7 +79,7 @@ test('install and uninstall say in a few lines on stdout what they have done, un
   const installed = await run('install');
   expect(installed).toMatchObject({ code: 0, err: fromTheNextBoot });
   expect(installed.out).toMatchInlineSnapshot(`
-    "wrote 26 files under /usr/local, /etc/systemd and /etc/needrestart
+    "wrote 27 files under /usr/local, /etc/systemd and /etc/needrestart
     enabled muster.service and 4 helper units of muster
     "
   `);

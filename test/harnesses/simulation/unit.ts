@@ -151,7 +151,7 @@ export class FullUnit extends plain.LiveUnit {
     const { file } = this;
     const { requires = [], requisite = [], bindsTo = [], upheldBy = [], triggeredBy = [], dropInPaths = [] } = file;
     const { description = file.name, refuseManualStart = false, remainAfterExit = false, execStartPre = [] } = file;
-    const naming = (key: 'requires' | 'bindsTo' | 'conflicts' | 'before') =>
+    const naming = (key: 'requires' | 'bindsTo' | 'conflicts' | 'before' | 'partOf') =>
       all.filter(other => other.file[key]?.includes(file.name)).map(other => other.file.name);
     const { service, ...details } = super.details(name, all);
     const restart = file.restartAfter === undefined ? 'no' : 'on-failure';
@@ -167,6 +167,7 @@ export class FullUnit extends plain.LiveUnit {
       before: [...new Set([...(file.before ?? []), ...details.before])],
       requiredBy: naming('requires'),
       boundBy: naming('bindsTo'),
+      consistsOf: naming('partOf'),
       conflictedBy: naming('conflicts'),
       service: service && { ...service, remainAfterExit, restart, execStartPre, mustSucceed: execStartPre },
     };

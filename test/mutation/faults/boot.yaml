@@ -54,7 +54,7 @@ src/boot/waiting-units.ts:
     becomes: saved.map(asOwed)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
-    code: this.#remember(await readParked(this.#ports));
+    code: this.#remember(saved);
     becomes: ''
 
 src/engine/boot-wait.ts:

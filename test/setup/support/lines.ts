@@ -25,6 +25,7 @@ export const unitFiles = [
   'muster-unpark.service',
   'muster-waiting.target',
   'muster-wanted.target',
+  'parked-by-muster@.target',
 ].map(name => `${folder}/${name}`);
 
 export const scripts = ['/etc/systemd/muster-fallback', '/usr/local/lib/muster/muster-guard'];

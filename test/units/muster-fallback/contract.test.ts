@@ -197,7 +197,7 @@ describe('the parked list', () => {
 
   test('muster reads the lines that the fallback has changed or added', async () => {
     const node = waitingNode();
-    const plain = { isLate: false, wasEnabled: true, wasQueued: false };
+    const plain = { isLate: false, wasEnabled: true, isWatched: false, wasQueued: false };
     const app: ParkedUnit = { ...plain, unit: escapedMount, role: 'needs', isLate: true, wasQueued: true };
     const log: ParkedUnit = { ...plain, unit: 'log.service', role: 'follows', wasEnabled: false };
     node.set(app.unit, queued);
@@ -205,7 +205,7 @@ describe('the parked list', () => {
     musterEnds(node);
     node.run('watch');
     expect(await readParked(portsOf(node))).toEqual([
-      { ...app, wasQueued: false },
+      { ...app, isWatched: true, wasQueued: false },
       { ...log, wasQueued: true },
       ...daemons.map(unit => ({ ...plain, unit, role: 'own' })),
     ]);

@@ -41,7 +41,11 @@ describe('without the cluster', () => {
     node.write(loginMessage, 'muster waits for its prerequisites\n');
     const run = node.run('watch');
     expect([run.status, openedAt(run), run.started, node.has(loginMessage)]).toEqual([0, 2, ['log.service'], false]);
-    expect(node.lines(listPath)).toEqual([...daemonLines, 'app.service needs', 'log.service follows queued']);
+    expect(node.lines(listPath)).toEqual([
+      ...daemonLines,
+      'app.service needs watched',
+      'log.service follows watched queued',
+    ]);
   });
 
   test('a job that stops pacemaker requests no parked unit', () => {

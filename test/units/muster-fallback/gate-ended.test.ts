@@ -1,5 +1,6 @@
 /** A gate that ends although nobody has opened it parks the jobs behind it. */
 import { expect, test } from 'vitest';
+import { standInOf } from '../../../src/boot/stand-ins.ts';
 import { bootTarget, fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../../src/boot/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
@@ -48,14 +49,16 @@ test('listed jobs go last first and before the daemons, except those that run or
   const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
+    `start ${standInOf(escapedMount)}`,
+    `start ${standInOf('b.service')}`,
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
     `stop --no-block -- ${corosync}`,
     `start --job-mode=ignore-dependencies ${waitingTarget}`,
   ]);
   expect(node.lines(listPath)).toEqual([
     ...daemonLines,
-    `${escapedMount} needs`,
-    'b.service follows',
+    `${escapedMount} needs watched`,
+    'b.service follows watched',
     'c.service wants queued',
     'web.service beyond queued',
   ]);

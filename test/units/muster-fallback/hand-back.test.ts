@@ -47,7 +47,7 @@ test('a waiting boot is parked before the gate opens', () => {
   const node = waitingNode('log.service follows');
   const { status, started, orders } = handBack(node);
   expect([status, started, orders.at(-1)]).toEqual([0, [], opening]);
-  expect(node.lines(listPath)).toEqual([...daemonLines, 'log.service follows']);
+  expect(node.lines(listPath)).toEqual([...daemonLines, 'log.service follows watched']);
 });
 
 test('each daemon wants a unit in /run that runs a copy of the script', () => {

@@ -1,6 +1,7 @@
 /** The verbs that run when somebody starts the cluster after the boot has ended. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { standInOf } from '../../../src/boot/stand-ins.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {
@@ -72,6 +73,15 @@ describe('unpark', () => {
     node.begin('starts-are-refused');
     node.run('unpark');
     expect(node.lines(listPath)).toContain('a.service needs queued');
+  });
+
+  test('leaves down what somebody has stopped while it was parked, with its parts, and ends the stand-ins', () => {
+    const [part, target, other] = ['db.service', 'site.target', 'other.service'];
+    const node = requestedNode(...[part, target, other].map(unit => `${unit} follows enabled watched`));
+    for (const unit of [part, other]) node.set(standInOf(unit), { ActiveState: 'active' });
+    node.set(target, { ConsistsOf: part });
+    const { started, orders } = node.run('unpark');
+    expect([started, orders.at(-1)]).toEqual([[other], `stop --no-block ${standInOf('*')}`]);
   });
 
   test('serves a remote node', () => {

@@ -28,6 +28,7 @@ const defaults = {
   InactiveEnterTimestampMonotonic: 0,
   StateChangeTimestampMonotonic: 0,
   InactiveExitTimestampMonotonic: 0,
+  RefuseManualStop: 'no',
   Before: '',
   BoundBy: '',
   ConsistsOf: '',
@@ -161,7 +162,9 @@ export class Machine {
       said: stdout + stderr,
       calls,
       orders,
-      started: starts.flatMap(order => order.split(' ').slice(1)).filter(word => !/^(--|muster)/.test(word)),
+      started: starts
+        .flatMap(order => order.split(' ').slice(1))
+        .filter(word => !/^(--|muster|parked-by-muster)/.test(word)),
     };
   }
 

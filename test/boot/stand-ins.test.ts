@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { standInOf } from '../../src/boot/stand-ins.ts';
+import { pacemaker } from '../../src/cluster/units.ts';
+import { follows, lateBy, needs, startsOfAll, waitsForData } from './support/boot.ts';
+
+const part = { ...follows, name: 'part.service', partOf: [follows.name] };
+const enabled = [follows, part, needs];
+const names = enabled.map(({ name }) => name);
+
+test('a parked unit that is stopped between two attempts stays down with its part, and no stand-in is left', async () => {
+  const one = await lateBy(60_000, { file: waitsForData('deadline: 10s\n'), enabled });
+  await one.run('up');
+  one.systemctl(10_500, 'stop', follows.name);
+  await one.pass(1000);
+  expect((await one.run('status')).out).not.toContain(part.name);
+  await one.run('up');
+  expect(startsOfAll(one, names)).toEqual([[], [], [60_300]]);
+  expect(one.world.systemd.activeUnits(names.map(standInOf))).toEqual([]);
+});
+
+test('a stop and a start of a parked unit keep no other one down', async () => {
+  const one = await lateBy(200_000, { enabled });
+  one.systemctl(100_000, 'stop', follows.name);
+  one.systemctl(101_000, 'start', follows.name);
+  await one.run('up');
+  expect(one.startsOf(part.name)).toEqual([200_300]);
+});
+
+test('a stop of the cluster in the middle of parking drops no unit', async () => {
+  const one = await lateBy(200_000, { enabled: [needs] });
+  const { systemd } = one.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  systemd.stopAlone = unit => {
+    if (unit === needs.name) systemd.administrator.stop(pacemaker);
+    return stopAlone(unit);
+  };
+  expect((await one.run('up')).code).toBe(3);
+  one.trigger = 'manual';
+  await one.run('up');
+  expect(one.startsOf(needs.name)).toEqual([200_300]);
+});
