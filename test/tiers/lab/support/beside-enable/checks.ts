@@ -1,8 +1,8 @@
-/** Times and orders on both nodes, by systemd's own timestamps. */
+/** Times, orders and counts on both nodes, by systemd's own records. */
 import { stat } from 'node:fs/promises';
 import { expect } from 'vitest';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
-import { monotonic } from '../story.ts';
+import { monotonic, startsOf } from '../story.ts';
 import type { Check } from './life.ts';
 
 /** Seconds that a busy machine may add to a limit, mostly for the start of Node.js. Nothing may come earlier for it. */
@@ -51,6 +51,24 @@ export function activeBefore(first: string, second: string): Check {
     expect([one.activeState, other.activeState]).toEqual(['active', 'active']);
     expect(one.activeEnter, `${first} before ${second}`).toBeLessThan(other.activeEnter);
   };
+}
+
+/** The same expectation holds on both nodes. `which` names the node for the message of a failure. */
+export function onBoth(check: (node: LabNode, which: string) => Promise<void>): Check {
+  return async (muster, plain) => {
+    await check(plain, 'with systemctl enable');
+    await check(muster, 'with muster');
+  };
+}
+
+/** On both nodes systemd has started the unit once in this boot, so no run came too early and was repeated. */
+export function startsOnce(unit: string): Check {
+  return onBoth(async (node, which) => expect(await startsOf(node, unit), `starts of ${unit} ${which}`).toBe(1));
+}
+
+/** On muster's node systemd has not started the unit in this boot. The other node had done so before the event. */
+export function neverStarts(unit: string): Check {
+  return async muster => expect(await startsOf(muster, unit), `starts of ${unit}`).toBe(0);
 }
 
 async function outOfOrder(node: LabNode, names: readonly string[]): Promise<string[]> {

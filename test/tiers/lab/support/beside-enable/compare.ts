@@ -42,7 +42,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
         const [beside, end] = await both(happen(plain, life, event, 'enable'), happen(muster, life, event, 'muster'));
         if (clusterOf(beside) !== (event.plain ?? event.wanted))
           throw new Error(`with systemctl enable: ${await tell(plain, beside)}`);
-        const faults = faultsOf(end, beside, event.wanted);
+        const faults = faultsOf(end, beside, event);
         if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
         await withStory(muster, async () => {
           for (const check of event.checks ?? []) await check(muster, plain);

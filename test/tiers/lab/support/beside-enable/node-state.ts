@@ -13,6 +13,11 @@ export interface NodeState {
   readonly pending: readonly string[];
 }
 
+/** Somebody stops pacemaker and not corosync, so a corosync that runs alone is no fault. */
+export const onlyPacemakerStops = { wanted: 'down', plain: 'alone', corosyncMayRun: true } as const;
+
+type Wish = Pick<Event, 'wanted'> & { readonly corosyncMayRun?: true };
+
 const members = ['corosync.service', 'pacemaker.service', 'corosync-qdevice.service', 'pacemaker_remote.service'];
 const daemons = [...members, 'pcsd.service'];
 const ofMuster = ['muster.service', 'muster-fallback.service'];
@@ -46,13 +51,13 @@ export function clusterOf({ active, hasPacemaker }: NodeState): 'up' | 'down' | 
 }
 
 /** What is worse about `one` than about `other`. */
-export function faultsOf(one: NodeState, other: NodeState, wanted: Event['wanted']): string[] {
+export function faultsOf(one: NodeState, other: NodeState, { wanted, corosyncMayRun }: Wish): string[] {
   const lacks = other.active.filter(unit => !one.active.includes(unit));
   const surplus = one.active.filter(unit => !other.active.includes(unit));
   const differing = Object.keys(other.site).filter(unit => one.site[unit] !== other.site[unit]);
   return [
     ...differing.map(unit => `${unit} is ${one.site[unit]} and not ${other.site[unit]}`),
-    ...(clusterOf(one) === 'alone' ? ['corosync is alone'] : []),
+    ...(clusterOf(one) === 'alone' && !corosyncMayRun ? ['corosync is alone'] : []),
     ...lacks.filter(unit => wanted === 'up' || !members.includes(unit)).map(unit => `${unit} is not active`),
     ...(wanted === 'down' ? surplus.filter(unit => members.includes(unit)).map(unit => `${unit} is active`) : []),
   ];

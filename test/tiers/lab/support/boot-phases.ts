@@ -1,0 +1,58 @@
+/** The two phases of a wait: first the boot waits with all its jobs, and then it ends and muster parks them. */
+import { readdir } from 'node:fs/promises';
+import { expect } from 'vitest';
+import { gateUnit, runFolder } from '../../../../src/boot/units.ts';
+import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
+import { patience, poll } from '../../../harnesses/lab/poll.ts';
+import { clusterWasNeverStarted } from './site.ts';
+
+export interface Phase {
+  readonly when: string;
+  /** These lines of the prerequisites file keep a node in the phase for longer than any test lasts. */
+  readonly fields: string;
+  readonly reach: (node: LabNode) => Promise<void>;
+}
+
+export const bootWaits: Phase = {
+  when: 'while the boot waits',
+  fields: 'bootWait: 1h\ndeadline: 50min\n',
+  async reach(node) {
+    await poll('muster listens for requests', patience, async () => {
+      const names = await readdir(await node.path(runFolder)).catch(() => []);
+      return names.some(name => name.startsWith('boot-waits.'));
+    });
+    await expectBootWaits(node);
+  },
+};
+
+export const bootHasEnded: Phase = {
+  when: 'after parking',
+  fields: 'bootWait: 3s\ndeadline: 50min\n',
+  async reach(node) {
+    await node.waitForUnit('multi-user.target');
+    await poll('the gate is open', patience, async () => !(await hasJob(node, gateUnit)));
+    expect(await clusterWasNeverStarted(node), 'the cluster waits').toBe(true);
+  },
+};
+
+export const phases: readonly Phase[] = [bootWaits, bootHasEnded];
+
+export async function hasJob(node: LabNode, unit: string): Promise<boolean> {
+  return Number(await node.systemctl('show', '--value', '--property=Job', unit)) > 0;
+}
+
+export async function expectBootWaits(node: LabNode): Promise<void> {
+  expect(await clusterWasNeverStarted(node), 'the cluster waits').toBe(true);
+  for (const unit of [gateUnit, 'multi-user.target']) expect(await hasJob(node, unit), `${unit} has a job`).toBe(true);
+}
+
+/** No event tells that muster has ignored something. Between two signs of life, it and its watcher have had time to react. */
+export async function untilMusterHasGoneOn(node: LabNode): Promise<void> {
+  const read = (): Promise<string> => node.read(`${runFolder}/life`).catch(() => '');
+  const signs = new Set([await read()]);
+  const hasTwoMore = async (): Promise<boolean> => {
+    const sign = await read();
+    return sign.startsWith('alive') && signs.add(sign).size > 2;
+  };
+  await poll('muster has given two more signs of life', patience, hasTwoMore, 100);
+}
