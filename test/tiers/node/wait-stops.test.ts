@@ -1,0 +1,96 @@
+/** A stop during a wait starts no daemon and loses no unit of the boot. Only an order to stop ends the wait. */
+import { describe, expect } from 'vitest';
+import { fallbackUnit, gateUnit } from '../../../src/boot/units.ts';
+import { isFull } from '../../harnesses/lab/debian-tree.ts';
+import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { bootWaits, phases, untilMusterHasGoneOn } from '../lab/support/boot-phases.ts';
+import { addUnit, deploy, dropIn, readReport } from '../lab/support/site.ts';
+import { expectStartsAfter, it, oneshot, pcsCluster, provideData } from './support/gated-node.ts';
+import {
+  bootInto,
+  expectLeftDown,
+  expectOrderKept,
+  expectWaitGoesOn,
+  expectWhole,
+  needsData,
+  signalMain,
+} from './support/waiting-node.ts';
+
+/** A stop that hangs also returns, once systemd has lost its patience. */
+async function stop(node: LabNode, command: string): Promise<void> {
+  await node.execChecked(['sh', '-ec', command]);
+  expect(await node.journal(gateUnit)).not.toContain('timed out');
+}
+
+describe.each(phases)('$when', phase => {
+  const quick = phase === bootWaits ? ['systemctl stop pacemaker', 'systemctl stop muster muster-fallback'] : [];
+  const orders = [
+    'systemctl stop pacemaker',
+    'systemctl stop corosync',
+    // These are the two requests of `pcs cluster stop`.
+    'systemctl stop pacemaker; systemctl stop corosync',
+    'muster down',
+    'systemctl stop muster',
+    'systemctl stop muster muster-fallback',
+    'systemctl stop "muster*"',
+  ];
+
+  for (const order of orders)
+    it.concurrent.runIf(isFull || quick.includes(order))(
+      `${order} ends the wait, and a later start brings all units`,
+      async ({ node }) => {
+        await bootInto(node, phase);
+        await stop(node, order);
+        await provideData(node);
+        await expectLeftDown(node);
+        await pcsCluster(node, 'start');
+        await expectWhole(node);
+      },
+    );
+
+  for (const units of [[fallbackUnit], [gateUnit], [fallbackUnit, gateUnit]])
+    it.concurrent.runIf(isFull)(`a stop of ${units.join(' and ')} leaves the start to muster`, async ({ node }) => {
+      await bootInto(node, phase);
+      await stop(node, `systemctl stop ${units.join(' ')}`);
+      await expectWaitGoesOn(node);
+      await expectOrderKept(node);
+    });
+
+  for (const fallback of ['start', 'hold'])
+    it.concurrent.runIf(isFull)(
+      `a killed watcher leaves the start to muster, with fallback: ${fallback}`,
+      async ({ node }) => {
+        await bootInto(node, phase, `${needsData}fallback: ${fallback}\n`);
+        await signalMain(node, fallbackUnit, 'KILL');
+        await expectWaitGoesOn(node);
+        await expectOrderKept(node);
+      },
+    );
+
+  it.concurrent.runIf(isFull)('the repair of a unit that pacemaker requires is no order to stop', async ({ node }) => {
+    await addUnit(node, 'store.service', oneshot(''));
+    await dropIn(node, 'pacemaker.service', '[Unit]\nRequires=store.service\nAfter=store.service\n');
+    await bootInto(node, phase);
+    await node.systemctl('stop', 'store.service');
+    await untilMusterHasGoneOn(node);
+    await node.systemctl('start', 'store.service');
+    await expectWaitGoesOn(node);
+    await expectWhole(node);
+  });
+
+  it.concurrent.runIf(isFull)('a stop of pacemaker_remote ends the wait of a remote node', async ({ node }) => {
+    const remote = 'pacemaker_remote.service';
+    const services = 'services: [{ unit: pacemaker_remote, ready: { path: /srv/data } }]\n';
+    await deploy(node, { config: `version: 1\n${phase.fields}${needsData}${services}` });
+    await dropIn(node, remote, '[Service]\nType=simple\nExecStart=\nExecStart=/bin/sleep infinity\n');
+    await addUnit(node, 'needer.service', oneshot(`Requires=${remote}\nAfter=${remote}`));
+    await node.boot();
+    await phase.reach(node);
+    await node.systemctl('stop', remote);
+    await provideData(node);
+    await expectLeftDown(node);
+    expect(await readReport(node)).toMatchObject({ outcome: 'held' });
+    await node.systemctl('start', remote);
+    await expectStartsAfter(node, 'needer.service', remote);
+  });
+});
