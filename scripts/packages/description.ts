@@ -9,7 +9,7 @@ export type Format = 'deb' | 'rpm';
 
 const list = z.array(z.string());
 const entry = z.strictObject({
-  to: z.string().check(z.regex(/^\/[\w./-]+$/)),
+  to: z.string().check(z.regex(/^\/[\w@./-]+$/)),
   from: z.optional(z.string()),
   mode: z._default(z.enum(['644', '755']), '644'),
   /** `config` is kept as an administrator has changed it. */
