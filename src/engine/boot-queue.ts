@@ -359,10 +359,10 @@ export class BootQueue {
     await this.#waiting.load();
     const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
     if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+    this.#parkedAt ??= ports.clock.now();
     await openGate(ports);
     await this.bootWait.end();
     this.#graph = new Map();
-    this.#parkedAt ??= ports.clock.now();
     this.#review();
     noteParked(
       this.#context,
