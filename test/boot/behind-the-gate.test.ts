@@ -104,6 +104,19 @@ describe('the walk', () => {
     expect([...found.keys()]).toEqual([corosync, pacemaker]);
   });
 
+  test('takes such a unit if another waiting unit pulls it in', async () => {
+    const found = await look({
+      units: [{ ...follows, refuseManualStart: true }],
+      enabled: [{ name: other, after: [pacemaker], wants: [follows.name] }],
+    });
+    expect([...found.keys()]).toContain(follows.name);
+  });
+
+  test('takes a unit that has failed before and is queued again', async () => {
+    const found = await look({ enabled: [{ ...follows, initially: 'failed' }] });
+    expect([...found.keys()]).toEqual([corosync, pacemaker, follows.name]);
+  });
+
   test('leaves out a running unit that has a start job', async () => {
     const one = await boot({ units: [{ ...follows, initially: 'active' }] });
     const { systemd } = one.world;

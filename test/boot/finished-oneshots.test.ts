@@ -55,3 +55,10 @@ test('a refused reload keeps neither the boot nor the cluster waiting', async ()
   await one.run('up');
   expect(startsOfAll(one, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
 });
+
+test('a oneshot that is still queued is listed too, because it may finish before the cluster starts', async () => {
+  const slow: VirtualUnit = { name: 'slow.service', before: [route.name], starts: [{ takes: 20_000 }] };
+  const one = await boot({ ...requiring(route), enabled: [slow] });
+  await spareFinishedOneshots([corosync, pacemaker], one.ports);
+  expect([await one.queued(route.name), one.stores.text(list)]).toEqual([[route.name], 'route.service\n']);
+});

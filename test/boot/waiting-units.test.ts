@@ -101,6 +101,34 @@ test('a unit whose own dependency was stopped and started during the wait starts
   expect(one.startsOf(follows.name)).toEqual([60_300]);
 });
 
+describe('a unit that has lost its job to its mount starts with the cluster', () => {
+  const name = 'srv.mount';
+  const enabled = [{ ...follows, requires: [name] }];
+
+  test('if the mount has failed while muster could not reach systemd', async () => {
+    const mount: VirtualUnit = { name, starts: [{ takes: 20_000, ends: { exitStatus: 32 } }, {}] };
+    const one = await lateBy(60_000, { units: [mount], enabled });
+    one.at(19_000, () => one.world.systemd.loseBus());
+    one.at(30_000, () => one.world.systemd.restoreBus());
+    await one.run('up');
+    expect(one.startsOf(follows.name)).toEqual([60_300]);
+  });
+
+  test('if the mount takes long to stop', async () => {
+    const one = await lateBy(60_000, { units: [{ name, stopTakes: 10_000 }], enabled });
+    one.systemctl(10_100, 'stop', name);
+    await one.run('up');
+    expect(one.startsOf(follows.name)).toEqual([60_300]);
+  });
+
+  test('if the mount has never begun, because its disk did not come', async () => {
+    const disk: VirtualUnit = { name: 'disk.service', starts: [{ takes: 20_000, ends: { exitStatus: 1 } }, {}] };
+    const one = await lateBy(60_000, { units: [disk, { name, requires: [disk.name], after: [disk.name] }], enabled });
+    await one.run('up');
+    expect(one.startsOf(follows.name)).toEqual([60_300]);
+  });
+});
+
 test('a unit that has failed after the end of the boot starts again only after the parked ones', async () => {
   const one = await lateBy(100_000, {
     enabled: [
@@ -110,4 +138,11 @@ test('a unit that has failed after the end of the boot starts again only after t
   });
   await one.run('up');
   expect(startsOfAll(one, [needs.name, afterBoot.name])).toEqual([[102_300], [102_300]]);
+});
+
+test('a parked unit that hangs delays such a unit by 30s only', async () => {
+  const hangs: VirtualUnit = { ...needs, type: 'oneshot', starts: [{ ends: 'never' }] };
+  const one = await lateBy(100_000, { enabled: [hangs, { ...afterBoot, ...failsAtFirst }] });
+  await one.run('up');
+  expect(one.startsOf(afterBoot.name)).toEqual([130_300]);
 });

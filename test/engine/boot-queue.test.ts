@@ -2,10 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { writeParked } from '../../src/boot/parked-list.ts';
 import { bootUnit, gateUnit, runFolder } from '../../src/boot/units.ts';
-import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
+import { corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
 import {
   boot,
   afterBoot,
+  dataComes,
   failsAtFirst,
   follows,
   lateBy,
@@ -81,6 +82,13 @@ describe('in a wait beyond `bootWait: 3s`', () => {
       ...Array<number[]>(4).fill([60_300]),
     ]);
     expect(await reportOf(one)).toContain('must start after the cluster, so the boot went on without them');
+  });
+
+  test('a dry run parks nothing', async () => {
+    const one = await lateBy(10_000, { file: parksSoon(), enabled: site });
+    one.trigger = 'manual';
+    await one.run('up', '--dry-run');
+    expect([one.requests(), await one.parked()]).toEqual([[], []]);
   });
 
   test('nothing is parked while another job is ahead of the daemons', async () => {
@@ -277,6 +285,21 @@ describe('services of the file', () => {
     expect([(await one.run('up')).code, one.startsOf(app.name)]).toEqual([0, [20_000]]);
   });
 
+  test('a later one does not overtake one that waits for what it requires', async () => {
+    const web = { ...app, name: 'web.service' };
+    const file = waitsForData('services: [corosync, pacemaker, { unit: app, requires: [data] }, web]\n');
+    const one = await lateBy(20_000, { file, enabled: [app, web], gated: [app.name, web.name] });
+    expect((await one.run('up')).code).toBe(0);
+    expect(startsOfAll(one, [app.name, web.name])).toEqual([[20_000], [20_000]]);
+  });
+
+  test('an optional corosync-qdevice before pacemaker costs no unit its job', async () => {
+    const file = waitsForData(`services: [corosync, { unit: ${qdevice}, required: false }, pacemaker]\n`);
+    const one = await lateBy(20_000, { file, enabled: [{ name: qdevice, after: [corosync], requires: [corosync] }] });
+    await one.run('up');
+    expect([stops(one), one.startsOf(pacemaker)]).toEqual([['stop muster-gate'], [20_300]]);
+  });
+
   test('a corosync without pacemaker keeps its job', async () => {
     const daemons = { pacemaker: { loadState: 'not-found' } } as const;
     const enabled = [{ ...follows, after: [corosync] }];
@@ -333,6 +356,14 @@ describe('a corosync that fails once', () => {
     expect((await one.run('up')).code).toBe(0);
     expect(stops(one).filter(request => request !== 'stop muster-gate')).toEqual([]);
     expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(1);
+  });
+
+  test('starts as soon as lost storage is back, although the gate has shut again meanwhile', async () => {
+    const one = await lateBy(0, { daemons: failsOnce });
+    one.at(50, () => one.world.host.files.remove('/srv/data'));
+    one.at(19_000, () => one.isolate());
+    dataComes(one, 20_000);
+    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([0, [20_300]]);
   });
 
   test('is not parked by a gate that shuts again during a slow second attempt', async () => {

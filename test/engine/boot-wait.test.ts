@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { bootTarget, gateUnit, runFolder, unparkUnit } from '../../src/boot/units.ts';
 import { readWaitRecord } from '../../src/boot/wait-record.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
+import { guardFolder } from '../../src/engine/guard.ts';
 import {
   afterBoot,
   boot,
@@ -49,6 +50,15 @@ describe('the boot ends', () => {
   test('at once if the unit of a prerequisite waits for the gate through a target', async () => {
     const one = await boot({ file: `version: 1\nprerequisites: [${afterBoot.name}]\n`, enabled: [afterBoot] });
     expect(await timesOf(one)).toEqual([3000, 3300]);
+  });
+
+  test.each([
+    ['at once in the pause after a crash', 'running', [3000, 60_300]],
+    ['with the cluster if an orderly stop has spared the node that pause', 'clean', [20_300, 20_300]],
+  ])('%s', async (_, mark, times) => {
+    const one = await lateBy(20_000, { file: waitsForData('rejoin: { pause: 60s }\n') });
+    one.stores.put(`${guardFolder}/${mark}`, 'run-1\n');
+    expect(await timesOf(one)).toEqual(times);
   });
 
   test('at once if a daemon has lost its job', async () => {

@@ -1,6 +1,7 @@
 /** Boots in which corosync could not start without muster either. */
 import { describe, expect, test } from 'vitest';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
+import { guardFolder } from '../../src/engine/guard.ts';
 import {
   boot,
   follows,
@@ -12,6 +13,7 @@ import {
   withSbd,
   type Boot,
 } from '../boot/support/boot.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const site = [follows, wants, needs];
 const siteNames = site.map(({ name }) => name);
@@ -24,9 +26,9 @@ const noFile = `parser error: Can't read file ${conf}: No such file or directory
 const mistake = `parser error: ${conf}:3: Missing closing brace\n`;
 const noName = "parse error in config: failed to parse node address 'n2'\n";
 
-async function rejecting(stderr: string, file: string): Promise<Boot> {
+async function rejecting(stderr: string, file: string, more: Partial<VirtualUnit> = {}): Promise<Boot> {
   const starts = [{ takes: 10, ends: { exitStatus: 8 } }, { takes: 300 }];
-  const daemons = { corosync: { ...withSbd.daemons.corosync, starts } };
+  const daemons = { corosync: { ...withSbd.daemons.corosync, starts, ...more } };
   const one = await boot({ ...withSbd, daemons, file, enabled: site });
   one.world.host.files.put(conf, { text: confWith('10.77.0.11') });
   one.world.host.commands.answer(['corosync', '-t'], { exitCode: 8, stderr });
@@ -88,6 +90,26 @@ describe('without the ring address, the units that can do without the cluster st
 test('corosync is not started alone if the file was mended since the last check', async () => {
   const one = await rejecting(mistake, waitsForData());
   one.at(2999, () => one.world.host.commands.answer(['corosync', '-t'], { exitCode: 0 }));
+  await one.run('up');
+  expect(startRequests(one)).toEqual([]);
+});
+
+test('a corosync with Restart= is not started to fail, because the rejoin guard would count a crash', async () => {
+  const one = await rejecting(mistake, `${plain}rejoin: { afterUncleanShutdown: hold }\n`, { restartAfter: 1000 });
+  await one.run('up');
+  expect([startRequests(one), one.startsOf(follows.name)]).toEqual([[], [3000]]);
+});
+
+test('after a crash, corosync fails only when the pause is over', async () => {
+  const one = await rejecting(mistake, `${plain}rejoin: { pause: 60s }\n`);
+  one.stores.put(`${guardFolder}/running`, 'run-1\n');
+  await one.run('up');
+  expect([startRequests(one), one.startsOf(follows.name)]).toEqual([[60_000], [3000]]);
+});
+
+test('`muster up` by hand does not start corosync to fail', async () => {
+  const one = await rejecting(mistake, plain);
+  one.trigger = 'manual';
   await one.run('up');
   expect(startRequests(one)).toEqual([]);
 });

@@ -161,6 +161,7 @@ describe.each([
 
   test.each([
     { by: "pacemaker's package", status: 'reinstreq half-installed', units: [pacemaker], code: 0 },
+    { by: 'its unpacked package', status: 'ok unpacked', units: [pacemaker], code: 0 },
     { by: 'a person', status: 'ok installed', units: [pacemaker], code: 3 },
     { by: 'pcs during an upgrade', status: 'ok unpacked', units: [pacemaker, corosync], code: 3 },
   ])('a stop by $by ends the run with $code', async ({ status, units, code }) => {
@@ -194,6 +195,14 @@ describe('a unit that pacemaker requires', () => {
     one.systemctl(15_000, 'start', store.name);
     expect([(await one.run('up')).code, (await one.run('up')).code]).toEqual([124, 0]);
     expect(startsOfAll(one, [pacemaker, needs.name])).toEqual([[60_300], [60_300]]);
+  });
+
+  test.each(['bindsTo', 'requisite', 'partOf'])('can be stopped for a repair if the dependency is %s', async key => {
+    const daemons = { pacemaker: { [key]: [store.name] } };
+    const one = await lateBy(60_000, { units: [{ ...store, initially: 'active' }], daemons });
+    one.systemctl(10_000, 'stop', store.name);
+    one.systemctl(15_000, 'start', store.name);
+    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([0, [60_300]]);
   });
 
   test('can be stopped for a repair before muster has begun', async () => {
@@ -255,4 +264,18 @@ test.each([
   const one = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
   one.systemctl(100_000, 'start', 'maintenance.service');
   expect((await one.run('up')).code).toBe(code);
+});
+
+test.each([
+  { command: 'systemctl start muster', trigger: 'boot', pulledIn: [fallbackUnit] },
+  { command: 'muster up', trigger: 'manual', pulledIn: [] },
+] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
+  const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
+  const one = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  one.systemctl(100_000, 'start', rival.name);
+  expect((await one.run('up')).code).toBe(3);
+  one.systemctl(210_000, 'start', ...pulledIn);
+  await one.pass(20_000);
+  one.trigger = trigger;
+  expect([(await one.run('up')).code, one.startsOf(pacemaker).length]).toEqual([0, 1]);
 });
