@@ -12,6 +12,14 @@ src/boot/behind-the-gate.ts:
     means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
     code: '[name, ...requisite].some'
     becomes: '[name].some'
+  failed-unit-not-parked:
+    means: a queued unit that has failed before is not parked
+    code: "['inactive', 'failed'].includes(facts.activeState)"
+    becomes: "['inactive'].includes(facts.activeState)"
+  pulled-in-unit-not-parked:
+    means: a helper with RefuseManualStart= runs without the cluster
+    code: '|| startersOf(facts).some(starter => inQueue.has(starter))'
+    becomes: ''
 
 src/boot/parking.ts:
   test: test/boot/parking.test.ts
@@ -31,6 +39,15 @@ src/boot/parking.ts:
     means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
     code: await systemd.startAlone(one.unit);
     becomes: await systemd.start(one.unit);
+  parking-forgets-earlier:
+    means: a second parking forgets the units of the first
+    code: writeParked(mergeLists(listed, earlier), ports)
+    becomes: writeParked(listed, ports)
+  start-limit-not-reset:
+    test: test/boot/waiting-units.test.ts
+    means: a unit at its start limit stays down when the cluster comes
+    code: if (facts.activeState === 'failed') await systemd.resetFailed(one.unit);
+    becomes: ''
 
 src/boot/signs-of-life.ts:
   test: test/boot/signs-of-life.test.ts
@@ -38,6 +55,10 @@ src/boot/signs-of-life.ts:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
     code: await clock.sleep(firstAfter, signal);
     becomes: ''
+  silent-bus-counts-alive:
+    means: the fallback waits two minutes for a muster without a bus
+    code: "answer === timedOut ? 'unable' : answer"
+    becomes: "answer === timedOut ? 'alive' : answer"
 
 src/control/boot-run.ts:
   test: test/control/boot-run.test.ts
@@ -56,6 +77,26 @@ src/boot/waiting-units.ts:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
     becomes: ''
+  failed-dependency-is-a-stop:
+    test: test/boot/waiting-units.test.ts
+    means: a unit whose dependency has failed never starts with the cluster
+    code: activeState === 'failed' || job?.type === 'stop'
+    becomes: job?.type === 'stop'
+  slow-dependency-is-a-stop:
+    test: test/boot/waiting-units.test.ts
+    means: a unit whose dependency stops slowly never starts with the cluster
+    code: "|| job?.type === 'stop'"
+    becomes: ''
+  absent-disk-is-a-stop:
+    test: test/boot/waiting-units.test.ts
+    means: a unit whose disk came too late never starts with the cluster
+    code: activeState === 'inactive' && inactiveExitAt === 0 && job === undefined
+    becomes: 'false'
+  catch-up-without-limit:
+    test: test/boot/waiting-units.test.ts
+    means: a parked unit that hangs keeps a failed web server down
+    code: catchUpLimit, clock
+    becomes: '3_600_000, clock'
 
 src/engine/boot-wait.ts:
   test: test/engine/boot-wait.test.ts
@@ -63,6 +104,18 @@ src/engine/boot-wait.ts:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
     code: '!isLate && (await this.#hasJobsAhead(graph))'
     becomes: 'false'
+  boot-wait-begins-anew:
+    means: each attempt lets the boot wait for the whole bootWait again
+    code: this.#since = record.since;
+    becomes: this.#since = ports.clock.now();
+  pcsd-held-between-attempts:
+    means: pcsd stays behind the gate after a failed attempt
+    code: if (holdsPcsdBack || ports
+    becomes: if (ports
+  boot-waits-through-pause:
+    means: cron and monitoring stay down for the whole pause after a crash
+    code: '|| now < progress.pausedUntil'
+    becomes: ''
 
 src/engine/boot-queue.ts:
   test: test/engine/boot-queue.test.ts
@@ -78,6 +131,18 @@ src/engine/boot-queue.ts:
     means: muster parks the jobs that it has just requested itself
     code: this.#isStarting = true; this.#jobs.clear();
     becomes: this.#jobs.clear();
+  request-lost-in-parking:
+    means: a start of the cluster during parking is lost
+    code: if (hasCancelledRequest) for
+    becomes: if (false) for
+  dry-run-moves-jobs:
+    means: a dry run changes the jobs of the boot
+    code: return !dryRun && (unitStates
+    becomes: return (unitStates
+  stopped-stack-forgotten:
+    means: units that need the cluster stay down after a retry
+    code: this.#hasStoppedStack = true;
+    becomes: ''
 
 src/engine/stop-orders.ts:
   test: test/engine/stop-orders.test.ts
@@ -89,3 +154,95 @@ src/engine/stop-orders.ts:
     means: the node stays down because an earlier run has stopped corosync
     code: if (target.activeExitAt <= lastOwnStop) return false;
     becomes: ''
+  start-after-stop-ignored:
+    means: a stop wins over the start that has followed it
+    code: if (wasOrder && !isStartedSince)
+    becomes: if (wasOrder)
+  old-conflict-holds:
+    means: a start of muster does not overrule a conflicting unit
+    code: inactiveExitAt > activeEnterAt
+    becomes: inactiveExitAt > 0
+  conflict-holds-run-by-hand:
+    means: muster up by hand does not overrule a conflicting unit
+    code: if (!isBoot(context)) return undefined;
+    becomes: ''
+
+src/boot/enabled.ts:
+  test: test/boot/enabled.test.ts
+  disabled-without-mark:
+    means: a cluster that an old muster has disabled does not start
+    code: mark === undefined || link !== undefined
+    becomes: link !== undefined
+
+src/boot/finished-oneshots.ts:
+  test: test/boot/finished-oneshots.test.ts
+  queued-oneshot-not-spared:
+    means: a oneshot that is still queued runs again at a late start
+    code: facts.inactiveExitAt > 0 || facts.job !== undefined
+    becomes: facts.inactiveExitAt > 0
+
+src/boot/parked-list.ts:
+  test: test/boot/parked-list.test.ts
+  own-service-not-unparked:
+    means: a start by hand leaves the parked services of the file down
+    code: role !== 'own' || !clusterDaemons.includes(unit)
+    becomes: role !== 'own'
+
+src/boot/wait-record.ts:
+  test: test/boot/wait-record.test.ts
+  wait-record-with-fraction:
+    means: the next attempt cannot read since when the boot waits
+    code: Math.round(since)
+    becomes: since
+
+src/engine/turns.ts:
+  test: test/engine/boot-queue.test.ts
+  only-first-later-parked:
+    means: a later service overtakes one that waits
+    code: later.slice(first).map
+    becomes: later.slice(first, first + 1).map
+  optional-qdevice-parks-all:
+    means: an optional corosync-qdevice makes muster park the boot
+    code: required || unit !== qdevice
+    becomes: 'true'
+
+src/engine/doomed-start.ts:
+  test: test/engine/doomed-start.test.ts
+  doomed-start-pulls-guard:
+    means: the restart of a doomed corosync counts as a crash
+    code: if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
+    becomes: ''
+  doomed-start-by-hand:
+    means: muster up by hand lets corosync fail
+    code: if (!isBoot(context)) return;
+    becomes: ''
+
+src/engine/stop-sources.ts:
+  test: test/engine/stop-orders.test.ts
+  unpacked-is-no-upgrade:
+    means: the stop by an unpacked pacemaker package holds the node
+    code: '(half-|unpacked)'
+    becomes: '(half-)'
+  bound-unit-stop-is-order:
+    means: the repair of a unit that pacemaker is bound to holds the node
+    code: '[...requires, ...bindsTo, ...requisite, ...partOf]'
+    becomes: '[...requires, ...requisite, ...partOf]'
+  requisite-stop-is-order:
+    means: the repair of a requisite of pacemaker holds the node
+    code: '...requisite, ...partOf]'
+    becomes: '...partOf]'
+  part-of-stop-is-order:
+    means: the repair of a unit that pacemaker is part of holds the node
+    code: '...requisite, ...partOf]'
+    becomes: '...requisite]'
+
+src/engine/ended-boot.ts:
+  test: test/engine/doomed-start.test.ts
+  doomed-start-in-pause:
+    means: muster starts corosync during the pause after a crash
+    code: '&& !isPaused'
+    becomes: ''
+  end-of-pause-missed:
+    means: monitoring hears late of a wrong corosync.conf after a crash
+    code: dueAt, progress.pausedUntil]
+    becomes: dueAt]

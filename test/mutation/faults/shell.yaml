@@ -62,3 +62,31 @@ units/muster-fallback:
     means: the removal of muster starts a waiting cluster without its prerequisites
     code: find_parked_list || return 0 empty_gate
     becomes: find_parked_list || return 0
+  shell-starts-masked:
+    means: the fallback requests a masked unit
+    code: '*Job=[1-9]* | *LoadState=masked*)'
+    becomes: '*Job=[1-9]*)'
+  shell-trusts-stale-lock:
+    means: the lock of a dead run keeps the services of the file down
+    code: '[ -n "$holder" ] && [ -d "$root/proc/$holder" ]'
+    becomes: '[ -n "$holder" ]'
+  shell-parks-at-shutdown:
+    test: test/units/muster-fallback/gate-ended.test.ts
+    means: the fallback parks jobs during a shutdown
+    code: if [ "$(systemctl is-system-running)" = stopping ]; then return 0; fi
+    becomes: ':'
+  shell-adds-up-crashes:
+    test: test/units/muster-fallback/time-limits.test.ts
+    means: five crashes count even if they are not in a row
+    code: '$earlier") crashes=0 ;;'
+    becomes: '$earlier") ;;'
+  shell-keeps-old-note:
+    test: test/units/muster-fallback/end-of-watch.test.ts
+    means: muster status reports a fallback that is over
+    code: rm -f "$folder/fallback"
+    becomes: ':'
+  shell-catches-up-early:
+    test: test/units/muster-fallback/late-start.test.ts
+    means: a web server starts again before its parked mount
+    code: wait_until 30 has_only_own_jobs
+    becomes: ':'
