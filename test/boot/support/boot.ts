@@ -157,3 +157,6 @@ export const startsOfAll = (one: Boot, units: readonly string[]): Milliseconds[]
 export async function reportOf(one: Boot): Promise<string> {
   return (await one.run('report', '--format', 'json')).out;
 }
+
+export const stops = (one: Boot): string[] =>
+  one.requests().filter(request => request.startsWith('stop') && !request.endsWith('.target'));

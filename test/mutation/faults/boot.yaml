@@ -120,10 +120,12 @@ src/engine/boot-wait.ts:
 src/engine/boot-queue.ts:
   test: test/engine/boot-queue.test.ts
   later-service-let-through:
+    test: test/engine/turns.test.ts
     means: a service after pacemaker starts without what it requires
     code: one.isLate || later.includes(one.unit)
     becomes: one.isLate
   late-unit-let-through:
+    test: test/engine/turns.test.ts
     means: a unit starts before the later service that it is ordered after
     code: one.isLate || later.includes(one.unit)
     becomes: later.includes(one.unit)
@@ -196,7 +198,7 @@ src/boot/wait-record.ts:
     becomes: since
 
 src/engine/turns.ts:
-  test: test/engine/boot-queue.test.ts
+  test: test/engine/turns.test.ts
   only-first-later-parked:
     means: a later service overtakes one that waits
     code: later.slice(first).map
