@@ -24,7 +24,14 @@ import { BootWait } from './boot-wait.ts';
 import { daemonsOf, isBoot, isGateShut, stackOf, unitsOf, Wakeup, type RunContext } from './context.ts';
 import type { Doom } from './doomed-start.ts';
 import { EndedBoot } from './ended-boot.ts';
-import { comesBeforeDaemons, hasOnlyDaemons, isStackInOrder, laterServicesToPark, letPass } from './turns.ts';
+import {
+  comesBeforeDaemons,
+  hasOnlyDaemons,
+  isStackInOrder,
+  laterServicesToPark,
+  letPass,
+  maySkipCorosync,
+} from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const checkEvery: Milliseconds = 500;
@@ -297,7 +304,7 @@ export class BootQueue {
     const own = config.services.filter(isOwn).map(({ unit }) => unit);
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
     const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
-    if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(config))) {
+    if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(this.#context))) {
       await this.#parkOutOfTurn(await this.#look());
       states = await ports.systemd.list(own);
     }
@@ -329,7 +336,7 @@ export class BootQueue {
   async #parkOutOfTurn(graph: JobGraph): Promise<void> {
     const { config, ports, progress } = this.#context;
     const isUnderWay = this.bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
-    if (!isUnderWay && !isStackInOrder(this.#context, graph)) {
+    if (!isUnderWay && (!isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context)))) {
       await park(await this.#readQueued(graph), ports);
       return this.#waiting.load();
     }

@@ -7,6 +7,7 @@ import { isUp, type Job, type JobEnd, type JobRequest } from '../systemd/systemd
 import type { BootQueue } from './boot-queue.ts';
 import { stackOf, unitsOf, type RunContext } from './context.ts';
 import { dependenciesDown, requestStart } from './job.ts';
+import { corosyncConditions } from './turns.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -45,19 +46,15 @@ export class JointStart {
    * no other service between them in muster.yaml. corosync must also have no Condition…= that could make systemd skip
    * it.
    */
-  static isPossible({ config, progress, unitStates }: RunContext): boolean {
+  static isPossible(context: RunContext): boolean {
+    const { config, progress, unitStates } = context;
     const [own, other] = [progress.facts.get(corosync), progress.facts.get(pacemaker)];
     const [first, last] = [unitsOf(config).indexOf(corosync), unitsOf(config).indexOf(pacemaker)];
     if (!own || !other || last < first || isUp(unitStates.get(pacemaker))) return false;
 
     const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
     const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
-    // corosync's condition `!nocluster` is harmless here, because muster has ended the run earlier if the kernel
-    // command line has `nocluster`.
-    const isNeverSkipped = own.conditions.every(
-      ({ type, parameter, negated }) => type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated,
-    );
-    return areAdjacent && isTied && isNeverSkipped;
+    return areAdjacent && isTied && corosyncConditions(context).length === 0;
   }
 
   /**

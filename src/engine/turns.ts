@@ -1,9 +1,9 @@
 /** Gives each service of muster.yaml its turn, with as few parked jobs as systemd's own orders allow. */
 import { isOfTheSite, isOwn, waitsForAny, waitsOutside, type JobGraph } from '../boot/behind-the-gate.ts';
 import { gateUnit } from '../boot/units.ts';
-import { behindTheCluster, clusterDaemons, qdevice } from '../cluster/units.ts';
+import { behindTheCluster, clusterDaemons, corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import { isUp, type Systemd } from '../systemd/systemd.ts';
+import { isUp, type Systemd, type UnitCondition } from '../systemd/systemd.ts';
 import { daemonsOf, unitsOf, type RunContext } from './context.ts';
 
 export function comesBeforeDaemons(unit: string, config: Config): boolean {
@@ -29,8 +29,10 @@ export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): 
   return (await systemd.startAtOnce(unit)) === undefined;
 }
 
-/** True if no service stands between the daemons or waits behind the gate, so that no job can be out of turn. */
-export function hasOnlyDaemons(config: Config): boolean {
+/** True if the daemons are all that muster starts, and nothing can put their jobs out of turn. */
+export function hasOnlyDaemons(context: RunContext): boolean {
+  const { config } = context;
+  if (corosyncConditions(context).length > 0) return false;
   const units = [...unitsOfTheStack(config), ...config.services.filter(isOwn).map(({ unit }) => unit)];
   return units.length > 0 && units.every(unit => clusterDaemons.includes(unit));
 }
@@ -41,6 +43,28 @@ export function isStackInOrder({ config, unitStates }: RunContext, graph: JobGra
   const down = unitsOfTheStack(config).filter(unit => !isUp(unitStates.get(unit)));
   if (down.every(unit => clusterDaemons.includes(unit))) return true;
   return down.slice(1).every((unit, place) => waitsForAny(graph, unit, down.slice(place, place + 1)));
+}
+
+/** True if systemd may skip corosync for a Condition…=. The queued pacemaker would then start without it. */
+export async function maySkipCorosync(context: RunContext): Promise<boolean> {
+  const lines = corosyncConditions(context).map(
+    ({ type, triggering, negated, parameter }) => `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`,
+  );
+  if (lines.length === 0) return false;
+  // systemd 239 lacks this verb, and then the answer is yes.
+  const options = { timeout: 5000, signal: context.stop.signal, outside: true };
+  return (await context.ports.commands.run(['systemd-analyze', 'condition', ...lines], options)).exitCode !== 0;
+}
+
+/**
+ * Returns the conditions by which systemd could skip corosync and start pacemaker. `!nocluster` is not among them,
+ * because muster has ended the run earlier if the kernel command line has that word.
+ */
+export function corosyncConditions({ progress, unitStates }: RunContext): UnitCondition[] {
+  if (!progress.facts.has(pacemaker) || isUp(unitStates.get(corosync))) return [];
+  const isNocluster = ({ type, parameter, negated }: UnitCondition) =>
+    type === 'ConditionKernelCommandLine' && parameter === 'nocluster' && negated;
+  return progress.facts.get(corosync)?.conditions.filter(condition => !isNocluster(condition)) ?? [];
 }
 
 /**

@@ -131,3 +131,20 @@ describe('services of the file', () => {
     expect(startsOfAll(one, [pacemaker, app.name, afterApp.name])).toEqual(Array(3).fill([300]));
   });
 });
+
+describe('a corosync with a condition of its own', () => {
+  const conditions = [{ type: 'ConditionPathExists', parameter: '/etc/maintenance', negated: true }];
+  const asked = ['systemd-analyze', 'condition', 'ConditionPathExists=!/etc/maintenance'];
+
+  test('keeps its job if systemd says that the condition is met', async () => {
+    const one = await lateBy(10_000, { daemons: { corosync: { conditions } } });
+    one.world.host.commands.answer(asked, { exitCode: 0 });
+    expect([(await one.run('up')).code, one.startsOf(multiUser)]).toEqual([0, [10_300]]);
+  });
+
+  test('is otherwise started apart, so that pacemaker never runs without it', async () => {
+    const one = await lateBy(10_000, { daemons: { corosync: { conditions, starts: [{ ends: 'condition-unmet' }] } } });
+    one.world.host.commands.answer(asked, { exitCode: 1 });
+    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([1, []]);
+  });
+});

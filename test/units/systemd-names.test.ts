@@ -6,7 +6,7 @@ import { units } from '../../src/setup/embedded.ts';
 import { read, root } from '../docs/support/pages.ts';
 import { config } from '../findings/support/node.ts';
 import { machine } from '../setup/support/machine.ts';
-import { commands, directives, newerDirectives, properties } from '../setup/support/systemd-names.ts';
+import { commands, directives, newerDirectives, newerVerbs, properties } from '../setup/support/systemd-names.ts';
 
 /** All that `muster install` writes for systemd, with and without a package. */
 async function writtenUnits(): Promise<string> {
@@ -63,7 +63,9 @@ describe('commands', () => {
       ([, rest = '']) => wordsOf(rest, program),
     );
     expect(used).not.toEqual([]);
-    expect([...new Set(used)].filter(word => !known.includes(word)).sort()).toEqual([]);
+    expect(
+      [...new Set(used)].filter(word => !known.includes(word) && !(`${program} ${word}` in newerVerbs)).sort(),
+    ).toEqual([]);
   });
 });
 

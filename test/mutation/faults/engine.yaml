@@ -527,7 +527,7 @@ src/engine/joint-start.ts:
   condition-of-the-site-ignored:
     test: test/engine/start-service/start-together.test.ts
     means: pacemaker is started though a condition may skip corosync
-    code: '&& isNeverSkipped'
+    code: '&& corosyncConditions(context).length === 0'
     becomes: ''
 
 src/engine/state.ts:

@@ -48,7 +48,7 @@ export const properties = [
   'UnitFileState',
 ];
 
-/** Verbs and options. An older systemd refuses a command with an unknown one, so there are no newer ones. */
+/** Verbs and options. An older systemd refuses a command with an unknown one, so these are all known to 239. */
 export const commands: Readonly<Record<string, readonly string[]>> = {
   busctl: words('list'),
   coredumpctl: words('info'),
@@ -65,4 +65,9 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   'systemd-cat': words('--identifier --priority'),
   'systemd-run': words('--collect --pipe --property --unit --wait'),
   timedatectl: words('show timesync-status --property --value'),
+};
+
+/** Newer verbs whose refusal muster expects. */
+export const newerVerbs: typeof newerDirectives = {
+  'systemd-analyze condition': { since: 243, without: 'muster parks the jobs, and starts the daemons one by one' },
 };

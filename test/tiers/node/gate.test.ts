@@ -84,6 +84,13 @@ describe.concurrent('the gate', () => {
     expect(await node.waitForBoot()).toBe('running');
   });
 
+  it.runIf(isFull)('keeps the jobs although corosync has a condition of its own', async ({ node }) => {
+    await deploySite(node, 'version: 1\n');
+    await dropIn(node, 'corosync.service', '[Unit]\nConditionPathExists=!/etc/maintenance\n');
+    await node.boot();
+    await expectStartsAfter(node, 'multi-user.target', 'behind.service');
+  });
+
   // systemd would drop a job of such a cycle, and it loads the units in another order at each boot.
   it('is in no cycle with corosync, even if systemd has loaded corosync first', async ({ node }) => {
     await deploy(node, { config: waitsForData, atBoot: false });
