@@ -7,6 +7,7 @@ import { poll } from '../../harnesses/lab/poll.ts';
 import { addUnit, awaitBootRun, clusterWasNeverStarted, deploy, mask, readReport } from '../lab/support/site.ts';
 
 const config = `version: 1
+bootWait: 3s
 prerequisites:
   storage: { unit: storage.service }
 `;

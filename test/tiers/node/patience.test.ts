@@ -5,7 +5,7 @@ import { poll } from '../../harnesses/lab/poll.ts';
 import { addSlowOneshot, addUnit, clusterWasNeverStarted, deploy, mask, readReport } from '../lab/support/site.ts';
 import { startsOf } from '../lab/support/story.ts';
 
-const config = 'version: 1\nprerequisites:\n  login: { unit: login.service }\n';
+const config = 'version: 1\nbootWait: 3s\nprerequisites:\n  login: { unit: login.service }\n';
 /** As open-iscsi.service: it gives up when the SAN is away, and nothing starts it again. */
 const login = '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c "test -e /srv/san"\n';
 

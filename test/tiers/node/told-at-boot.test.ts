@@ -61,7 +61,7 @@ describe('a boot that waits is told of', () => {
     // systemd begins after 5 s, with what muster had told by then, and in 80 columns leaves out the middle.
     const shown = await poll('the console tells of the wait', 40_000, async () => {
       const text = await consoleText(node);
-      return /Job muster\.service\/start running .*: \/srv\/data does not exist/.test(text) && text;
+      return /Job muster\.service\/start r.*: \/srv\/data does not exist/.test(text) && text;
     });
     expect(shown).toMatch(/Starting muster\.service/);
   });

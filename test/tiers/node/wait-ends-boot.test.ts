@@ -77,7 +77,7 @@ describe('after the boot has ended', () => {
     },
   );
 
-  it.concurrent.runIf(isFull)(
+  it.runIf(isFull).concurrent(
     'a finished oneshot runs no second time, but sbd and the guard start',
     async ({ node }) => {
       const sbd = 'Before=pacemaker.service\nPartOf=corosync.service\nRefuseManualStop=true\nRefuseManualStart=true';
@@ -107,7 +107,7 @@ describe('after the boot has ended', () => {
   };
 
   for (const [starter, start] of Object.entries(starters))
-    it.concurrent.runIf(isFull)(
+    it.runIf(isFull).concurrent(
       `masked and disabled units stay down when ${starter} starts the cluster`,
       async ({ node }) => {
         const retired = ['masked.service', 'disabled.service'];

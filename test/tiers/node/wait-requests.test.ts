@@ -34,7 +34,7 @@ describe('a request while the boot waits', () => {
   });
 
   for (const request of ['restart corosync', 'start --job-mode=fail pacemaker'])
-    it.concurrent.runIf(isFull)(`systemctl ${request} returns, and all start in order`, async ({ node }) => {
+    it.runIf(isFull).concurrent(`systemctl ${request} returns, and all start in order`, async ({ node }) => {
       await bootInto(node, bootWaits);
       await node.systemctl(...request.split(' '));
       await expectOrderKept(node);

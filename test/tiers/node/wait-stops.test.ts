@@ -36,7 +36,7 @@ describe.each(phases)('$when', phase => {
   ];
 
   for (const order of orders)
-    it.concurrent.runIf(isFull || quick.includes(order))(
+    it.runIf(isFull || quick.includes(order)).concurrent(
       `${order} ends the wait, and a later start brings all units`,
       async ({ node }) => {
         await bootInto(node, phase);
@@ -49,7 +49,7 @@ describe.each(phases)('$when', phase => {
     );
 
   for (const units of [[fallbackUnit], [gateUnit], [fallbackUnit, gateUnit]])
-    it.concurrent.runIf(isFull)(`a stop of ${units.join(' and ')} leaves the start to muster`, async ({ node }) => {
+    it.runIf(isFull).concurrent(`a stop of ${units.join(' and ')} leaves the start to muster`, async ({ node }) => {
       await bootInto(node, phase);
       await stop(node, `systemctl stop ${units.join(' ')}`);
       await expectWaitGoesOn(node);
@@ -57,7 +57,7 @@ describe.each(phases)('$when', phase => {
     });
 
   for (const fallback of ['start', 'hold'])
-    it.concurrent.runIf(isFull)(
+    it.runIf(isFull).concurrent(
       `a killed watcher leaves the start to muster, with fallback: ${fallback}`,
       async ({ node }) => {
         await bootInto(node, phase, `${needsData}fallback: ${fallback}\n`);
@@ -67,7 +67,7 @@ describe.each(phases)('$when', phase => {
       },
     );
 
-  it.concurrent.runIf(isFull)('the repair of a unit that pacemaker requires is no order to stop', async ({ node }) => {
+  it.runIf(isFull).concurrent('the repair of a unit that pacemaker requires is no order to stop', async ({ node }) => {
     await addUnit(node, 'store.service', oneshot(''));
     await dropIn(node, 'pacemaker.service', '[Unit]\nRequires=store.service\nAfter=store.service\n');
     await bootInto(node, phase);
@@ -78,7 +78,7 @@ describe.each(phases)('$when', phase => {
     await expectWhole(node);
   });
 
-  it.concurrent.runIf(isFull)('a stop of pacemaker_remote ends the wait of a remote node', async ({ node }) => {
+  it.runIf(isFull).concurrent('a stop of pacemaker_remote ends the wait of a remote node', async ({ node }) => {
     const remote = 'pacemaker_remote.service';
     const services = 'services: [{ unit: pacemaker_remote, ready: { path: /srv/data } }]\n';
     await deploy(node, { config: `version: 1\n${phase.fields}${needsData}${services}` });
