@@ -11,7 +11,7 @@
  * hand is removed: first its units, so that those of the package take effect, and then its program.
  */
 import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
-import { bootUnit, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
+import { bootUnit, runFolder, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
 import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
@@ -82,7 +82,12 @@ export async function install(config: Config, context: InstallContext): Promise<
 
   const disabling = triggers.map(unit => unitStep('disable', unit, unitFiles, 'it starts the cluster without muster'));
   const trial = fileSteps(program).length + takeover.steps.length > 0 ? [tryProgram(layout, context)] : [];
-  const preparation = [...(await starterSteps(layout, files)), ...fileSteps(program), ...trial];
+  const preparation = [
+    ...(await leftOverSteps(files)),
+    ...(await starterSteps(layout, files)),
+    ...fileSteps(program),
+    ...trial,
+  ];
 
   for (const { path } of changes.filter(({ kept }) => kept))
     say(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
@@ -199,6 +204,16 @@ function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
     if (exitCode !== 0) throw new Error(`the installed program does not run (${spawnError ?? stderr.trim()})`);
   };
   return { change: { verb: 'try', object: `${command} --version` }, run };
+}
+
+/** A removal during a wait leaves copies of muster's units in /run. They would hide the units of a package. */
+async function leftOverSteps(files: Files): Promise<Step[]> {
+  if ((await files.type(`${runFolder}/muster-fallback`)) === undefined) return [];
+  return collect(Object.keys(units), async (name): Promise<Step[]> => {
+    const path = `/run/systemd/system/${name}`;
+    if ((await files.type(path)) !== 'file') return [];
+    return [{ change: { verb: 'remove', object: path }, run: () => files.remove(path) }];
+  });
 }
 
 /**

@@ -168,3 +168,12 @@ test.each([byHand, packaged])('the units name what $command has beside it, and n
   expect(new Set(programs)).toEqual(new Set([layout.command, `${layout.folder}/muster-guard`, layout.fallback]));
   expect(text).not.toMatch(/@\w+@/);
 });
+
+test('removes the copies that a removal during a wait has left in /run', async () => {
+  const one = machine();
+  const copy = '/run/systemd/system/muster.service';
+  one.usePackage();
+  for (const path of [copy, '/run/muster/muster-fallback']) one.tree.put(path, 'a copy');
+  await one.install(config());
+  expect(one.tree.text(copy)).toBeUndefined();
+});

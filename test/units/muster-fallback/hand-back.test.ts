@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
-import { catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
 import { clusterDaemons } from '../../../src/cluster/units.ts';
 import { script, type Machine, type Run } from './support/machine.ts';
 import {
@@ -10,6 +10,8 @@ import {
   daemonLines,
   daemons,
   listPath,
+  musterEnds,
+  musterRuns,
   opening,
   parkedNode,
   queued,
@@ -87,4 +89,17 @@ test.each<[string, (node: Machine) => void]>([
   const node = parkedNode();
   prepare(node);
   expect([handBack(node).status, node.has(copy), node.has(runtimeUnits)]).toEqual([0, false, false]);
+});
+
+test('a waiting run keeps its unit file until it has ended', () => {
+  const node = parkedNode();
+  node.write(`/usr/${bootUnit}`, 'TimeoutStartSec=1h');
+  node.set(bootUnit, { FragmentPath: `${node.root}/usr/${bootUnit}` });
+  musterRuns(node);
+  handBack(node);
+  expect(node.read(`${runtimeUnits}/${bootUnit}`)).toBe('TimeoutStartSec=1h');
+
+  clusterRuns(node);
+  node.at(20, () => musterEnds(node));
+  expect([startCopy(node, catchUpUnit)?.at, node.has(`${runtimeUnits}/${bootUnit}`)]).toEqual([20, false]);
 });

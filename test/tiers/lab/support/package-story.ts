@@ -7,6 +7,7 @@ import { bringNewerPackage, currentPackage, type PackageManager } from './packag
 import { cluster, killPcsdSoon } from './site.ts';
 import { contentOf } from './node-content.ts';
 
+/** The boot waits its 90 s, so the run is older than systemd's default start timeout when its unit file goes. */
 const config = 'version: 1\nprerequisites:\n  go: { path: /run/go }\n';
 const ours = ['muster', 'muster-gate', 'muster-guard', 'muster-stop-order', 'muster-unpark'].map(
   name => `${name}.service`,

@@ -29,6 +29,7 @@ const defaults = {
   StateChangeTimestampMonotonic: 0,
   InactiveExitTimestampMonotonic: 0,
   RefuseManualStop: 'no',
+  FragmentPath: '',
   Before: '',
   BoundBy: '',
   ConsistsOf: '',
