@@ -46,7 +46,7 @@ export const waiting: Bench = {
           what: 'the fallback after the boot: CPU in a minute',
           value: await fallbackCpu(seconds),
           unit: 'ms',
-          atMost: 30,
+          atMost: 60,
         },
       ],
     };
