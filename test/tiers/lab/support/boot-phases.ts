@@ -17,10 +17,7 @@ export const bootWaits: Phase = {
   when: 'while the boot waits',
   fields: 'bootWait: 1h\ndeadline: 50min\n',
   async reach(node) {
-    await poll('muster listens for requests', patience, async () => {
-      const names = await readdir(await node.path(runFolder)).catch(() => []);
-      return names.some(name => name.startsWith('boot-waits.'));
-    });
+    await untilWaitIsRecorded(node);
     await expectBootWaits(node);
   },
 };
@@ -55,4 +52,12 @@ export async function untilMusterHasGoneOn(node: LabNode): Promise<void> {
     return sign.startsWith('alive') && signs.add(sign).size > 2;
   };
   await poll('muster has given two more signs of life', patience, hasTwoMore, 100);
+}
+
+/** muster writes the record when it begins to listen for requests, or when it parks. */
+export async function untilWaitIsRecorded(node: LabNode): Promise<void> {
+  await poll('muster has recorded the wait', patience, async () => {
+    const names = await readdir(await node.path(runFolder)).catch(() => []);
+    return names.some(name => name.startsWith('boot-waits.'));
+  });
 }

@@ -11,6 +11,7 @@ import { runChecked } from '../../../../harnesses/lab/run.ts';
 import { currentPackageOnHost, dpkg, inChroot } from '../package-manager.ts';
 import { releasedPackage, releasedVersions, versionsWithoutGate, type ReleasedVersion } from '../released-packages.ts';
 import { awaitBootRun, cluster, clusterWasNeverStarted, findingsOf } from '../site.ts';
+import { untilWaitIsRecorded } from '../boot-phases.ts';
 import { story } from '../story.ts';
 import { bringUncompressed } from '../uncompressed-deb.ts';
 import { boot, bootWithoutSan, defaultConfig, sanReturns, type Event, type Life, type Step } from './life.ts';
@@ -101,7 +102,7 @@ const hasMovedOver = onMuster(async node => {
 });
 
 const staysBehindTheGate = onMuster(async node => {
-  await node.waitForBoot();
+  await untilWaitIsRecorded(node);
   expect((await node.unit('muster-gate.service')).inactiveExit, await story(node)).toBeGreaterThan(0);
   expect(await clusterWasNeverStarted(node), await story(node)).toBe(true);
 });
