@@ -11,7 +11,7 @@ import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { unconnectedRemote } from './lone-node.ts';
 import { missingPeers } from './missing-peers.ts';
-import { stoppedResources } from './resources/stopped-resources.ts';
+import { stoppedResources } from './resources/outages.ts';
 
 const timeout: Milliseconds = 2000;
 

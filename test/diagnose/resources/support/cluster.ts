@@ -1,7 +1,7 @@
 /** What crm_mon and cibadmin say of a cluster of two nodes, from a few words. */
 import { readCrmMon, type CrmView } from '../../../../src/cluster/crm-mon.ts';
 import { readLiveCib } from '../../../../src/cluster/live-cib.ts';
-import { obstaclesOf } from '../../../../src/diagnose/resources/stopped-resources.ts';
+import { obstaclesOf } from '../../../../src/diagnose/resources/outages.ts';
 import type { Obstacle } from '../../../../src/messages/findings.ts';
 import { configuration, type Configuration } from '../../../support/cib-configuration.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
-import { stoppedResources } from '../../../src/diagnose/resources/stopped-resources.ts';
+import { stoppedResources } from '../../../src/diagnose/resources/outages.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';
 import { order, service } from '../../support/cib-configuration.ts';
