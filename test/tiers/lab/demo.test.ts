@@ -30,10 +30,17 @@ test('the demo builds the one tree that it boots and names, and its node becomes
 
 /** The demo builds a dist/ of its own there, so it can neither use nor disturb the one of the other tests. */
 async function copySource(checkout: string): Promise<void> {
-  const names = (await readdir(project)).filter(name => !['.git', 'coverage', 'dist'].includes(name));
-  await mkdir(checkout);
+  await copyFolder(project, checkout, name => !['.git', '.vitest', 'coverage', 'dist', 'node_modules'].includes(name));
+  // The checks and the unit tests run meanwhile, and the files in their caches come and go.
+  const isCache = (name: string): boolean => /^\.(cache|vite)/.test(name);
+  await copyFolder(join(project, 'node_modules'), join(checkout, 'node_modules'), name => !isCache(name));
+}
+
+async function copyFolder(from: string, to: string, isWanted: (name: string) => boolean): Promise<void> {
+  const names = (await readdir(from)).filter(isWanted);
+  await mkdir(to);
   // The times of the files tell scripts/setup that node_modules is current.
-  await runChecked(['cp', '--archive', '--reflink=auto', ...names.map(name => join(project, name)), checkout]);
+  await runChecked(['env', `--chdir=${from}`, 'cp', '--archive', '--reflink=auto', ...names, to]);
 }
 
 /** Puts an mmdebstrap into `programs` that answers with a link to the lab's tree of that release, because a build takes minutes. */
