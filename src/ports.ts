@@ -36,6 +36,8 @@ export interface CommandResult {
 export interface CommandOptions {
   readonly timeout: Milliseconds;
   readonly signal: AbortSignal;
+  /** The text that the command gets on stdin. Without it, stdin is empty. */
+  readonly input?: string;
   /** The number of bytes to keep of each output stream, by default 1 MiB. The rest is read and dropped. */
   readonly maxOutput?: number;
   /**

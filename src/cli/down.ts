@@ -8,12 +8,14 @@ import type { Call } from './context.ts';
  * Stops the services in reverse order, each within the TimeoutStopSec= of its unit (30 min for pacemaker). Stops
  * nothing more if one does not stop.
  */
-export async function down(call: Call<{ force?: boolean; dryRun?: boolean }>): Promise<number> {
-  const { dryRun = false, force = false } = call.options;
+export async function down(
+  call: Call<{ force?: boolean; dryRun?: boolean; strict?: boolean; mayStop?: string[] }>,
+): Promise<number> {
+  const { dryRun = false, force = false, strict = false, mayStop = [] } = call.options;
   if (!call.isPrivileged && !dryRun)
     throw new UserError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
 
-  const request = { services: await servicesToStop(call), dryRun, force };
+  const request = { services: await servicesToStop(call), dryRun, force, strict, mayStop };
   const lock = dryRun ? undefined : await takeLock(call, 'down');
 
   try {
@@ -30,13 +32,14 @@ export async function down(call: Call<{ force?: boolean; dryRun?: boolean }>): P
   }
 }
 
-function downDocument({ objections, services, nextBoot }: StopResult, dryRun: boolean): object {
+function downDocument({ objections, services, nextBoot, losses }: StopResult, dryRun: boolean): object {
   const isStopped = services?.every(({ result }) => result === 'stopped' || result === 'was down') ?? false;
   return {
     schema: 'muster.down/1',
     dryRun,
     down: isStopped,
     objections,
+    wouldStop: losses ?? null,
     services: services ?? [],
     nextBoot: nextBoot ?? null,
   };

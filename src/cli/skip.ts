@@ -1,9 +1,10 @@
 import { chooseSkips, describeRun, findCurrentRun, requestSkips } from '../control/skip.ts';
+import { isIndispensable } from '../engine/ending.ts';
 import { printableLines } from '../lib/terminal-text.ts';
 import { joinNames } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { ReportedPrerequisite } from '../report/report.ts';
+import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { Call } from './context.ts';
 import { expectNames } from './did-you-mean.ts';
 
@@ -20,13 +21,16 @@ export async function skip(call: Call, names: readonly string[]): Promise<number
     const after = asked.length > 0 ? await requestSkips(call, asked, key, signal) : before;
     const skipped = after.prerequisites.filter(({ name, state }) => asked.includes(name) && state === 'skipped');
     const now = describeRun(after);
-    const text = () => printableLines([...skipped.map(skippedText), now, ''].join('\n'));
+    const text = () => printableLines([...skipped.map(one => skippedText(one, after)), now, ''].join('\n'));
     call.print({ schema: 'muster.skip/1', skipped: skipped.map(({ name }) => name), now }, { text });
     return exitStatus.success;
   });
 }
 
-function skippedText({ name, required, requiredBy }: ReportedPrerequisite): string {
+function skippedText(skipped: ReportedPrerequisite, { findings }: Report): string {
+  const { name, required, requiredBy } = skipped;
+  if (isIndispensable(skipped, findings))
+    return `skipped ${name}, but the daemons need it themselves, so expect their start to fail or hang`;
   if (!required) return `skipped ${name}, which is optional`;
   const whoStarts = requiredBy.length > 0 ? joinNames(requiredBy) : 'corosync and pacemaker';
   return `skipped ${name}, although it is required; ${whoStarts} will start without it, and whatever needs it may fail on this node`;

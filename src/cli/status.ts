@@ -42,7 +42,8 @@ function expectCompatibleOptions(call: StatusCall): void {
 
 async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> {
   const { check, format } = call.options;
-  const view = await inspectNode(call, signal, isForMonitoring(call) ? patienceOfMonitoring : patienceOfPeople);
+  const patience = isForMonitoring(call) ? patienceOfMonitoring : patienceOfPeople;
+  const view = await inspectNode(call, signal, { patience, isBrief: isForMonitoring(call) && format !== 'json' });
 
   const text = check ? () => checkLine(healthOf(view)) : renderStatus;
   call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });

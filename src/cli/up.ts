@@ -16,6 +16,7 @@ import { followSkips, skipPath, whoAsks } from '../control/skip.ts';
 import { holdHalfWay } from '../control/suspend.ts';
 import { letBootEnd, takeLockToStart } from '../control/take-lock.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
+import { findEvidence } from '../diagnose/node-evidence.ts';
 import { findObstacles } from '../diagnose/obstacles.ts';
 import type { Orders } from '../engine/context.ts';
 import { endsWell, exitCodeOf } from '../engine/ending.ts';
@@ -112,7 +113,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const result = await run({
     config,
     ports,
-    examiner: { diagnose, findObstacles },
+    examiner: { diagnose, findObstacles, ...(call.bus === 'system' && { findEvidence }) },
     identity,
     dryRun,
     lastOwnStop: lastStopBy(earlier, call),

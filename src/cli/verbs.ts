@@ -179,12 +179,15 @@ export const verbs = [
     group: dailyWork,
     description: 'Stop the services in reverse order, unless that would harm the cluster.',
     options: [
-      option('--force', 'stop even if it harms the cluster'),
+      option('--strict', 'refuse if a resource would stop, or this node would not return'),
+      option('--may-stop <resource...>', 'accept that these resources, groups or clones stop with this node'),
+      option('--force', 'stop without a question, even if it harms the cluster'),
       option('--dry-run', 'show what would be stopped and any objections; needs no root'),
     ],
     examples: {
       'muster down --dry-run': 'see whether the node can be stopped now',
       'muster down': 'stop it, for example before maintenance',
+      'muster down --strict': 'stop it only if the other nodes take over',
     },
   },
   {

@@ -43,7 +43,7 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
     let notices = '';
     const noting = new Call(withConsole(call, { err: text => (notices += text) }), call.options);
     const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
-    const view = await inspectNode(noting, signal, patienceOfPeople, known);
+    const view = await inspectNode(noting, signal, { patience: patienceOfPeople }, known);
     if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
 
     signal.throwIfAborted();

@@ -30,6 +30,8 @@ export interface TicketNeed {
 
 export interface Constraints {
   readonly dependencies: ReadonlyMap<string, readonly Dependency[]>;
+  /** Maps each resource to those that an order constraint starts before it, even an optional one. */
+  readonly startsAfter: ReadonlyMap<string, readonly Dependency[]>;
   /** Maps each resource to those that it must not share a node with. */
   readonly rivals: ReadonlyMap<string, readonly string[]>;
   /**
@@ -92,6 +94,7 @@ export function constraintsOf(all: readonly Element[]): Constraints {
       ...demands(byAttribute.flatMap(colocationPairs), false),
       ...demands(named(all, 'rsc_order').filter(isMandatory).flatMap(orderPairs), false),
     ]),
+    startsAfter: byResource(demands(named(all, 'rsc_order').flatMap(orderPairs), false)),
     rivals: byResource(demands(apart, true).map(([id, { on }]) => [id, on] as const)),
     locations: byResource(named(all, 'rsc_location').flatMap(locationsIn)),
     tickets: byResource(named(all, 'rsc_ticket').flatMap(ticketsIn)),

@@ -3,6 +3,7 @@ import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
 import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
+import { infinity, scoreOf } from './cib-elements.ts';
 import { installHints } from './remedies.ts';
 
 // The XML parser turns both attributes and child elements into object keys. The zod schemas below convert that raw
@@ -145,17 +146,38 @@ export interface Failure {
   readonly node: string;
   /** The reason that the agent gave, or else the one that pacemaker gave. */
   readonly reason: string;
+  /** True if the agent gave no reason, so that `reason` only names its exit status. */
+  readonly isBare: boolean;
+  /** True if Pacemaker keeps the resource off that node after this one failure, whatever its fail count. */
+  readonly isHard: boolean;
 }
+
+/** The exit statuses of an agent after which Pacemaker no longer runs the resource on that node, with their meaning. */
+export const hardErrors: Readonly<Partial<Record<string, string>>> = {
+  2: 'invalid parameter',
+  3: 'unimplemented feature',
+  4: 'insufficient privileges',
+  5: 'not installed',
+};
 
 /** Removes the instance number from the id of a cloned resource: `web:1` becomes `web`. */
 export const withoutNumber = (id: string): string => id.replace(/:\d+$/, '');
 
 const failure = mapped(
-  z.object({ op_key: optional, id: text, node: text, status: text, exitstatus: text, exitreason: text }),
-  ({ op_key, id, node, status, exitstatus, exitreason }): Failure => {
+  z.object({
+    op_key: optional,
+    id: text,
+    node: text,
+    status: text,
+    exitcode: text,
+    exitstatus: text,
+    exitreason: text,
+  }),
+  ({ op_key, id, node, status, exitcode, exitstatus, exitreason }): Failure => {
     const operation = op_key ?? id;
     const [, resource = operation, action = 'operation', interval] =
       /^(.+?)_(migrate_to|migrate_from|last_failure|[a-z-]+)_(\d+)$/.exec(operation) ?? [];
+    const given = exitreason.replace(/^none$/, '');
     return {
       operation,
       resource: withoutNumber(resource),
@@ -163,16 +185,58 @@ const failure = mapped(
       node,
       // Before Pacemaker 2.1.3, a timed-out operation has no `exitreason`, so muster recognises it by the `status`
       // attribute.
-      reason: exitreason.replace(/^none$/, '') || (status === 'Timed Out' ? 'it timed out' : exitstatus),
+      reason: given || (status === 'Timed Out' ? 'it timed out' : exitstatus),
+      isBare: given === '',
+      isHard: exitcode in hardErrors || /^not installed$/i.test(status),
     };
   },
 );
+
+export interface FailCount {
+  readonly resource: string;
+  readonly node: string;
+  /** Pacemaker counts a failed start or stop as 1000000. */
+  readonly count: number;
+  /** True if the count has reached `migration-threshold`, which keeps the resource off that node. */
+  readonly isAtThreshold: boolean;
+}
+
+const resourceHistory = z.object({
+  id: text,
+  'fail-count': mapped(text, scoreOf),
+  'migration-threshold': mapped(text, scoreOf),
+  operation_history: list(z.object({ task: text, rc: text })),
+});
+const nodeHistory = z.object({ name: text, resource_history: list(resourceHistory) });
+type NodeHistory = z.infer<typeof nodeHistory>;
+
+function failCountsOf({ name: node, resource_history }: NodeHistory): FailCount[] {
+  return resource_history.flatMap(({ id, 'fail-count': count, 'migration-threshold': threshold }) => {
+    if (count <= 0) return [];
+    return { resource: withoutNumber(id), node, count, isAtThreshold: threshold > 0 && count >= threshold };
+  });
+}
+
+function hasFailedProbe({ resource_history }: NodeHistory): boolean {
+  const operations = resource_history.flatMap(({ operation_history }) => operation_history);
+  return operations.some(({ task, rc }) => task === 'probe' && rc in hardErrors);
+}
 
 /**
  * The schema of a ban in crm_mon's XML: a location constraint that currently gives a resource a negative score on a
  * node.
  */
-const ban = z.object({ id: text, resource: text, node: text, master_only: flag, 'promoted-only': flag });
+const ban = mapped(
+  z.object({ id: text, resource: text, node: text, weight: optional, master_only: flag, 'promoted-only': flag }),
+  ({ id, resource, node, weight, ...role }) => ({
+    id,
+    resource,
+    node,
+    /** False for a negative score that other scores can outweigh. */
+    isMandatory: weight === undefined || scoreOf(weight) <= -infinity,
+    isOfPromotion: role.master_only || role['promoted-only'],
+  }),
+);
 
 const options = element({
   'maintenance-mode': flag,
@@ -188,6 +252,7 @@ const document = z.object({
   nodes: element({ node: list(crmNode) }),
   resources: container,
   node_attributes: element({ node: list(z.object({ name: z.string(), attribute: list(attribute) })) }),
+  node_history: element({ node: list(nodeHistory) }),
   failures: element({ failure: list(failure) }),
   bans: element({ ban: list(ban) }),
   fence_history: element({ fence_event: list(fenceEvent) }),
@@ -195,7 +260,7 @@ const document = z.object({
 });
 
 const crmMon = mapped(document, whole => {
-  const { summary, nodes, resources, node_attributes, failures, bans, fence_history, status } = whole;
+  const { summary, nodes, resources, node_attributes, node_history, failures, bans, fence_history, status } = whole;
   const [error] = status.errors.error;
   if (nodes.node.length === 0 && error !== undefined) return unmet(withoutCluster(error));
 
@@ -221,8 +286,12 @@ const crmMon = mapped(document, whole => {
     attributes: new Map(node_attributes.node.map(({ name, attribute }) => [name, new Map(attribute)])),
     /** The failed operations of resources that nobody has cleaned up yet. */
     failures: failures.failure,
+    failCounts: node_history.node.flatMap(failCountsOf),
+    /** The nodes on which a probe has found a resource unfit to run. Since Pacemaker 2.1.3, `failures` omits that. */
+    withFailedProbe: node_history.node.filter(hasFailedProbe).map(({ name }) => name),
     /** The bans of resources from nodes, except those that only forbid a promotion. */
-    bans: bans.ban.filter(one => !one.master_only && !one['promoted-only']),
+    bans: bans.ban.filter(({ isOfPromotion }) => !isOfPromotion),
+    promotionBans: bans.ban.filter(({ isOfPromotion }) => isOfPromotion),
     /**
      * The nodes whose unfencing (fence action `on`, which restores access to storage) has failed. crm_mon omits a
      * failure once a later attempt has succeeded.
@@ -318,6 +387,8 @@ const lists = new Set([
   'resource',
   ...Object.keys(nested),
   'attribute',
+  'resource_history',
+  'operation_history',
   'failure',
   'ban',
   'fence_event',

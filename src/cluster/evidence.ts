@@ -110,4 +110,8 @@ export interface Running {
   readonly units: readonly string[];
   /** The cluster state that crm_mon reported at the last check, if any. */
   readonly view: CrmView | undefined;
+  /** The name of this node in the cluster, if it is known. */
+  readonly node?: string | undefined;
+  /** True if messages may quote the journal. Those of a run must not, because every user can read its report. */
+  readonly quotesLogs?: boolean;
 }

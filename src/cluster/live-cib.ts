@@ -14,7 +14,7 @@ import {
   type Element,
 } from './cib-elements.ts';
 import { constraintsOf, type Constraints } from './constraints.ts';
-import { withoutNumber, type Failure, type Tools } from './crm-mon.ts';
+import { hardErrors, withoutNumber, type Failure, type Tools } from './crm-mon.ts';
 
 export interface LiveCib extends Constraints {
   readonly options: ReadonlyMap<string, string>;
@@ -46,15 +46,23 @@ export interface LiveCib extends Constraints {
   readonly lockedTo: ReadonlyMap<string, string>;
   /** The time on the wall clock at which each resource was last started. */
   readonly startedAt: ReadonlyMap<string, Milliseconds>;
+  /** The nodes that have a history of operations. A fencing erases it until the node joins, but a shutdown does not. */
+  readonly withHistory: ReadonlySet<string>;
 }
 
 const timeout: Milliseconds = 4000;
 
 /** Returns the CIB of the running cluster, or undefined if cibadmin fails. It rejects only on abort. */
-export async function askLiveCib({ commands }: Tools, signal: AbortSignal): Promise<LiveCib | undefined> {
+export async function askLiveCib(tools: Tools, signal: AbortSignal): Promise<LiveCib | undefined> {
+  const text = await askCibText(tools, signal);
+  return text === undefined ? undefined : readLiveCib(text);
+}
+
+/** Returns the XML of the running cluster's CIB, which may hold passwords. */
+export async function askCibText({ commands }: Tools, signal: AbortSignal): Promise<string | undefined> {
   const options = { timeout, signal, maxOutput: 64 * 1024 * 1024 };
   const { exitCode, stdout } = await commands.run(['cibadmin', '--query'], options);
-  return exitCode === 0 ? readLiveCib(stdout) : undefined;
+  return exitCode === 0 ? stdout : undefined;
 }
 
 export function readLiveCib(text: string): LiveCib | undefined {
@@ -78,6 +86,7 @@ export function readLiveCib(text: string): LiveCib | undefined {
     failedProbes: operations.flatMap(asFailedProbe),
     lockedTo: new Map(nodes.flatMap(locksOn)),
     startedAt: new Map(times.toSorted(([, one], [, other]) => one - other)),
+    withHistory: valuesOf('uname', nodes.filter(hasHistory)),
   };
 }
 
@@ -96,6 +105,10 @@ function valuesOf(attribute: string, elements: readonly Element[]): Set<string> 
 
 function hasUtilization({ children }: Element): boolean {
   return pairs(named(children, 'utilization')).size > 0;
+}
+
+function hasHistory({ children }: Element): boolean {
+  return named(children, 'lrm').length > 0;
 }
 
 function isHeld(ticket: Element): boolean {
@@ -126,16 +139,10 @@ function operationsOn(state: Element): Operation[] {
   );
 }
 
-/**
- * The exit statuses of a resource agent after which Pacemaker no longer runs the resource on that node, with their
- * meaning.
- */
-const hardErrors: Readonly<Partial<Record<string, string>>> = { 2: 'invalid parameter', 5: 'not installed' };
-
 function asFailedProbe({ node, resource, result }: Operation): Failure[] {
   const error = hardErrors[result.get('rc-code')];
   if (error === undefined || result.get('operation') !== 'monitor' || result.get('interval') !== '0') return [];
-  return [
-    { operation: `${resource}_monitor_0`, resource, action: 'probe', node, reason: result.get('exit-reason') || error },
-  ];
+  const given = result.get('exit-reason');
+  const failure = { operation: `${resource}_monitor_0`, resource, action: 'probe', node };
+  return [{ ...failure, reason: given || error, isBare: given === '', isHard: true }];
 }

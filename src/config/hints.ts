@@ -12,6 +12,8 @@ import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 /** Returns a hint for an entry under `prerequisites` that is not a mapping. */
 export function adviceForPrerequisite({ key: { source: key }, value }: Entry, nameIsFine: boolean): string {
   const text = textOf(value);
+  if (key === 'services' && isSeq(value) && !/corosync|pacemaker|pcsd/.test(String(value)))
+    return 'to wait for units, give each a name and a line of its own, such as `store: mystore.service`';
   if (Object.hasOwn(topFields.shape, key))
     return `\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`;
   if (Object.hasOwn(kinds, key) && isScalar(value))

@@ -6,20 +6,19 @@ import type { Services } from '../boot/behind-the-gate.ts';
 import { keepClusterDown } from '../boot/parking.ts';
 import { removeLoginMessage } from '../boot/pointers.ts';
 import { bootUnit } from '../boot/units.ts';
-import { pacemaker, pcsd, pcsdRuby } from '../cluster/units.ts';
-import { readLastValid } from '../config/last-valid.ts';
+import { pcsd, pcsdRuby } from '../cluster/units.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
+import type { Loss } from '../diagnose/resources/losses.ts';
 import { isDown, leftOf, type StoppedService } from '../engine/stop-in-order.ts';
-import { shortList } from '../lib/text.ts';
 import { labelled } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
-import { objectionsToStop, resourcesWithoutOtherNode, type Objection } from '../services/stop-objections.ts';
-import { askNextBoot } from '../status/next-boot.ts';
+import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { load } from '../status/node-files.ts';
 import type { UnitState } from '../systemd/properties.ts';
+import { asObjection, assessStop, unaccepted, type Assessment, type StopTerms } from './assess-stop.ts';
 import type { Operator } from './operator.ts';
 import { printObjections, stopServices } from './stop-services.ts';
 import { endBootRun } from './take-lock.ts';
@@ -30,18 +29,16 @@ import { endBootRun } from './take-lock.ts';
  */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
 
-export interface StopRequest {
+export interface StopRequest extends StopTerms {
   readonly services: Services;
   readonly dryRun: boolean;
   readonly force: boolean;
 }
 
-export interface StopResult {
+export interface StopResult extends Assessment {
   readonly exitCode: number;
-  readonly objections: readonly Objection[];
   /** The result for each service. It is missing if the stop was refused, or only described by a dry run. */
   readonly services?: readonly StoppedService[];
-  readonly nextBoot?: NextBoot | undefined;
 }
 
 /** The states of the cluster services before `muster down` stops them. */
@@ -74,33 +71,62 @@ export async function stopNode(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<StopResult> {
-  const { dryRun, force } = request;
-  const isSystem = caller.bus === 'system';
+  const { services, dryRun } = request;
+  const strict = request.strict && !request.force;
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
   // they could start the cluster after `muster down`.
-  if (!dryRun && isSystem) await keepClusterDown(request.services, ports, { isBrief: true });
+  const takeBootJobs = async () => {
+    if (!dryRun && caller.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
+  };
+  // `--strict` may refuse while the boot waits, and must then leave that boot as it is.
+  if (!strict) await takeBootJobs();
 
-  const survey = await surveyServices(request.services, ports);
-  // Predict first whether the node would start after a reboot, because that may take seconds. The check for harm to the
-  // cluster must come last, so that it is still true at the stop.
-  const nextBoot = survey.isAllDown ? undefined : await forecastBeforeStop(caller, ports, signal);
-  const objections = survey.isAllDown || !isSystem ? [] : await objectionsToStop(ports, signal);
+  const before = await surveyServices(services, ports);
+  const running = before.stuck ? [...before.running, before.stuck.unit] : before.running;
+  const assessed = await assessStop(caller, { ...request, strict, running }, ports, signal);
+  const refusal = await refusalOf(caller, request, assessed, () => objectionsToStop(ports, signal));
+  // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
+  if (refusal) return { ...assessed, objections: refusal, exitCode: exitStatus.failure };
+
+  if (strict) await takeBootJobs();
+  if (!dryRun) await withdrawBootUnit(caller, ports);
+  const survey = strict ? await surveyServices(services, ports) : before;
+  if (survey.isAllDown) return { ...assessed, ...reportAllDown(caller, survey) };
+  if (dryRun) return { ...assessed, ...describeStop(caller, survey) };
+  return { ...assessed, ...(await performStop(caller, survey, ports, signal)) };
+}
+
+/** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */
+async function refusalOf(
+  caller: Operator,
+  { force, dryRun, mayStop }: StopRequest,
+  { objections, nextBoot, losses = [], doubt }: Assessment,
+  checkAgain: () => Promise<readonly Objection[]>,
+): Promise<readonly Objection[] | undefined> {
+  const unwanted = unaccepted(losses, mayStop);
+  const isObjected = objections.some(({ code }) => code === 'resources');
+  printLosses(caller, isObjected ? losses.filter(loss => !unwanted.includes(loss)) : losses);
+  if (doubt !== undefined) caller.notice('scheduler-silent', { reason: doubt });
 
   // `--force` overrides every reason not to stop. There is no option for each reason, because users would just copy
   // those from their last command.
-  if (objections.length > 0 && !force) {
-    printRefusal(caller, objections);
-    // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
-    return { exitCode: exitStatus.failure, objections, nextBoot };
-  }
+  if (objections.length > 0 && !force) return refuse(caller, objections);
   if (objections.length > 0) printObjections(caller, labelled('harm-overridden'), objections);
   if (nextBoot) warnOfNextBoot(caller, nextBoot);
 
-  if (!dryRun) await withdrawBootUnit(caller, ports);
-  if (survey.isAllDown) return { ...reportAllDown(caller, survey), objections };
+  const { confirm } = caller.console;
+  if (unwanted.length === 0 || force || dryRun || confirm === undefined) return undefined;
+  if (!(await confirm('Stop this node anyway? [y/N] '))) {
+    caller.error('stop-declined');
+    return [asObjection(unwanted)];
+  }
+  // Another node may have left while the question was open.
+  const later = await checkAgain();
+  return later.length > 0 ? refuse(caller, later) : undefined;
+}
 
-  const stop = dryRun ? describeStop : performStop;
-  return { ...(await stop(caller, survey, ports, signal)), objections, nextBoot };
+function printLosses(caller: Operator, losses: readonly Loss[]): void {
+  if (losses.length > 0) printObjections(caller, labelled('resources-would-stop'), [asObjection(losses)]);
 }
 
 async function surveyServices(services: Services, ports: Ports): Promise<Survey> {
@@ -111,10 +137,11 @@ async function surveyServices(services: Services, ports: Ports): Promise<Survey>
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
-function printRefusal(caller: Operator, objections: readonly Objection[]): void {
+function refuse(caller: Operator, objections: readonly Objection[]): readonly Objection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
   printObjections(caller, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
+  return objections;
 }
 
 /**
@@ -145,14 +172,10 @@ function reportAllDown(caller: Operator, { units, states }: Survey): Done {
 }
 
 /** Says what a stop would do, for a dry run. */
-async function describeStop(caller: Operator, survey: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
-  const { running, stuck } = survey;
+function describeStop(caller: Operator, { running, stuck }: Survey): Done {
   if (stuck) return reportResults(caller, [stuck]);
 
   caller.say(`muster down would stop ${running.toReversed().join(', then ')}`);
-  const hasResources = caller.bus === 'system' && running.includes(pacemaker);
-  const homeless = hasResources ? await resourcesWithoutOtherNode(ports, signal) : [];
-  if (homeless.length > 0) caller.say(`no other node is available, so these would run nowhere: ${shortList(homeless)}`);
   return { exitCode: exitStatus.success };
 }
 
@@ -176,11 +199,6 @@ function reportResults(caller: Operator, services: readonly StoppedService[]): D
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) caller.error('stop-failed', failed);
   return { exitCode: failed ? exitStatus.failure : exitStatus.success, services };
-}
-
-async function forecastBeforeStop(caller: Operator, ports: Ports, signal: AbortSignal): Promise<NextBoot | undefined> {
-  const config = (await load(caller)).config ?? (caller.usesBootFile ? await readLastValid(ports.files) : undefined);
-  return config && askNextBoot(caller, config, { ports, signal, isThorough: false });
 }
 
 /**

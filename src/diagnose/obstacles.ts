@@ -1,6 +1,6 @@
 /** Finds what keeps a cluster from doing its work although all daemons of this node run. */
 import { cibPath } from '../cluster/cib.ts';
-import { askCrmMon, type CrmView } from '../cluster/crm-mon.ts';
+import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
 import type { Running } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
@@ -9,17 +9,22 @@ import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
+import { isRemoteConnected } from '../services/pacemaker-remote.ts';
 import { unconnectedRemote } from './lone-node.ts';
 import { missingPeers } from './missing-peers.ts';
-import { stoppedResources } from './resources/outages.ts';
+import { examineResources, type Examined } from './resources/examine.ts';
 
 const timeout: Milliseconds = 2000;
+
+export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+  return (await examineRunningNode(running, ports, signal)).obstacles;
+}
 
 /**
  * Finds problems of a node whose daemons all run, such as missing peers, stopped resources or a full disk. It has a
  * time limit, never rejects, and leaves out what it cannot check.
  */
-export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
   const { units } = running;
   const ofDisk = async () => {
     const full = await fullDisk(units, ports.files);
@@ -27,21 +32,34 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
     return full.length > 0 ? full : [await unsavedCib(ports, signal)];
   };
 
-  const results = await Promise.all([
-    units.includes(corosync) ? ofCluster(running, ports, signal) : undefined,
-    units.includes(pacemakerRemote) ? unconnectedRemote(ports).catch(() => undefined) : undefined,
-    within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => undefined),
+  const [cluster, disk] = await Promise.all([
+    units.includes(corosync)
+      ? ofCluster(running, ports, signal)
+      : ofRemoteNode(running, ports, signal).catch(() => nothing),
+    within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => []),
   ]);
 
-  const found = results.flat().filter(one => one !== undefined && one !== timedOut);
-  return Promise.all(found.map(one => withOwnTool(one, ports)));
+  const found = [...cluster.obstacles, ...(disk === timedOut ? [] : disk)].filter(one => one !== undefined);
+  return { ...cluster, obstacles: await Promise.all(found.map(one => withOwnTool(one, ports))) };
+}
+
+const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
+
+async function ofRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  if (!running.units.includes(pacemakerRemote)) return nothing;
+  const unconnected = await unconnectedRemote(ports);
+  if (unconnected) return { ...nothing, obstacles: [unconnected] };
+  if (!(await isRemoteConnected(ports.files))) return nothing;
+
+  const [view, node] = await Promise.all([askCrmMon(ports, signal, 3000), askNodeName(ports, signal, 3000)]);
+  return 'reason' in view ? nothing : examineResources({ ...running, view, node }, ports, signal);
 }
 
 /**
  * Looks for missing peers, and then for stopped resources. It skips the resources without quorum or during a fencing,
  * because they are then stopped only as a consequence.
  */
-async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
   let { view } = running;
   const askView = async (): Promise<CrmView | undefined> => {
     const answer = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
@@ -50,8 +68,11 @@ async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): P
   };
 
   const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(() => []);
-  if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return ofPeers;
-  return [...ofPeers, ...(await stoppedResources(view, ports, signal).catch(() => []))];
+  if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return { ...nothing, obstacles: ofPeers };
+  // A `ready:` of the file replaces the check that learns the name of this node.
+  const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(() => undefined));
+  const examined = await examineResources({ ...running, view, node }, ports, signal).catch(() => nothing);
+  return { ...examined, obstacles: [...ofPeers, ...examined.obstacles] };
 }
 
 async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {

@@ -54,6 +54,8 @@ export interface Examiner {
   diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
   /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
   findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
+  /** Finds earlier crashes of this node, and with `hasProblem` its failed units. */
+  findEvidence?(config: Config, hasProblem: boolean, ports: Ports): Promise<readonly Finding[]>;
 }
 
 type Diagnosed = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };

@@ -54,11 +54,8 @@ export interface Ending {
    * restarts it even for a broken prerequisite.
    */
   readonly retriesAtBoot?: boolean;
-  /**
-   * The names of the unmet prerequisites for which muster suggests `muster skip`. It does so if systemd will restart
-   * muster, which then waits for them again.
-   */
-  readonly skippable?: readonly string[];
+  /** The unmet prerequisites, for which muster may suggest `muster skip` if systemd will restart it. */
+  readonly blockers?: readonly Blocker[];
   /**
    * Problems that keep the running cluster from working. They do not change the outcome, because this node's services
    * have started correctly.
@@ -101,8 +98,19 @@ export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' ||
 export const seeMissing = (names: readonly string[]): string =>
   listing('see what is missing: muster check', names, ' ');
 
-export function toSkip(names: readonly string[]): string {
-  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names.slice(0, mostNamed), ' ');
+export type Blocker = Readonly<Record<'name' | 'kind', string>>;
+
+/** True if a daemon itself cannot start without this prerequisite. */
+export function isIndispensable({ name, kind }: Blocker, findings: readonly Finding<string>[]): boolean {
+  if (kind === 'corosync-config' || kind === 'sbd') return true;
+  return findings.some(({ code, prerequisite }) => code === 'needed-by-daemon' && prerequisite === name);
+}
+
+/** Offers `muster skip` for the unmet prerequisites, unless the cluster would stay down for one of them anyway. */
+export function toSkip(unmet: readonly Blocker[], findings: readonly Finding<string>[]): string {
+  if (unmet.some(one => isIndispensable(one, findings))) return '';
+  const names = unmet.slice(0, mostNamed).map(({ name }) => name);
+  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names, ' ');
 }
 
 export function failedBy(unit: string, reason: string): Ending {
@@ -157,6 +165,18 @@ export class Inquiry {
   diagnose(ending: Ending): Promise<Partial<Ending>> {
     return (this.#diagnosis ??= diagnose(this.#context, ending));
   }
+}
+
+/** Reports what else this node knows about its trouble. Never rejects. */
+export async function reportEvidence(
+  context: RunContext,
+  { outcome, lostSystemd, obstacles = [] }: Ending,
+): Promise<void> {
+  const { examiner, config, ports, stop, emit } = context;
+  if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
+  const asked = examiner.findEvidence(config, outcome !== 'ready' || obstacles.length > 0, ports);
+  const found = await within(asked, limit, ports.clock, stop.signal).catch(() => []);
+  if (found !== timedOut) for (const finding of found) emit({ type: 'finding', finding });
 }
 
 async function reportFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {

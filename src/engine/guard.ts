@@ -21,8 +21,17 @@ const runningMark = 'running';
 const cleanMark = 'clean';
 /** The file in which muster counts crashes and notes releases. muster-guard.service never writes it. */
 const recordName = 'record.json';
+/** units/muster-guard adds the id of each boot in which it finds a crash, and removes the file at an orderly stop. */
+const crashesName = 'crashes';
 
-export const guardFiles = [runningMark, `${runningMark}.new`, `${runningMark}.earlier`, cleanMark, recordName] as const;
+export const guardFiles = [
+  runningMark,
+  `${runningMark}.new`,
+  `${runningMark}.earlier`,
+  cleanMark,
+  recordName,
+  crashesName,
+] as const;
 
 const pathOf = (name: string): string => `${guardFolder}/${name}`;
 
@@ -100,9 +109,20 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
       const record = (await entered)?.record;
       if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(() => undefined);
     },
-    isMarked: async () => (await files.read(pathOf(runningMark))) !== undefined,
+    isMarked: () => isMarkedAsRunning(files),
     release: async once => save(recordRelease({ ...(await read(files)), bootId, now: '' }, once)),
   };
+}
+
+/** True while the cluster runs, and after a crash. Throws if that cannot be read. */
+export async function isMarkedAsRunning(files: Pick<Files, 'read'>): Promise<boolean> {
+  return (await files.read(pathOf(runningMark))) !== undefined;
+}
+
+/** Returns how many boots in a row have started the cluster after a crash. That needs no `rejoin` settings. */
+export async function countCrashes(files: Pick<Files, 'read'>): Promise<number> {
+  const boots = await files.read(pathOf(crashesName)).catch(() => undefined);
+  return new Set(boots?.match(/^[\da-f-]{36}$/gm)).size;
 }
 
 export const seeDisk = `df ${guardFolder}; findmnt -T ${guardFolder}`;

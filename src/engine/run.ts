@@ -17,8 +17,17 @@ import {
   type RunContext,
   type RunSettings,
 } from './context.ts';
-import { endsWell, exitCodeOf, willRestart, restartStatus, Inquiry, toSkip, type Ending } from './ending.ts';
-import { wayOut, type EventSink, type SkipCause } from './event.ts';
+import {
+  endsWell,
+  exitCodeOf,
+  willRestart,
+  restartStatus,
+  Inquiry,
+  reportEvidence,
+  toSkip,
+  type Ending,
+} from './ending.ts';
+import { wayOut, type EventSink, type Finding, type SkipCause } from './event.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
 import { BootQueue } from './boot-queue.ts';
@@ -66,7 +75,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
 
     const { outcome, reason, step, culprit } = ending;
     const exitCode = willRestart(context, ending) ? restartStatus : exitCodeOf(outcome, context.stop.cause);
-    const advice = wayOut(found, culprit) ?? wholeAdvice(context, ending);
+    const advice = wayOut(found, culprit) ?? wholeAdvice(context, ending, found);
     const held = outcome === 'held' && culprit !== undefined && { heldBy: culprit };
     context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step && { step }) });
     return { ...ending, advice, exitCode };
@@ -114,6 +123,7 @@ async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Endin
   }
 
   for (const finding of obstacles) emit({ type: 'finding', finding });
+  await reportEvidence(context, verdict);
   const shown = obstacles.slice(0, mostNamed);
   const reason = clauses(...shown.map(({ effect }) => effect), ending.reason);
   return { ...ending, reason, advice: clauses(...shown.map(({ remedy }) => remedy), ending.advice) };
@@ -152,10 +162,15 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
  * Returns the complete advice for the administrator, including the command to run afterwards or a note that muster
  * retries by itself.
  */
-function wholeAdvice(context: RunContext, ending: Ending): string {
-  const { clusterNote, advice, rerunCommand, skippable = [] } = ending;
+function wholeAdvice(context: RunContext, ending: Ending, findings: readonly Finding[] = []): string {
+  const { clusterNote, advice, rerunCommand, blockers = [] } = ending;
   if (willRestart(context, ending))
-    return clauses(clusterNote, advice, toSkip(skippable), 'muster.service keeps trying by itself until it works');
+    return clauses(
+      clusterNote,
+      advice,
+      toSkip(blockers, findings),
+      'muster.service keeps trying by itself until it works',
+    );
   return clauses(clusterNote, advice, rerunCommand === undefined || context.dryRun ? '' : `then: ${rerunCommand}`);
 }
 

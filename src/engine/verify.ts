@@ -83,7 +83,7 @@ export class Verification {
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
   #corosyncSeenAt: Milliseconds = -Infinity;
-  #view: ReadinessLook['view'];
+  #pacemakerLook: ReadinessLook | undefined;
   #cluster: ClusterView = unknown;
 
   /** When the signal `abandoned` aborts, all readiness checks end, and this object reports no more events. */
@@ -125,7 +125,8 @@ export class Verification {
     // that their result is fresh.
     const running = {
       units: checks.filter(isReady).map(({ unit }) => unit),
-      view: settle === 0 ? this.#view : undefined,
+      view: settle === 0 ? this.#pacemakerLook?.view : undefined,
+      node: this.#pacemakerLook?.node,
     };
     const signal = AbortSignal.any([stop.signal, finished]);
     const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
@@ -258,9 +259,9 @@ export class Verification {
    * Stores when corosync was last checked and what crm_mon showed, so that the end of the run need not query them
    * again.
    */
-  #remember(unit: string, { view }: ReadinessLook): void {
+  #remember(unit: string, look: ReadinessLook): void {
     if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
-    if (unit === pacemaker) this.#view = view;
+    if (unit === pacemaker) this.#pacemakerLook = look;
   }
 
   /**

@@ -14,7 +14,7 @@ import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { stackOf, type RunContext, type StackState } from './context.ts';
 import { doomOf } from './doomed-start.ts';
-import { failedBy, type Ending } from './ending.ts';
+import { failedBy, type Blocker, type Ending } from './ending.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
 import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
@@ -195,7 +195,7 @@ export class Waits {
     return {
       ...this.#unmetEnding(unmet, statuses),
       retriesAtBoot: this.#context.progress.isUntouched,
-      skippable: this.#ownOf(unmet.names),
+      blockers: this.#blockersOf(unmet.names),
     };
   }
 
@@ -333,14 +333,9 @@ export class Waits {
     return undefined;
   }
 
-  /**
-   * Returns those of the prerequisites that muster.yaml lists, to suggest them for `muster skip`. Skipping the built-in
-   * check of corosync.conf would only let corosync fail.
-   */
-  #ownOf(names: readonly string[]): string[] {
-    return this.#context.config.prerequisites
-      .filter(({ name, implicit }) => !implicit && names.includes(name))
-      .map(({ name }) => name);
+  #blockersOf(names: readonly string[]): Blocker[] {
+    const unmet = this.#context.config.prerequisites.filter(({ name }) => names.includes(name));
+    return unmet.map(({ name, spec }) => ({ name, kind: spec.kind }));
   }
 
   #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatuses): void {

@@ -16,6 +16,7 @@ import { checkGuard, checkGuardWatches } from './guard.ts';
 import { checkGuesses } from './guesses.ts';
 import { checkMisplacedFiles } from './misplaced-files.ts';
 import { checkComments, checkSavedText, checkStars } from './misread-text.ts';
+import { checkNeededByDaemons } from './needed-by-daemons.ts';
 import { collect, look, type FindingCheck, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
 import { checkPeers } from './peers.ts';
 import { checkPrograms, checkVersions } from './programs.ts';
@@ -23,6 +24,7 @@ import { checkResourcesMayStart } from './resources.ts';
 import { fullDisk } from './space.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './stop-order.ts';
 import * as units from './units.ts';
+import { checkUnlistedDaemons } from './unlisted-daemons.ts';
 
 /**
  * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
@@ -44,6 +46,7 @@ const checks: readonly (readonly [FindingCheck, string])[] = [
   [checkOptional, 'optional prerequisites without a timeout'],
   [checkPrograms, 'missing programs'],
   [checkAutostart, 'what starts the cluster at boot'],
+  [checkUnlistedDaemons, 'enabled daemons that services: leaves out'],
   [checkResourceUnits, 'resources that are enabled at boot'],
   [checkGap, 'services between corosync and pacemaker'],
   [units.checkConflicts, 'units that conflict with a service'],
@@ -75,7 +78,15 @@ const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
  * `not checked` note. The checks take a few round trips to systemd, however many prerequisites there are.
  */
 export function findings(node: NodeFacts): Promise<Finding[]> {
-  return run([...checks, [checkSbd, sbdDelay], [checkStars('warning'), 'patterns']], node);
+  return run(
+    [
+      ...checks,
+      [checkSbd, sbdDelay],
+      [checkStars('warning'), 'patterns'],
+      [checkNeededByDaemons, 'what the daemons require'],
+    ],
+    node,
+  );
 }
 
 /**

@@ -59,7 +59,7 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
     cwd: '/',
     env: environment(),
     extendEnv: false,
-    stdin: 'ignore',
+    stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
     timeout: timeout > longestTimer ? 0 : Math.max(1, Math.ceil(timeout)),
     cancelSignal: signal,

@@ -114,6 +114,21 @@ export const changeMessages = {
     'Stopping or restarting now would harm the cluster. Each reason below the message has a code of its own.',
     'Follow the advice at each reason. `muster down --force` stops the node anyway.',
   ),
+  'resources-would-stop': notice(
+    'the other nodes would not take over everything:',
+    "Pacemaker's scheduler has simulated the stop of this node, and some resources ended without a node or a primary.",
+    'Follow the advice under the message first. On a terminal muster asks, and `muster down --strict` refuses.',
+  ),
+  'scheduler-silent': notice(
+    'muster cannot tell which resources would stop, because {reason}',
+    "`muster down` has asked Pacemaker's scheduler, and got no answer. Only `--strict` refuses then.",
+    'Watch the resources with `crm_mon` on another node.',
+  ),
+  'stop-declined': failure(
+    'nothing was stopped: the answer was not yes',
+    'The stop would cost resources. Only `y` and `yes` mean yes.',
+    'Let another node take them, or run `muster down --force`.',
+  ),
   'harm-overridden': notice(
     '--force was given, so muster continues although:',
     '`--force` was given, so muster prints the reasons and stops the node anyway.',

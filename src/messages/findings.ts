@@ -31,6 +31,10 @@ export interface Obstacle extends Finding {
    * depend on them are not listed.
    */
   readonly resources?: readonly string[];
+  /** The resources that this node could not take over, each followed by the ids of its groups and clones. */
+  readonly notHere?: readonly (readonly string[])[];
+  /** Likewise the resources that serve on no node: they are stopped or blocked, or lack their primary. */
+  readonly unserved?: readonly (readonly string[])[];
   /** The main command of the remedy, for the one-line output of monitoring, which has no room for all steps. */
   readonly command?: string;
 }
@@ -110,6 +114,22 @@ export const findings = {
   'job-given-up': warning(
     'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
     'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
+  ),
+  'daemon-unlisted': error(
+    '`services` replaces the default list, and lacks a cluster daemon that is enabled. muster then neither verifies that daemon nor stops it in order.',
+    'Add the daemon to `services`. A unit that the cluster must wait for belongs under `prerequisites`.',
+  ),
+  'failed-units': note(
+    'The run has ended with a problem, and these units have failed in this boot. One of them may be the cause.',
+    '`muster status` shows the last line of each. If the cluster needs one, make it a prerequisite with `start: true`.',
+  ),
+  'crashes-in-a-row': warning(
+    'This node has crashed, was fenced or lost power several times, without an orderly stop in between. It may be in a fence loop.',
+    'See `journalctl -b -1 -e`. With `rejoin: { maxUncleanBoots: 2 }`, muster holds such a node.',
+  ),
+  'needed-by-daemon': note(
+    'A cluster daemon itself cannot start without this prerequisite, so `muster skip` does not help.',
+    'Repair the prerequisite.',
   ),
   'last-valid-file': error(
     'The prerequisites file has an error, so this boot used the last valid version. Later changes had no effect.',
@@ -326,6 +346,10 @@ export const findings = {
     'This node has no quorum. All missing nodes were fenced or confirmed as off in the last ten minutes, and none of them answers.',
     'Run the command in the finding. Keep those nodes off until their network works.',
   ),
+  'peer-out': warning(
+    'The cluster has fenced another node, which has not joined since. That node cannot take over.',
+    'Switch it on, and run `muster status` there. If it is meant to stay out, run `stonith_admin --cleanup --history NODE`.',
+  ),
   'peer-silent': warning(
     'This node has no quorum, and the missing nodes answer neither TCP nor ping. They may be off. They may also run resources behind a firewall or a broken cable.',
     'Start the nodes, or repair the network. If a node is gone for good, run `stonith_admin --fence NODE`. If no fence device works, cut its power, and check at the machine or its management board that it is off. Only then run `stonith_admin --confirm NODE`, because for a running node this can destroy shared data. `muster status` then shows the last step. The next boot waits for that node again, unless you remove it. Run `pcs cluster node remove NODE --skip-offline --force` for that.',
@@ -366,6 +390,18 @@ export const findings = {
     'Constraints leave a resource no node. A move or ban leaves its constraint behind. A rule may depend on a node attribute, such as that of a ping resource.',
     'Run the command in the finding. `crm_resource --constraints --resource NAME` lists the constraints of a resource.',
   ),
+  'resource-blocked': warning(
+    'A resource has failed, and pacemaker could not stop it or was told not to. It may still run on that node, so a start on another one can destroy shared data.',
+    'Stop it by hand on that node, and then run `pcs resource cleanup NAME`.',
+  ),
+  'resource-not-here': warning(
+    'A resource runs on another node, but this node could not take it over. It has failed here, or its agent, software or unit is missing.',
+    'Fix the error, and then run `pcs resource cleanup NAME`. If the resource is never meant to run here, say so with a location constraint.',
+  ),
+  'node-unhealthy': warning(
+    'A `#health` attribute of this node is red, so `node-health-strategy` keeps resources away from it.',
+    'Repair what the attribute stands for. Its agent then sets it to green.',
+  ),
   'resource-failed': warning(
     'An operation of a resource has failed, and pacemaker does not try again. One failed start bans a resource from that node. The finding has the words of the agent.',
     'Fix the error, and then run `pcs resource cleanup NAME`. With a `failure-timeout`, pacemaker tries again by itself.',
@@ -375,7 +411,7 @@ export const findings = {
     'Start or repair the node that the finding names.',
   ),
   'resource-not-promoted': warning(
-    'A resource waits for the promotion of a clone, but no instance is promoted. The agent of the clone sets the scores for that, and refuses if the data may be old.',
+    'A promotable clone runs, but no instance is promoted. The agent of the clone sets the scores for that, and refuses if the data may be old.',
     'Check the replication with the tools of that service. `crm_simulate --live-check --show-scores` shows the promotion scores.',
   ),
   'resource-stopped': warning(

@@ -30,9 +30,27 @@ export const objections = {
     remedy:
       'Wait until `stonith_admin --history "*"` shows it. If fencing can never succeed, first make sure that the other node is powered off.',
   },
+  resources: {
+    words: 'a resource would run nowhere or lose its primary',
+    cause: "Pacemaker's scheduler finds no other node for it. Only `--strict` refuses for that.",
+    remedy: 'Follow the advice in the message. For a resource that belongs to this node alone, add `--may-stop NAME`.',
+  },
+  busy: {
+    words: 'pacemaker is still starting or moving resources',
+    cause:
+      'Those actions may fail, so nobody knows yet whether the other nodes can take over. Only `--strict` refuses for that.',
+    remedy: 'Run `crm_resource --wait`, and repeat the command.',
+  },
+  'no-return': {
+    words: 'this node would not start its cluster after a reboot',
+    cause:
+      'The next boot would wait for a prerequisite, hold this node, or start nothing. Only `--strict` refuses for that.',
+    remedy: '`muster plan` names the reason and its remedy.',
+  },
   unseen: {
     words: 'muster cannot tell what a stop would do',
-    cause: 'crm_mon or corosync does not answer, or corosync is down under a running pacemaker.',
+    cause:
+      'crm_mon or corosync does not answer, or corosync is down under a running pacemaker. With `--strict`, the scheduler must answer too.',
     remedy:
       'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
   },

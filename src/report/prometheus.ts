@@ -34,6 +34,8 @@ const helps = {
   cluster_quorate: 'Whether the cluster was quorate when the run ended.',
   node_health: 'The exit status of muster status --check: 0 OK, 1 warning, 2 critical, 3 unknown.',
   node_state: 'The first word of muster status.',
+  node_stopped_on_purpose: 'Whether the cluster is down on this node because somebody has stopped or disabled it.',
+  node_crashes_in_a_row: 'How often this node has crashed, was fenced or lost power since its last orderly stop.',
   node_obstacle: 'What keeps the running cluster from its work.',
   node_resource_stopped: '1 for each resource that runs nowhere by mistake, with its reason and remedy.',
   node_next_boot: 'What this node would do after a reboot: 1 for that outcome, 0 for all others.',

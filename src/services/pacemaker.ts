@@ -52,7 +52,7 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
       nodes = view.nodes.length;
       if (nodes > 0) nodeName ??= await askNodeName(ports, signal);
 
-      const result: ReadinessLook = { ...judgeNode(view, nodeName), view };
+      const result: ReadinessLook = { ...judgeNode(view, nodeName), view, node: nodeName };
       // muster reuses a result of crm_mon while pacemaker.log is unchanged, but only a result that includes this node's
       // state. An unresponsive pacemaker may begin to answer without logging anything.
       if (result.cluster !== undefined) last = { at, result };

@@ -22,6 +22,8 @@ export interface ReadinessLook extends Observation {
   readonly cluster?: ClusterFacts;
   /** The complete answer of crm_mon. */
   readonly view?: CrmView;
+  /** The name of this node in that answer. */
+  readonly node?: string | undefined;
 }
 
 export function notReady(reason: string, more?: Pick<ReadinessLook, 'reasonCode' | 'hint' | 'cluster'>): ReadinessLook {

@@ -95,18 +95,6 @@ export async function lookAtResources(ports: Tools, signal: AbortSignal): Promis
 }
 
 /**
- * Returns the resources that run on this node if no other node is available to take them over. They do not prevent a
- * stop, because otherwise the last node could never be stopped.
- */
-export async function resourcesWithoutOtherNode(ports: Tools, signal: AbortSignal): Promise<string[]> {
-  const seen = await lookAtResources(ports, signal);
-  if ('reason' in seen) return [];
-  const others = seen.view.nodes.filter(({ name }) => name !== seen.name);
-  if (others.some(({ online, standby, maintenance }) => online && !standby && !maintenance)) return [];
-  return seen.here.filter(({ agent }) => !agent.startsWith('stonith:')).map(({ id }) => id);
-}
-
-/**
  * Finds the name of this node by looking up its corosync node id in the output of crm_mon. muster needs that if
  * pacemaker-controld hangs, so that crm_node does not answer.
  */

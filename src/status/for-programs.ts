@@ -1,10 +1,13 @@
 /** The status as JSON and as metrics. */
+import type { FailCount } from '../cluster/crm-mon.ts';
+import type { Choice } from '../diagnose/resources/choices.ts';
 import { checkStatus } from '../messages/exit-status.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
 import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
+import type { FailedUnit } from './failed-units.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
 import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
@@ -31,6 +34,13 @@ export interface StatusDocument {
   readonly nextBoot: NextBoot | null;
   /** The units that wait for the cluster. */
   readonly waiting: readonly WaitingUnit[];
+  /** True if the cluster is down on this node because somebody has stopped or disabled it. */
+  readonly stoppedOnPurpose: boolean;
+  readonly choices: readonly Choice[];
+  /** This list and the next are empty while `health` is OK. */
+  readonly failedUnits: readonly FailedUnit[];
+  readonly failCounts: readonly FailCount[];
+  readonly crashesInARow: number;
 }
 
 export function statusDocument(view: StatusView): StatusDocument {
@@ -45,7 +55,25 @@ export function statusDocument(view: StatusView): StatusDocument {
   // lockspace in the kernel. dlm's next start would find that lockspace and reset the node.
   const attention = needsReboot(view) ? null : attentionOf(daemons, inProgress);
   const summary = { inProgress, headline, attention, health: healthOf(view).level };
-  return { schema: 'muster.status/1', ...summary, obstacles, bootId, run, daemons, cluster, nextBoot, waiting };
+  return {
+    schema: 'muster.status/1',
+    ...summary,
+    obstacles,
+    bootId,
+    run,
+    daemons,
+    cluster,
+    nextBoot,
+    waiting,
+    ...evidenceOf(view),
+  };
+}
+
+type Evidence = Pick<StatusDocument, 'stoppedOnPurpose' | 'choices' | 'failedUnits' | 'failCounts' | 'crashesInARow'>;
+
+function evidenceOf(view: StatusView): Evidence {
+  const { isStoppedOnPurpose: stoppedOnPurpose = false, choices = [], failedUnits = [], failCounts = [] } = view;
+  return { stoppedOnPurpose, choices, failedUnits, failCounts, crashesInARow: view.crashes?.count ?? 0 };
 }
 
 /**
@@ -64,9 +92,12 @@ const times: ReadonlySet<string> = new Set<keyof Report | keyof ReportedPrerequi
  */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
+  const { stoppedOnPurpose, crashesInARow } = evidenceOf(view);
   return exposition([
     ['node_health', checkStatus[level]],
     ['node_state', 1, { state }],
+    ['node_stopped_on_purpose', stoppedOnPurpose],
+    ['node_crashes_in_a_row', crashesInARow],
     ...view.obstacles.map(({ code }): Sample => ['node_obstacle', 1, { code }]),
     ...view.obstacles.flatMap(resourceSamples),
     ...(view.nextBoot ? nextBootSamples(view.nextBoot) : []),

@@ -1,4 +1,5 @@
 /** Computes the Nagios level and the one-line output of `muster status --check`. */
+import { shortList } from '../lib/text.ts';
 import type { checkStatus } from '../messages/exit-status.ts';
 import { isAlarming } from '../reboot/next-boot.ts';
 import { prefixed, present, safeLine } from '../report/text/layout.ts';
@@ -6,7 +7,7 @@ import { cut } from '../report/text/wrap.ts';
 import { describeAttempt, describeCluster } from '../report/phrases/outcome.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { wordOf, type NodeState } from './node-state.ts';
-import { isUnchecked, notWorking, type StatusView } from './view.ts';
+import { crashesOf, isUnchecked, notWorking, type StatusView } from './view.ts';
 
 /** The four levels of Nagios plugins. */
 export type Level = keyof typeof checkStatus;
@@ -32,7 +33,7 @@ export function healthOf(view: StatusView): Health {
     // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
     const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeAttempt(report.attempt))}`;
-    return { level, state: 'in-progress', text };
+    return { level, state: 'in-progress', text: [text, ...evidenceOf(view)].join('; ') };
   }
 
   const head = headlineOf(view);
@@ -72,14 +73,24 @@ function describe(view: StatusView, head: Headline, level: Level): string {
 
   const parts = present(
     head.isImpeded ? `${word}, but ${head.message}` : `${word}: ${summary}`,
-    head.isImpeded && view.obstacles[0]?.resources && view.obstacles[0].message,
+    head.isImpeded && view.obstacles[0]?.command !== undefined && view.obstacles[0].message,
     head.state === 'working' && prefixed('missing: ', stillMissing(view).join(', ')),
     head.state === 'no-run' && prefixed('not working: ', down.join(', ')),
     file.is === 'invalid' && `the file has ${file.problem}`,
     isAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
     level === 'OK' && describeCluster(cluster),
+    ...evidenceOf(view),
   );
   return parts.join('; ');
+}
+
+function evidenceOf(view: StatusView): string[] {
+  const failed = view.failedUnits?.map(({ unit }) => unit) ?? [];
+  return present(
+    view.isStoppedOnPurpose && 'stopped on purpose',
+    crashesOf(view)?.message,
+    prefixed('failed units: ', shortList(failed, 3)),
+  );
 }
 
 const longestLine = 240;

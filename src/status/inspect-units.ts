@@ -2,9 +2,11 @@
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { askLastWords } from '../cluster/logs.ts';
+import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
-import { findObstacles } from '../diagnose/obstacles.ts';
+import { examineRunningNode } from '../diagnose/obstacles.ts';
+import { enabledButUnlisted } from '../findings/unlisted-daemons.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -16,13 +18,16 @@ import { isUp } from '../systemd/systemd.ts';
 import { inTime, type Inspection } from './inspection.ts';
 import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 
-type UnitsView = Pick<StatusView, 'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles'>;
+type UnitsView = Pick<
+  StatusView,
+  'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts'
+>;
 
 interface DaemonCheck {
   readonly daemon: LiveDaemon;
   /** True for a oneshot service that has ended well. */
   readonly isFinished?: boolean;
-  readonly view?: ReadinessLook['view'];
+  readonly answer?: ReadinessLook;
   readonly cluster?: ClusterFacts | undefined;
 }
 
@@ -30,7 +35,9 @@ interface DaemonCheck {
 export async function inspectUnits(config: Config | undefined, inspection: Inspection): Promise<UnitsView> {
   const { caller, ports, signal } = inspection;
   const isUser = caller.bus === 'user';
-  const units = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
+  const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
+  const isWhole = isUser || [corosync, pacemaker].every(one => listed.includes(one));
+  const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
   const [bootUnit, fallback, lockspace, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFallback(ports),
@@ -41,10 +48,15 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   // Query only the responsive daemons for cluster problems, because one that has just hung would delay the status
   // again.
   const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
-  const view = checks.find(one => one.view)?.view;
-  const obstacles = await findObstacles({ units: answering, view }, ports, signal);
+  const { view, node } = checks.find(one => one.answer?.view)?.answer ?? {};
+  const { obstacles, ...resources } = await examineRunningNode(
+    { units: answering, view, node, quotesLogs: true },
+    ports,
+    signal,
+  );
 
   return {
+    ...resources,
     bootUnit,
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
@@ -172,8 +184,7 @@ function withReadiness(daemon: LiveDaemon, answer: ReadinessLook | undefined, in
   const { caller, patience } = inspection;
   const cluster = answer?.cluster;
   const reason = answer?.reason ?? `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`;
-  if (answer?.status === 'met')
-    return { daemon: { ...daemon, ready: true, detail: reason }, cluster, view: answer.view };
+  if (answer?.status === 'met') return { daemon: { ...daemon, ready: true, detail: reason }, cluster, answer };
 
   // A failed check means "not ready" only for root, because the cluster daemons do not answer other users.
   if (caller.isPrivileged && answer?.status !== 'unknown')

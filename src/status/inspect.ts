@@ -5,17 +5,21 @@ import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { readLastValid } from '../config/last-valid.ts';
 import { defaultFile, type LoadResult } from '../config/load-config.ts';
+import { countCrashes } from '../engine/guard.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
 import type { Report } from '../report/report.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { failedUnits } from './failed-units.ts';
+import { healthOf } from './health.ts';
 import { inspectUnits, readFallbackNote } from './inspect-units.ts';
 import type { Inspection } from './inspection.ts';
 import { readLiveRun, statePath } from './live-run.ts';
 import { askNextBoot } from './next-boot.ts';
 import { load } from './node-files.ts';
 import type { Observer } from './observer.ts';
+import { isStoppedOnPurpose } from './on-purpose.ts';
 import { diagnoseLaterFailure, recheck } from './recheck.ts';
 import type { FileView, StatusView } from './view.ts';
 import { waitingUnits } from './waiting-units.ts';
@@ -35,7 +39,7 @@ export const patienceOfMonitoring: Milliseconds = 5000;
 export async function inspectNode(
   caller: Observer,
   signal: AbortSignal,
-  patience: Milliseconds,
+  manner: Pick<Inspection, 'patience' | 'isBrief'>,
   forecast?: NextBoot,
 ): Promise<StatusView> {
   const { host, bootId } = caller.system.identity();
@@ -45,8 +49,13 @@ export async function inspectNode(
   // prerequisite.
   const ended = caller.isPrivileged ? endedInBoot(lastRun.report, bootId) : undefined;
 
+  const optional = config?.services.filter(({ required }) => !required).map(({ unit }) => unit) ?? [];
+  const count = caller.bus === 'system' ? await countCrashes(caller.host.files) : 0;
+  const crashes = { count, most: config?.rejoin.maxUncleanBoots };
+  const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, ...lastRun };
+
   const asking = caller.withPortsToLook(async ports => {
-    const inspection = { caller, ports, signal, patience };
+    const inspection = { caller, ports, signal, ...manner };
     const [units, rechecks, nextBoot, waiting] = await Promise.all([
       inspectUnits(config, inspection),
       ended && config ? recheck(ended, config, inspection) : [],
@@ -55,18 +64,28 @@ export async function inspectNode(
     ]);
     const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
-    return { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
+    const live = { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
+    return withEvidence({ ...stored, ...live }, inspection);
   });
 
-  const live = await asking.catch(async (error: unknown) => {
+  return asking.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     caller.notice('daemons-unseen', { reason: error.message });
     const obstacles = await readFallbackNote(caller.host.files);
-    return { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, obstacles, rechecks: [] };
+    const unseen = { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, rechecks: [] };
+    return { ...stored, ...unseen, obstacles, sawSystemd: false };
   });
+}
 
-  const optional = config?.services.filter(({ required }) => !required).map(({ unit }) => unit) ?? [];
-  return { host, bootId, file: await fileViewOf(caller, loaded), optional, sawSystemd: false, ...lastRun, ...live };
+/** Adds what helps to understand a problem. A node that is OK is spared these questions. */
+async function withEvidence(view: StatusView, inspection: Inspection): Promise<StatusView> {
+  if (healthOf(view).level === 'OK') return { ...view, failCounts: [] };
+  const shown = view.daemons.map(({ unit }) => unit);
+  const [failed, isStopped] = await Promise.all([
+    failedUnits(shown, inspection),
+    isStoppedOnPurpose(view, inspection.ports),
+  ]);
+  return { ...view, failedUnits: failed, isStoppedOnPurpose: isStopped };
 }
 
 /** Returns the report if its run belongs to this boot and has an outcome. */

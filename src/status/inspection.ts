@@ -13,6 +13,8 @@ export interface Inspection {
   readonly signal: AbortSignal;
   /** How long to wait for a service before it counts as hanging. */
   readonly patience: Milliseconds;
+  /** True if the output has no room for the log lines of failed units. */
+  readonly isBrief?: boolean;
 }
 
 /**

@@ -1,7 +1,8 @@
 /** The text of `muster status`: the run in progress or the last one, and the daemons as they are now. */
+import { describeCount } from '../diagnose/resources/exclusions.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { shortList } from '../lib/text.ts';
+import { count, shortList } from '../lib/text.ts';
 import { progressLines } from '../report/live/frame.ts';
 import type { Report } from '../report/report.ts';
 import { Page, present, type Style } from '../report/text/layout.ts';
@@ -16,13 +17,14 @@ import {
   stopMeaning,
 } from '../report/phrases/outcome.ts';
 import { daemonName } from '../report/phrases/phase.ts';
+import { mostFailed } from './failed-units.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
-import type { LiveDaemon, StatusView } from './view.ts';
+import { crashesOf, type LiveDaemon, type StatusView } from './view.ts';
 
 /** The most progress lines that `muster status` shows for a run in progress. `muster report` shows all of them. */
 const mostLines = 4;
-/** The most waiting units that the text names. The JSON has all of them. */
-const mostWaiting = 20;
+/** The most items of one list that the text names. The JSON has all of them. */
+const mostListed = 20;
 
 export function renderStatus(view: StatusView, style: Style): string {
   const { report, running, cluster, file } = view;
@@ -42,6 +44,8 @@ export function renderStatus(view: StatusView, style: Style): string {
     page.remedy('  to do:   ', 'muster check');
   }
 
+  addChoices(page, view);
+  addEvidence(page, view);
   addWaiting(page, view);
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
@@ -91,12 +95,34 @@ function stateOf({ events, prerequisites }: Report): RunState {
   }, state);
 }
 
+function addChoices(page: Page, { choices = [], isStoppedOnPurpose }: StatusView): void {
+  if (isStoppedOnPurpose) page.say('  chosen:  ', 'somebody has stopped the cluster on this node; it has not failed');
+  const messages = choices.map(({ message }) => message);
+  if (messages.length > 0) page.say('  chosen:  ', shortList(messages, mostListed, '; '));
+}
+
+function addEvidence(page: Page, view: StatusView): void {
+  const { failedUnits = [], failCounts = [] } = view;
+  for (const { unit, lastLine } of failedUnits.slice(0, mostFailed))
+    page.say('  failed:  ', present(unit, lastLine ?? '').join(': '));
+  if (failedUnits.length > mostFailed)
+    page.say('  failed:  ', `${count(failedUnits.length - mostFailed, 'more unit')}; see: systemctl --failed`);
+
+  const counts = failCounts.map(one => `${one.resource} on ${one.node}: ${describeCount(one)}`);
+  if (counts.length > 0) page.say('  fail counts: ', shortList(counts, mostListed, '; '));
+
+  const crashes = crashesOf(view);
+  if (crashes === undefined) return;
+  page.say('  crashes: ', crashes.message);
+  page.remedy('  to do:   ', crashes.remedy);
+}
+
 function addWaiting(page: Page, { waiting = [] }: StatusView): void {
   if (waiting.length === 0) return;
   const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'the boot has ended';
   const units = shortList(
     waiting.map(({ unit }) => unit),
-    mostWaiting,
+    mostListed,
   );
   page.say('  units:   ', `${phase}, and these start with the cluster: ${units}`);
 }

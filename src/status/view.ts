@@ -1,8 +1,12 @@
 /** The facts about a node from which `muster status` makes its answer. */
+import type { FailCount } from '../cluster/crm-mon.ts';
+import { describeCrashes } from '../diagnose/node-evidence.ts';
+import type { Choice } from '../diagnose/resources/choices.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { NextBoot } from '../reboot/next-boot.ts';
 import type { Report, ReportedCluster } from '../report/report.ts';
+import type { FailedUnit } from './failed-units.ts';
 import type { WaitingUnit } from './waiting-units.ts';
 
 export interface StatusView {
@@ -34,6 +38,15 @@ export interface StatusView {
   /** The services that muster.yaml marks as not required. */
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  /** What an administrator has chosen to stop or keep away. */
+  readonly choices?: readonly Choice[];
+  /** The evidence beside a problem. Both are empty on a node that is OK. */
+  readonly failCounts?: readonly FailCount[];
+  readonly failedUnits?: readonly FailedUnit[];
+  /** The number of crashes since the last orderly stop, and the limit of the file. */
+  readonly crashes?: { readonly count: number; readonly most: number | undefined };
+  /** True if the cluster is down here because somebody has stopped or disabled it. */
+  readonly isStoppedOnPurpose?: boolean;
   /** The cause and the remedy, if a service has failed since a run that went well. */
   readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */
@@ -97,6 +110,10 @@ export interface LiveDaemon {
   readonly detail: string;
   /** The last thing that the unit logged, if it has failed. */
   readonly lastWords?: string;
+}
+
+export function crashesOf({ crashes }: StatusView): Finding | undefined {
+  return crashes && describeCrashes(crashes.count, crashes.most);
 }
 
 export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {

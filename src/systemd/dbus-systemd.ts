@@ -105,6 +105,13 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     },
     systemState: () => property('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
     version: () => property('tell its Version', managerPath, interfaces.manager, 'Version'),
+    async failedUnits() {
+      const rows = await manager.ask<[name: string][]>(
+        'list the failed units',
+        toManager('ListUnitsFiltered', 'as', ['failed']),
+      );
+      return rows.map(([name]) => name);
+    },
     async unitFiles() {
       // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
       // 200 files on a busy two-core machine.

@@ -153,6 +153,8 @@ export interface Systemd {
   systemState(): Promise<string>;
   /** Returns systemd's version, as in `252.39-1~deb12u1`. */
   version(): Promise<string>;
+  /** Returns the names of the units whose state is `failed`. */
+  failedUnits(): Promise<string[]>;
   unitFiles(): Promise<UnitFile[]>;
   /** `enable` and `disable` work as in systemctl, and start or stop nothing. The caller must `reload` afterwards. */
   enable(units: readonly string[]): Promise<void>;

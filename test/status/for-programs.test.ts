@@ -8,6 +8,8 @@ it('has a metric for the state, for each obstacle and for each resource that run
   expect(lines.filter(line => /^[^#]/.test(line))).toEqual([
     'muster_node_health 1',
     'muster_node_state{state="ready"} 1',
+    'muster_node_stopped_on_purpose 0',
+    'muster_node_crashes_in_a_row 0',
     'muster_node_obstacle{code="disk-full"} 1',
     'muster_node_obstacle{code="resource-failed"} 1',
     'muster_node_resource_stopped{resource="db",code="resource-failed",command="pcs resource cleanup db"} 1',

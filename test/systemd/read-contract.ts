@@ -132,7 +132,9 @@ export function describeReading(open: () => Promise<World>): void {
 
     it('resets a failure, which can still be told from a success; a unit without one is no error', async () => {
       for (const name of ['referring', 'finishing', 'failing']) await ended(world, `${name}.service`);
+      expect(await world.wait(world.systemd.failedUnits())).toContain('failing.service');
       await world.wait(world.systemd.resetFailed('failing.service'));
+      expect(await world.wait(world.systemd.failedUnits())).not.toContain('failing.service');
       const failing = await world.wait(world.systemd.details('failing.service'));
       expect(failing).toMatchObject({ activeState: 'inactive', service: { result: 'success' } });
       expect(failing.inactiveEnterAt).toBeGreaterThan(0);

@@ -63,7 +63,11 @@ ${real}
     chmodSync(path, 0o755);
   }
   const contentOf = (path: string) =>
-    Object.fromEntries(readdirSync(path).map(name => [name, readFileSync(join(path, name), 'utf8')]));
+    Object.fromEntries(
+      readdirSync(path)
+        .filter(name => name !== 'crashes')
+        .map(name => [name, readFileSync(join(path, name), 'utf8')]),
+    );
   let said = '';
   return {
     folder,
@@ -120,7 +124,7 @@ function replay(node: Machine, model: VolatileFolder, cut: () => void): void {
     if (command === 'sync') {
       for (const path of paths) {
         if (path === node.folder) model.syncFolder();
-        else model.syncFile(name(path));
+        else if (name(path) !== 'crashes') model.syncFile(name(path));
       }
     }
     cut();
@@ -130,6 +134,16 @@ function replay(node: Machine, model: VolatileFolder, cut: () => void): void {
 
 const stopped = { clean: 'run-1\n' };
 const unclean = { running: 'run-1\n' };
+
+it('notes the boot that finds a crash, until an orderly stop', () => {
+  const node = machine(unclean);
+  const crashes = join(node.folder, 'crashes');
+  node.run('running');
+  expect(readFileSync(crashes, 'utf8')).toBe(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'));
+  node.run('clean');
+  node.run('running');
+  expect(existsSync(crashes)).toBe(false);
+});
 
 describe('before corosync', () => {
   it.each([

@@ -45,7 +45,7 @@ export function isInStandby({ standby, pending, standby_onfail }: CrmNode): bool
  * Returns the command that ends the standby of these nodes, normally `pcs node unstandby --all`. pcs cannot end a
  * standby set with `--lifetime reboot`. If all nodes have that kind, it returns a crm_standby command for the first.
  */
-function leaveStandby(names: readonly string[], { cib }: Scene): string {
+export function leaveStandby(names: readonly string[], { cib }: Scene): string {
   const [first = ''] = names;
   if (!names.every(name => cib.inStandbyUntilReboot.has(name))) return 'pcs node unstandby --all';
   return `crm_standby --node ${shellQuote(first)} --delete --lifetime reboot`;

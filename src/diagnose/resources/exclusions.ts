@@ -1,7 +1,8 @@
 /** Explains why Pacemaker does not place a resource on one node. */
 import { pacemakerFlag } from '../../cluster/cib.ts';
+import { infinity } from '../../cluster/cib-elements.ts';
 import { anyResource, roleOf, type Location, type ResourceRole } from '../../cluster/constraints.ts';
-import type { CrmNode, Failure } from '../../cluster/crm-mon.ts';
+import type { CrmNode, FailCount, Failure } from '../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../cluster/live-cib.ts';
 import { isInStandby } from './cluster-wide.ts';
 import type { WholeResource } from './resource-list.ts';
@@ -33,14 +34,37 @@ export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene
   if (lasting) return lasting;
   if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
 
-  // One failed start or initial check (probe) makes Pacemaker keep a resource off that node. After other failures, it
-  // usually retries there.
-  const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
-  const failure = failures.find(({ action }) => action === 'start' || action === 'probe' || host.standby_onfail);
+  const failure = barringFailure(resource, host, scene);
   if (failure) return { node, by: 'failure', failure };
   // muster blames the node's state, such as standby, before it blames a constraint. Standby also stops the resources
   // and removes the node attributes that constraints depend on, so these would only be a symptom.
   return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
+}
+
+/** True if the configuration never lets the resource run on that node, or not at this time or site. */
+export function isLasting(exclusion: Exclusion | undefined): boolean {
+  return exclusion?.by === 'location' || exclusion?.by === 'opt-in' || exclusion?.by === 'plan';
+}
+
+/** Returns the failure after which Pacemaker does not try the resource on this node again. */
+export function barringFailure(resource: WholeResource, host: CrmNode, scene: Scene): Failure | undefined {
+  const node = host.name;
+  const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
+  const isStartFatal = pacemakerFlag(scene.cib.options.get('start-failure-is-fatal') ?? '') !== false;
+  const fatal = failures.find(({ action, isHard }) => isHard || (action === 'start' && isStartFatal));
+  if (fatal) return fatal;
+
+  const reached = factsOf(resource, scene.failCounts).find(one => one.node === node && one.isAtThreshold);
+  if (reached === undefined) return host.standby_onfail ? failures[0] : undefined;
+  const reason = `its fail count of ${describeCount(reached)} has reached migration-threshold`;
+  const [last] = failures;
+  if (last) return { ...last, reason: `${last.reason}; ${reason}` };
+  return { operation: '', resource: reached.resource, action: 'operation', node, reason, isBare: false, isHard: false };
+}
+
+/** Writes a fail count as pcs and crmsh do. */
+export function describeCount({ count }: FailCount): string {
+  return count >= infinity ? 'INFINITY' : String(count);
 }
 
 const siteAttributes = ['#cluster-name', '#site-name'];

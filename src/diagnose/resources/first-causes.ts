@@ -3,11 +3,12 @@
  * because they depend on another. It does no I/O.
  */
 import type { CrmNode } from '../../cluster/crm-mon.ts';
-import { clusterWideReason, isInStandby } from './cluster-wide.ts';
-import { exclusionOf, type Exclusion } from './exclusions.ts';
-import { noReason, reasonOf } from './reasons.ts';
-import { hasPromoted, stoppedOf, type WholeResource } from './resource-list.ts';
-import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+import { isMeantToStop } from './choices.ts';
+import { clusterWideReason } from './cluster-wide.ts';
+import { exclusionOf, isLasting } from './exclusions.ts';
+import { blocked, noReason, reasonOf } from './reasons.ts';
+import { stoppedOf, stuckOn, type WholeResource } from './resource-list.ts';
+import { onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
 
 export interface FirstCause {
   readonly reason: Reason;
@@ -23,11 +24,22 @@ export function firstCauses(scene: Scene): FirstCause[] {
   const waitsFor = new Map(down.map(resource => [resource, stoppedPrimariesOf(resource, scene)]));
   const open = new Set(stoppedOf(down, scene.view));
   const close = closing(open, waitsFor);
+  const stuck = scene.resources
+    .filter(resource => stuckOn(resource).length > 0)
+    .map(resource => {
+      open.delete(resource);
+      return {
+        reason: blocked(resource, scene),
+        resources: [resource.id],
+        followers: close([resource]),
+        isClusterWide: false,
+      };
+    });
   close(down.filter(resource => isMeantToStop(resource, scene)));
 
   const general = open.size > 0 ? clusterWideReason(scene) : undefined;
   if (general)
-    return [{ reason: general, resources: [...open].map(({ id }) => id), followers: 0, isClusterWide: true }];
+    return [...stuck, { reason: general, resources: [...open].map(({ id }) => id), followers: 0, isClusterWide: true }];
 
   const heads = [...open].filter(resource => !waitsFor.get(resource)?.some(primary => open.has(primary)));
   const reasons = new Map(heads.map(resource => [resource, reasonOf(resource, scene)]));
@@ -49,15 +61,13 @@ export function firstCauses(scene: Scene): FirstCause[] {
   }
   for (const resource of open) blame(resource, undefined);
 
-  // While a node is in standby, muster does not report stopped resources that it cannot explain. They may be tied to
-  // that node in a way that it does not recognise.
-  const sure = scene.hosts.some(isInStandby) ? found.filter(({ reason }) => reason) : found;
-  return [...Map.groupBy(sure, ({ reason }) => reason?.message).values()].map(alike => ({
+  const stopped = [...Map.groupBy(found, ({ reason }) => reason?.message).values()].map(alike => ({
     reason: alike[0]?.reason ?? noReason,
     resources: alike.map(({ id }) => id),
     followers: alike.reduce((sum, { followers }) => sum + followers, 0),
     isClusterWide: false,
   }));
+  return [...stuck, ...stopped];
 }
 
 type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
@@ -85,8 +95,6 @@ function stoppedPrimariesOf(resource: WholeResource, scene: Scene): WholeResourc
   return [...primaries, ...ofNodes].filter(({ runsNowhere }) => runsNowhere);
 }
 
-const lasting: readonly (Exclusion['by'] | undefined)[] = ['location', 'opt-in', 'plan'];
-
 /**
  * If a resource may run only on remote or guest nodes that are offline, returns the ids of the resources that bring
  * those nodes online.
@@ -94,25 +102,6 @@ const lasting: readonly (Exclusion['by'] | undefined)[] = ['location', 'opt-in',
 function connectionsFor(resource: WholeResource, scene: Scene): string[] {
   const isAway = ({ type, online }: CrmNode) => type === 'remote' && !online;
   if (!scene.hosts.some(isAway)) return [];
-  const allowed = scene.hosts.filter(host => !lasting.includes(exclusionOf(resource, host, scene)?.by));
+  const allowed = scene.hosts.filter(host => !isLasting(exclusionOf(resource, host, scene)));
   return allowed.every(isAway) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
-}
-
-/**
- * True if the resource is stopped on purpose: it is disabled, or this site of a multi-site cluster lacks its ticket.
- * Also true if it needs a promoted clone whose promotion is deliberately prevented.
- */
-function isMeantToStop(resource: WholeResource, scene: Scene): boolean {
-  const { cib } = scene;
-  const missingTickets = (one: WholeResource) =>
-    factsOf(one, cib.tickets).filter(({ ticket }) => !cib.heldTickets.has(ticket));
-  if (resource.isDisabled || missingTickets(resource).some(({ onlyToPromote }) => !onlyToPromote)) return true;
-
-  const allowsNoPromotion = (name: string) =>
-    ['promoted-max', 'master-max'].some(key => cib.meta.get(name)?.get(key) === '0');
-  const staysUnpromoted = (one: WholeResource) =>
-    missingTickets(one).length > 0 || one.instances.some(({ demoted }) => demoted) || one.names.some(allowsNoPromotion);
-  return primariesOf(resource, scene).some(
-    ([primary, { role }]) => role === 'promoted' && !hasPromoted(primary) && staysUnpromoted(primary),
-  );
 }

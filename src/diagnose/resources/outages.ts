@@ -1,15 +1,12 @@
-/**
- * Builds the warnings about cluster resources that should run but run on no node. If all run, it calls no cluster tool.
- */
-import { askCrmMon, type CrmView } from '../../cluster/crm-mon.ts';
-import { askLiveCib, isDcIdle, type LiveCib } from '../../cluster/live-cib.ts';
+/** Builds the warnings about resources that serve on no node: they are stopped, blocked, or lack their primary. */
 import type { Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
-import type { Ports } from '../../ports.ts';
+import { staysUnpromoted } from './choices.ts';
 import { firstCauses, type FirstCause } from './first-causes.ts';
-import { stoppedOf, wholeResources } from './resource-list.ts';
-import { sceneOf, type Proof, type Scene } from './scene.ts';
+import { notPromoted } from './reasons.ts';
+import { lacksPrimary, serviceNames, stuckOn, type WholeResource } from './resource-list.ts';
+import { factsOf, type Proof, type Reason, type Scene } from './scene.ts';
 
 /**
  * How long muster gives a newly started clone to set its node attributes and promotion scores. Its agent does so within
@@ -17,70 +14,107 @@ import { sceneOf, type Proof, type Scene } from './scene.ts';
  */
 const settlesWithin: Milliseconds = 60_000;
 
-/**
- * Returns one warning for each root cause of stopped resources, not one for each resource that depends on them. It
- * rejects only on abort.
- */
-export async function stoppedResources(
-  view: CrmView,
-  ports: Pick<Ports, 'commands' | 'clock'>,
-  signal: AbortSignal,
-): Promise<Obstacle[]> {
-  const stopped = stoppedIds(view);
-  if (view.dc === undefined || stopped === '') return [];
-
-  const [cib, isIdle] = await Promise.all([askLiveCib(ports, signal), isDcIdle(view.dc, ports, signal)]);
-  if (cib === undefined) return [];
-  const now = ports.clock.wallTime().getTime();
-  if (obstaclesOf(view, cib, { isIdle, now }).length === 0) return [];
-
-  // A resource that crm_mon showed as stopped may have started before Pacemaker reported that no actions are pending.
-  // To avoid a false warning, muster runs crm_mon again and checks that the same resources are still stopped.
-  const again = await askCrmMon(ports, signal, 4000);
-  if ('reason' in again) return [];
-  return obstaclesOf(again, cib, { isIdle: isIdle && stoppedIds(again) === stopped, now });
-}
-
-function stoppedIds(view: CrmView): string {
-  const stopped = stoppedOf(wholeResources(view), view);
-  return stopped.map(({ id }) => id).join();
-}
-
-interface Moment {
+export interface Moment {
   readonly isIdle: boolean;
   /** The current time on the wall clock. */
   readonly now: Milliseconds;
 }
 
-export function obstaclesOf(view: CrmView, cib: LiveCib, { isIdle, now }: Moment): Obstacle[] {
-  const scene = sceneOf(view, cib, wholeResources(view));
+/** Returns one warning for each root cause, not one for each resource that depends on it. */
+export function outagesOf(scene: Scene, { isIdle, now }: Moment): Obstacle[] {
   const isProved: Record<Proof, boolean> = { always: true, idle: isIdle, settled: isIdle && isSettled(scene, now) };
-  const causes = firstCauses(scene).filter(({ reason }) => isProved[reason.proof]);
+  const nothingServes = isIdle && !servesAnything(scene);
+  // Resources that are stopped during maintenance are no outage, because an administrator may be running the services
+  // outside the cluster.
+  const isOutage = ({ code, proof }: Reason) => nothingServes && isProved[proof] && code !== 'maintenance-left-on';
 
-  const services = scene.resources.filter(({ isFenceDevice }) => !isFenceDevice);
-  const nothingRuns = isIdle && services.every(({ runsNowhere }) => runsNowhere);
-  const stopsService = ({ resources }: FirstCause) => services.some(({ id }) => resources.includes(id));
-  return causes.map(cause => {
-    // Resources that are stopped during maintenance are no outage, because an administrator may be running the services
-    // outside the cluster.
-    const isOutage = cause.isClusterWide || (nothingRuns && cause.reason.code !== 'maintenance-left-on');
-    return asObstacle(cause, isOutage && stopsService(cause));
+  const causes = firstCauses(scene).filter(({ reason }) => isProved[reason.proof]);
+  const stopped = causes.map(cause => {
+    const resources = scene.resources.filter(({ id }) => cause.resources.includes(id));
+    const stopsService = resources.some(({ isFenceDevice }) => !isFenceDevice);
+    return asObstacle(cause, resources, stopsService && (cause.isClusterWide || isOutage(cause.reason)));
   });
+
+  const unpromoted = clonesWithoutPrimary(scene).flatMap((clone): Obstacle[] => {
+    const reason = notPromoted(clone, scene);
+    const { code, message, remedy, command } = reason;
+    if (causes.some(cause => cause.reason.message === message)) return [];
+    const effect = `${clone.id} has no primary${isProved[reason.proof] ? '' : ' yet'}`;
+    return [
+      {
+        code,
+        severity: 'warning',
+        effect,
+        blocks: isOutage(reason),
+        message,
+        remedy,
+        command,
+        unserved: serviceNames([clone]),
+      },
+    ];
+  });
+  return [...stopped, ...unpromoted];
+}
+
+/** Returns one resource of each such clone, because the members of a cloned group are promoted together. */
+function clonesWithoutPrimary(scene: Scene): WholeResource[] {
+  const all = scene.resources.filter(one => lacksPrimary(one) && !staysUnpromoted(one, scene));
+  return [...Map.groupBy(all, ({ outerId }) => outerId).values()].flatMap(members => members.slice(0, 1));
+}
+
+/** Matches the agents that only move an address, on a network interface or through the API of a cloud. */
+const addressAgent = /:(IPaddr2?|IPv6addr|IPsrcaddr|SendArp|aws[ve]ip|azure-lb|gcp-ilb|[\w-]+-(v?ip|move-route))$/;
+
+function isAddress({ instances }: WholeResource): boolean {
+  return instances.every(({ agent }) => addressAgent.test(agent));
+}
+
+function isCloned({ instances }: WholeResource): boolean {
+  return instances.some(({ isCloned }) => isCloned);
+}
+
+/**
+ * True if some resource still serves. A floating address does not, unless addresses are all that is missing. Neither
+ * does a clone that only prepares the start of a missing resource.
+ */
+function servesAnything({ resources, cib, byName }: Scene): boolean {
+  const services = resources.filter(({ isFenceDevice }) => !isFenceDevice);
+  const isDown = (one: WholeResource) => one.runsNowhere || lacksPrimary(one);
+  const missing = services.filter(one => isDown(one) && !one.isDisabled && !isAddress(one));
+  const running = services.filter(one => !isDown(one));
+  if (missing.length === 0) return running.length > 0;
+
+  const earlier = missing.flatMap(one => factsOf(one, cib.startsAfter)).filter(({ role }) => role !== 'promoted');
+  const helpers = new Set(earlier.flatMap(({ on }) => byName.get(on) ?? []).filter(isCloned));
+  return running.some(one => !isAddress(one) && !helpers.has(one));
 }
 
 function isSettled({ resources, cib }: Scene, now: Milliseconds): boolean {
-  const clones = resources.filter(
-    ({ instances, runsNowhere }) => !runsNowhere && instances.some(({ isCloned }) => isCloned),
-  );
+  const clones = resources.filter(one => !one.runsNowhere && isCloned(one));
   const starts = clones.flatMap(({ names }) => names.flatMap(name => cib.startedAt.get(name) ?? []));
   return starts.every(at => Math.abs(now - at) > settlesWithin);
 }
 
-function asObstacle({ reason, resources, followers, isClusterWide }: FirstCause, blocks: boolean): Obstacle {
+function asObstacle(cause: FirstCause, blamed: readonly WholeResource[], blocks: boolean): Obstacle {
+  const { reason, resources, followers, isClusterWide } = cause;
   const { code, command, remedy } = reason;
-  const names = `${joinNames(resources, 3)} ${resources.length === 1 ? 'runs' : 'run'} nowhere`;
   const waiting = `; ${count(followers, 'more resource')} ${followers === 1 ? 'waits' : 'wait'} for that`;
-  const effect = isClusterWide ? `no resource can start, so ${names}` : names;
   const message = reason.message + (followers > 0 ? waiting : '');
-  return { code, severity: 'warning', effect, blocks, message, remedy, resources, command };
+  const obstacle = {
+    code,
+    severity: 'warning',
+    blocks,
+    message,
+    remedy,
+    command,
+    unserved: serviceNames(blamed),
+  } as const;
+
+  const names = joinNames(resources, 3);
+  const nodes = blamed.flatMap(stuckOn);
+  if (nodes.length > 0)
+    return { ...obstacle, effect: `${names} has failed and may still run on ${joinNames(nodes, 3)}` };
+
+  const nowhere = `${names} ${resources.length === 1 ? 'runs' : 'run'} nowhere`;
+  return { ...obstacle, effect: isClusterWide ? `no resource can start, so ${nowhere}` : nowhere, resources };
 }

@@ -5,17 +5,13 @@ import { redactFileText } from '../../lib/redact.ts';
 import { joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import { shellQuote } from '../../systemd/unit-name.ts';
 import { exclusionOf, type Exclusion } from './exclusions.ts';
-import { hasPromoted, type WholeResource } from './resource-list.ts';
+import { hasPromoted, isActiveOn, stuckOn, type WholeResource } from './resource-list.ts';
 import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
 
 /** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
 export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
-  const failures = factsOf(resource, scene.failures);
-  const isStuck = resource.instances.some(({ failed, blocked, managed }) => failed && (blocked || !managed));
-  if (isStuck && failures.length > 0) return blocked(resource, failures, scene);
-
   const unpromoted = primariesOf(resource, scene).find(([one, need]) => need.role === 'promoted' && !hasPromoted(one));
-  if (unpromoted) return unmanaged(unpromoted[0], scene) ?? notPromoted(unpromoted[0], scene);
+  if (unpromoted) return notPromoted(unpromoted[0], scene);
 
   const exclusions = scene.hosts.map(host => exclusionOf(resource, host, scene));
   const everywhere = exclusions.every(one => one !== undefined) ? withoutNode(resource, exclusions) : undefined;
@@ -27,11 +23,17 @@ export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof
 
   // A failure on one node can be the whole reason: with invalid parameters or `on-fail=stop`, Pacemaker keeps the
   // resource stopped on all nodes.
+  const failures = factsOf(resource, scene.failures);
   if (failures.length > 0) return failed(resource, failures, 'idle');
   return withoutCapacity(resource, scene);
 }
 
 const scores = 'crm_simulate --live-check --show-scores';
+
+export const repairHealth = [
+  'repair the node; see which #health attribute is red',
+  `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
+] as const;
 
 export const noReason = reasonWith(
   'resource-stopped',
@@ -56,7 +58,7 @@ function nodesOf(places: readonly { readonly node: string }[]): string {
 
 // The next functions explain a resource that has failed.
 
-const longestWords = 160;
+const longestWords = 240;
 
 function describeFailures(failures: readonly Failure[]): string {
   const alike = Map.groupBy(failures, ({ resource, action, reason }) => [resource, action, reason].join('\0'));
@@ -78,9 +80,12 @@ function cleanupOf({ id, isFenceDevice }: WholeResource): string {
     : `pcs resource cleanup ${shellQuote(id)}`;
 }
 
-function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
-  const search = `journalctl -b -u pacemaker | grep -F ${shellQuote(resource.id)}`;
-  const words = `see the details on ${failures[0]?.node ?? ''}: ${search}; fix that error; then`;
+function seeDetails({ id }: WholeResource, node: string): string {
+  return `see the details on ${node}: journalctl -b -u pacemaker | grep -F ${shellQuote(id)}`;
+}
+
+export function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
+  const words = `${seeDetails(resource, failures[0]?.node ?? '')}; fix that error; then`;
   return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
 }
 
@@ -88,12 +93,17 @@ function failed(resource: WholeResource, failures: readonly Failure[], proof: Re
  * Explains a failed resource that Pacemaker does not recover, because it is blocked or unmanaged. The suggested cleanup
  * is safe, because Pacemaker checks whether the resource still runs before starting another copy.
  */
-function blocked(resource: WholeResource, failures: readonly Failure[], scene: Scene): Reason {
-  const reason = failed(resource, failures, 'always');
+export function blocked(resource: WholeResource, scene: Scene): Reason {
+  const nodes = stuckOn(resource);
+  const failures = factsOf(resource, scene.failures).filter(({ node }) => nodes.includes(node));
+  const message = describeFailures(failures) || `${resource.id} has failed`;
   const isOnHold = !resource.instances.some(({ blocked }) => blocked) || scene.view.maintenanceMode;
   const hold = isOnHold ? unmanaged(resource, scene) : undefined;
-  if (hold) return { ...hold, message: `${reason.message}, and ${hold.message}` };
-  return { ...reason, message: `${reason.message}; pacemaker has blocked it, and does not recover it` };
+  if (hold) return { ...hold, message: `${message}, and ${hold.message}` };
+
+  const words = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, mostNamed))}; stop it there by hand; then`;
+  const whole = `${message}; pacemaker has blocked it, and does not recover it`;
+  return reasonWith('resource-blocked', whole, [words, cleanupOf(resource)], 'always');
 }
 
 // The next functions explain a resource that an administrator has switched off for a while.
@@ -133,10 +143,25 @@ function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
 // The next functions explain a resource that is stopped because a clone it needs is promoted nowhere, or because no
 // node has capacity left.
 
-function notPromoted(primary: WholeResource, scene: Scene): Reason {
+export function notPromoted(primary: WholeResource, scene: Scene): Reason {
+  const hold = unmanaged(primary, scene);
+  if (hold) return hold;
   const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
   if (failures.length > 0) return failed(primary, failures, 'idle');
   const { id } = primary;
+  const ban = scene.view.promotionBans.find(
+    one => one.isMandatory && primary.names.includes(one.resource) && isActiveOn(one.node, primary),
+  );
+  if (ban) {
+    const banned = `${id} is promoted on no node, and the constraint ${ban.id} forbids that on ${ban.node}`;
+    const command = `crm_resource --constraints --resource ${shellQuote(ban.resource)}`;
+    return reasonWith(
+      'resource-not-promoted',
+      banned,
+      [`check the replication of ${id}; see its constraints`, command],
+      'settled',
+    );
+  }
   const message = `${id} is promoted on no node. Its agent decides that, and often waits for data that is up to date`;
   const words = `check the replication of ${id}; see the promotion scores`;
   return reasonWith('resource-not-promoted', message, [words, scores], 'settled');
@@ -162,7 +187,10 @@ const ranking: readonly Exclusion['by'][] = [
 ];
 
 function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
-  const [first] = exclusions.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
+  // A standby explains nothing if another node is free except for a rival.
+  const hasRival = exclusions.some(({ by }) => by === 'rival');
+  const telling = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
+  const [first] = telling.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
   if (!first) return undefined;
 
   const alike = exclusions.filter(({ by }) => by === first.by);
@@ -206,7 +234,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       );
     }
     case 'opt-in': {
-      const id = resource.instances[0]?.partOf[0] ?? resource.id;
+      const id = resource.outerId;
       const message = `symmetric-cluster is off, and no location constraint allows a node for ${id}`;
       const command = `crm_resource --move --resource ${shellQuote(id)} --node ${node}`;
       return reasonWith('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
@@ -240,15 +268,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
         'idle',
       );
     case 'health':
-      return reasonWith(
-        'resource-no-node',
-        `the health of ${nodes} is red${others}`,
-        [
-          'repair the node; see which #health attribute is red',
-          `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
-        ],
-        'always',
-      );
+      return reasonWith('resource-no-node', `the health of ${nodes} is red${others}`, repairHealth, 'always');
     case 'unfencing':
       return reasonWith(
         'resource-no-node',

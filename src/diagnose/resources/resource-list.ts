@@ -18,6 +18,8 @@ export interface WholeResource {
   readonly runsNowhere: boolean;
   readonly isDisabled: boolean;
   readonly isFenceDevice: boolean;
+  /** The id of the outermost group, clone or bundle, or the own id if there is none. */
+  readonly outerId: string;
 }
 
 export function wholeResources({ resources }: CrmView): WholeResource[] {
@@ -33,6 +35,7 @@ export function wholeResources({ resources }: CrmView): WholeResource[] {
     runsNowhere: !isAlive(instances),
     isDisabled: instances.some(({ disabled }) => disabled),
     isFenceDevice: instances.some(({ agent }) => agent.startsWith('stonith:')),
+    outerId: instances[0]?.partOf[0] ?? id,
   }));
 }
 
@@ -63,6 +66,22 @@ function isActive({ nodes, failed, blocked, managed }: ClusterResource): boolean
   return nodes.length > 0 && !(failed && (blocked || !managed));
 }
 
+/** Returns the nodes on which the resource has failed without being stopped, and Pacemaker leaves it so. */
+export function stuckOn({ instances }: WholeResource): string[] {
+  return [...new Set(instances.filter(instance => !isActive(instance)).flatMap(({ nodes }) => nodes))];
+}
+
+export function isActiveOn(node: string, { instances }: WholeResource): boolean {
+  return instances.some(({ nodes }) => nodes.includes(node));
+}
+
+/** True for a promotable clone that runs without a primary, unless an instance is just changing its role. */
+export function lacksPrimary(resource: WholeResource): boolean {
+  const { instances, runsNowhere, isDisabled } = resource;
+  if (runsNowhere || isDisabled || hasPromoted(resource) || instances.some(isChanging)) return false;
+  return instances.some(({ role }) => roleOf(role) === 'unpromoted');
+}
+
 export function hasPromoted({ instances }: WholeResource): boolean {
   return instances.some(({ role }) => roleOf(role) === 'promoted' || role === 'Promoting');
 }
@@ -77,4 +96,9 @@ export function stoppedOf(resources: readonly WholeResource[], { failures }: Crm
     ({ id, runsNowhere, isDisabled, isFenceDevice }) =>
       runsNowhere && !isDisabled && (!isFenceDevice || failed.has(id)),
   );
+}
+
+/** Returns all names of each resource that is no fence device. */
+export function serviceNames(resources: readonly WholeResource[]): (readonly string[])[] {
+  return resources.filter(({ isFenceDevice }) => !isFenceDevice).map(({ names }) => names);
 }

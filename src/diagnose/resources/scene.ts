@@ -3,10 +3,10 @@
  * explanation.
  */
 import type { Dependency } from '../../cluster/constraints.ts';
-import type { CrmNode, CrmView, Failure } from '../../cluster/crm-mon.ts';
+import type { CrmNode, CrmView, FailCount, Failure } from '../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../cluster/live-cib.ts';
 import type { FindingCode } from '../../messages/findings.ts';
-import type { WholeResource } from './resource-list.ts';
+import { wholeResources, type WholeResource } from './resource-list.ts';
 
 export interface Scene {
   readonly view: CrmView;
@@ -18,11 +18,17 @@ export interface Scene {
   readonly hosts: readonly CrmNode[];
   /** The failed operations, by the id of their resource. */
   readonly failures: ReadonlyMap<string, readonly Failure[]>;
+  readonly failCounts: ReadonlyMap<string, readonly FailCount[]>;
   /** The location constraints that currently keep a resource off a node, by the id of that resource. */
   readonly bans: ReadonlyMap<string, CrmView['bans']>;
 }
 
-export function sceneOf(view: CrmView, cib: LiveCib, resources: readonly WholeResource[]): Scene {
+export function sceneOf(
+  view: CrmView,
+  cib: LiveCib,
+  failures: readonly Failure[] = [...view.failures, ...cib.failedProbes],
+): Scene {
+  const resources = wholeResources(view);
   const entries = resources.flatMap(resource => resource.names.map(name => ({ name, resource })));
   const groups = Map.groupBy(entries, ({ name }) => name);
   const ofBundles = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
@@ -33,7 +39,8 @@ export function sceneOf(view: CrmView, cib: LiveCib, resources: readonly WholeRe
     resources,
     byName: new Map([...groups].map(([name, own]) => [name, own.map(({ resource }) => resource)])),
     hosts: view.nodes.filter(({ name }) => !ofBundles.has(name)),
-    failures: Map.groupBy([...view.failures, ...cib.failedProbes], ({ resource }) => resource),
+    failures: Map.groupBy(failures, ({ resource }) => resource),
+    failCounts: Map.groupBy(view.failCounts, ({ resource }) => resource),
     bans: Map.groupBy(view.bans, ({ resource }) => resource),
   };
 }

@@ -129,6 +129,10 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     watchName: nameWatches.add,
     name: name => bus.ready('name').then(() => ({ owned: owned.has(name), activatable: false })),
     list: units => bus.ready('list').then(() => units.map(stateOf)),
+    async failedUnits() {
+      await bus.ready('failedUnits');
+      return [...manager.units.keys()].filter(name => stateOf(name).activeState === 'failed');
+    },
     details: name => bus.ready('details').then(() => details(name)),
     unit: name => bus.ready('unit').then(() => details(name)),
     settings: name => bus.ready('settings').then(() => details(name).service),

@@ -189,8 +189,8 @@ export function adviceWhileWaiting({ prerequisites, findings }: Report): string 
   const waiting = prerequisites.filter(row => row.seen !== null && row.seen !== 'met' && row.state !== 'met');
   const ways = waiting.map(({ name }) => wayOut(findings, name));
   const hint = ways.find(Boolean) ?? waiting.find(row => row.hint !== '')?.hint;
-  const skippable = waiting.filter(row => row.required && row.state === 'unmet' && row.kind !== 'corosync-config');
-  return clauses(hint, toSkip(skippable.map(({ name }) => name)));
+  const unmet = waiting.filter(row => row.required && row.state === 'unmet');
+  return clauses(hint, toSkip(unmet, findings));
 }
 
 function describeExit({ exitCode, trigger }: Report): string {

@@ -30,12 +30,6 @@ test.each([
   expect((await one.run(...words.split(' '))).out).toContain('Orders');
 });
 
-test('muster down --dry-run on the last node names what would run nowhere', async () => {
-  const one = node({ cluster: { resources: resource('www') } });
-  await one.run('up');
-  expect((await one.run('down', '--dry-run')).err).toContain('so these would run nowhere: www\n');
-});
-
 test('a terminal gets no line that it would break inside a word', async () => {
   const one = node({
     file: 'version: 1\nprerequisites: { a: { tcp: "fd00::12:3260" } }\n',

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { exclusionOf, type Exclusion } from '../../../src/diagnose/resources/exclusions.ts';
 import { readLiveCib } from '../../../src/cluster/live-cib.ts';
-import { wholeResources } from '../../../src/diagnose/resources/resource-list.ts';
 import { sceneOf } from '../../../src/diagnose/resources/scene.ts';
 import { avoids, bannedIf, colocation, order, service } from '../../support/cib-configuration.ts';
 import { bans, cibOf, failures, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
@@ -12,7 +11,7 @@ const app = { resources: service('app') + service('other'), shown: stopped('app'
 function exclusionsIn(more: Partial<Cluster>): (Exclusion['by'] | 'none')[] {
   const cluster = { ...app, ...more };
   const view = viewOf(cluster);
-  const scene = sceneOf(view, readLiveCib(cibOf(cluster))!, wholeResources(view));
+  const scene = sceneOf(view, readLiveCib(cibOf(cluster))!);
   const resource = scene.resources.find(({ id }) => id === 'app')!;
   return scene.hosts.map(host => exclusionOf(resource, host, scene)?.by ?? 'none');
 }
@@ -34,7 +33,16 @@ const banned = {
 };
 
 test.each<[string, Partial<Cluster>, string[]]>([
-  ['a failed probe', { besides: failures('app_monitor_0', ['n2']) }, ['none', 'failure']],
+  [
+    'a probe that finds no software',
+    { besides: failures('app_monitor_0', ['n2']).replace('node=', 'exitcode="5" node=') },
+    ['none', 'failure'],
+  ],
+  [
+    'a probe with an error that pacemaker recovers from',
+    { besides: failures('app_monitor_0', ['n2']) },
+    ['none', 'none'],
+  ],
   ['a ban by pcs', banned, ['move', 'none']],
   [
     'a ban by pcs and a lasting constraint',
@@ -143,4 +151,9 @@ test.each<[string, Partial<Cluster>, string, string]>([
   ],
 ])('blames %s', (_, more, message, command) => {
   expect(obstaclesIn({ ...app, ...more })).toMatchObject([{ code: 'resource-banned', message, command }]);
+});
+
+test('blames a rival although the other node is in standby', () => {
+  const found = obstaclesIn({ ...app, constraints: apart, states: ['', 'standby="true"'] });
+  expect(found).toMatchObject([{ code: 'resource-banned', resources: ['app'] }]);
 });

@@ -82,7 +82,7 @@ test('follows a chain of 2,000 resources', () => {
 });
 
 test.each([
-  [10, []],
+  [10, [expect.stringMatching(/^resource-not-promoted : db is promoted on no node/)]],
   [100, [expect.stringMatching(/^resource-not-promoted app: db is promoted on no node/)]],
 ])('a clone that is unpromoted %i s after its start', (age, expected) => {
   const start = `<lrm_rsc_op operation="start" last-rc-change="${now / 1000 - age}"/>`;

@@ -1,47 +1,15 @@
 import { expect, test } from 'vitest';
-import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
-import { stoppedResources } from '../../../src/diagnose/resources/outages.ts';
-import type { Ports } from '../../../src/ports.ts';
-import { createVirtualHost } from '../../harnesses/simulation/host.ts';
-import { order, service } from '../../support/cib-configuration.ts';
-import { cibOf, crmMonOf, failures, now, obstaclesIn, runs, stopped, viewOf, type Cluster } from './support/cluster.ts';
+import { clone, order, service } from '../../support/cib-configuration.ts';
+import { failures, now, obstaclesIn, runs, stopped, type Cluster } from './support/cluster.ts';
 
 const resources = service('app') + service('other');
-
-async function ask(first: Cluster, then = first, failing?: readonly string[]) {
-  const host = createVirtualHost();
-  host.commands.answer(['cibadmin', '--query'], { stdout: cibOf(first) });
-  host.commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'Controller on n1 in state S_IDLE: ok' });
-  host.commands.answer(crmMonCommand, { stdout: crmMonOf(then) });
-  if (failing) host.commands.answer(failing, { exitCode: 102 });
-  const ports: Pick<Ports, 'commands' | 'clock'> = host;
-  const obstacles = await host.clock.run(stoppedResources(viewOf(first), ports, new AbortController().signal));
-  return { codes: obstacles.map(({ code }) => code), calls: host.commands.calls };
-}
-
-test('asks nothing while every resource runs or is disabled', async () => {
-  const shown = runs('app', 'n1') + stopped('other', 'target_role="Stopped"');
-  expect(await ask({ resources, shown })).toEqual({ codes: [], calls: [] });
-});
-
-test('reports a resource that is still stopped after the DC was idle', async () => {
-  expect((await ask({ resources, shown: stopped('app') })).codes).toEqual(['resource-stopped']);
-});
-
-test('is silent if the DC is idle because it has just started the resource', async () => {
-  expect((await ask({ resources, shown: stopped('app') }, { shown: runs('app', 'n1') })).codes).toEqual([]);
-});
-
-test('does not trust an idle DC for a resource that has stopped since', async () => {
-  const then = { shown: runs('app', 'n1') + stopped('other') };
-  expect((await ask({ resources, shown: stopped('app') + runs('other', 'n1') }, then)).codes).toEqual([]);
-});
-
+const address = runs('other', 'n1').replace('lab:Service', 'heartbeat:IPaddr2');
 const fails = failures('app_start_0', ['n1', 'n2']);
 const fenced = { properties: { 'stonith-enabled': 'true' } };
 
 test.each<[string, Cluster, boolean[]]>([
   ['nothing else runs', { shown: stopped('app'), besides: fails }, [true]],
+  ['only an address runs', { shown: stopped('app') + address, besides: fails }, [true]],
   ['another resource runs', { shown: stopped('app') + runs('other', 'n1'), besides: fails }, [false]],
   [
     'another resource may still start',
@@ -70,17 +38,6 @@ test.each<[string, Cluster, boolean[]]>([
   expect(obstaclesIn({ resources, ...cluster }).map(one => one.blocks)).toEqual(blocks);
 });
 
-test.each([[['cibadmin', '--query']], [crmMonCommand]])('is silent if %j fails meanwhile', async failing => {
-  const cluster = { resources, shown: stopped('app') };
-  expect((await ask(cluster, cluster, failing)).codes).toEqual([]);
-});
-
-test('does not run crm_mon again if it has nothing to report', async () => {
-  const { codes, calls } = await ask({ resources, shown: stopped('app'), states: ['', 'standby="true"'] });
-  expect(codes).toEqual([]);
-  expect(calls).not.toContain(crmMonCommand.join(' '));
-});
-
 test.each([
   ['app runs nowhere', stopped('app')],
   ['app and other run nowhere', stopped('app') + stopped('other')],
@@ -102,4 +59,29 @@ test('waits for a clone that has just started, but not for another resource', ()
   const beside = (other: string): unknown[] => obstaclesIn({ resources, status, shown: stopped('app') + other });
   expect(beside(`<clone id="all">${runs('other', 'n1')}</clone>`)).toEqual([]);
   expect(beside(runs('other', 'n1'))).toHaveLength(1);
+});
+
+test('reports a resource without a reason while a node is in standby', () => {
+  const cluster: Cluster = { resources, shown: stopped('app'), states: ['', 'standby="true"'] };
+  expect(obstaclesIn(cluster)).toMatchObject([{ code: 'resource-stopped', unserved: [['app']] }]);
+});
+
+test('does not count a resource whose stop has failed as stopped', () => {
+  const shown = runs('app', 'n1').replace('active=', 'failed="true" blocked="true" active=');
+  const [blocked] = obstaclesIn({ resources, shown, besides: failures('app_stop_0', ['n1']) });
+  expect(blocked?.effect).toBe('app has failed and may still run on n1');
+  expect(blocked?.resources).toBeUndefined();
+});
+
+const ticket = '<rsc_ticket id="t" ticket="site" rsc="all" rsc-role="Promoted"/>';
+
+test.each<[string, Partial<Cluster>, string[]]>([
+  ['nothing depends on it', {}, ['db has no primary']],
+  ['pacemaker is busy', { isBusy: true }, ['db has no primary yet']],
+  ['promoted-max is 0', { resources: clone('all', service('db'), { 'promoted-max': '0' }) }, []],
+  ['the site lacks its ticket', { constraints: ticket }, []],
+])('judges a clone without a primary if %s', (_, more, effects) => {
+  const shown = `<clone id="all">${runs('db', 'n1', 'Unpromoted')}</clone>`;
+  const found = obstaclesIn({ resources: clone('all', service('db')), shown, ...more });
+  expect(found.map(({ effect }) => effect)).toEqual(effects);
 });

@@ -56,7 +56,6 @@ test.each<[string, Partial<Cluster>]>([
     'a start that has failed on one node while the DC is busy',
     { besides: failures('app_start_0', ['n1']), isBusy: true },
   ],
-  ['no reason while a node is in standby', { states: ['', 'standby="true"'] }],
   [
     'a partner that has left the node in standby',
     {
@@ -172,7 +171,7 @@ test.each([
 ])('advises a cleanup if pacemaker has blocked %s after a failed stop', (_, shown) => {
   const message = 'the stop of app failed on n1: busy; pacemaker has blocked it, and does not recover it';
   expect(findingsIn({ shown, besides: stopFailed, isBusy: true })).toEqual([
-    ['resource-failed', message, 'pcs resource cleanup app'],
+    ['resource-blocked', message, 'pcs resource cleanup app'],
   ]);
 });
 
@@ -254,6 +253,6 @@ test.each<[string, Partial<Cluster>, string]>([
 test('tells different failures apart, and shortens the words of a talkative agent', () => {
   const onBoth = failures('app_start_0', ['n1']) + failures('app_start_0', ['n2'], 'no '.repeat(100));
   expect(told({ ...app, besides: onBoth.replace('</failures><failures>', '') })).toEqual([
-    `resource-failed app: the start of app failed on n1: no data; the start of app failed on n2: ${'no '.repeat(53)}n`,
+    `resource-failed app: the start of app failed on n1: no data; the start of app failed on n2: ${'no '.repeat(80)}`,
   ]);
 });

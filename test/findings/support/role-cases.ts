@@ -7,6 +7,12 @@ const quorumDevice =
 
 export const roleCases: Case[] = [
   {
+    when: 'services leaves out an enabled pacemaker',
+    file: 'services: [corosync]',
+    units: { 'pacemaker.service': { unitFileState: 'enabled' } },
+    found: ['daemon-unlisted error: pacemaker.service is enabled, but `services` leaves it out'],
+  },
+  {
     when: 'the quorum provider is misspelt',
     files: { '/etc/corosync/corosync.conf': 'quorum {\n  provider: corosync_votquorum\n}\n' },
     found: ['quorum-provider error: corosync_votquorum … corosync does not start'],

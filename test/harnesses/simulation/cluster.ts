@@ -80,6 +80,8 @@ export function answerForCluster(host: VirtualHost, systemd: VirtualSystemd, clu
       : { exitCode: 1, stderr: "Can't connect to QDevice socket" },
   );
   commands.answer(['crm_node', '--name'], () => ({ stdout: 'n1\n' }));
+  commands.answer(['cibadmin', '--query'], { stdout: '<cib><configuration/><status/></cib>' });
+  commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'Controller on n1 in state S_IDLE: ok\n' });
   host.files.put(pcsdSocket, { type: 'socket' });
   host.network.setHttp(pcsdSocket, '/remote/check_auth', () =>
     isActive('pcsd') ? cluster.pcsd : { reason: 'connection refused' },

@@ -209,3 +209,9 @@ async function until<Value>(look: () => Value | undefined): Promise<Value> {
     await new Promise(setImmediate);
   }
 }
+
+it('gives a program its input, and survives one that does not read it', async () => {
+  const input = 'x'.repeat(500_000);
+  expect((await run(shell('cat | wc -c'), { input })).stdout.trim()).toBe('500000');
+  expect(await run(shell('exit 3'), { input })).toMatchObject({ exitCode: 3 });
+});

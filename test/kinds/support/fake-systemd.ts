@@ -113,6 +113,7 @@ const others = {
   systemState: never,
   version: never,
   unitFiles: never,
+  failedUnits: never,
   enable: never,
   disable: never,
   reload: never,

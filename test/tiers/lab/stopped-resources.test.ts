@@ -45,7 +45,8 @@ describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('t
     const { remedy, command = '' } = await eventually(async () => {
       const { obstacles, health } = await statusOf(n1);
       const message = expect.stringMatching(says) as string;
-      expect({ health, obstacles }).toMatchObject({ health: level, obstacles: [{ code, resources: blames, message }] });
+      expect({ health, obstacles }).toMatchObject({ health: level, obstacles: [{ code, message }] });
+      expect(obstacles[0]?.resources ?? []).toEqual(blames);
       return obstacles[0]!;
     });
 

@@ -1,7 +1,8 @@
 /** What crm_mon and cibadmin say of a cluster of two nodes, from a few words. */
 import { readCrmMon, type CrmView } from '../../../../src/cluster/crm-mon.ts';
 import { readLiveCib } from '../../../../src/cluster/live-cib.ts';
-import { obstaclesOf } from '../../../../src/diagnose/resources/outages.ts';
+import { obstaclesOf } from '../../../../src/diagnose/resources/examine.ts';
+import { sceneOf } from '../../../../src/diagnose/resources/scene.ts';
 import type { Obstacle } from '../../../../src/messages/findings.ts';
 import { configuration, type Configuration } from '../../../support/cib-configuration.ts';
 
@@ -62,7 +63,8 @@ export function viewOf(cluster: Cluster): CrmView {
 }
 
 export function obstaclesIn(cluster: Cluster): Obstacle[] {
-  return obstaclesOf(viewOf(cluster), readLiveCib(cibOf(cluster))!, { isIdle: !cluster.isBusy, now });
+  const scene = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
+  return obstaclesOf(scene, { isIdle: !cluster.isBusy, now, node: 'n1', missingUnits: new Map() });
 }
 
 /** `code resources: message`, one for each obstacle. */

@@ -16,6 +16,7 @@ case $1 in
   meta-data) echo '<resource-agent name="Service"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
   start)
     [ ! -e $own.fails ] || { echo 'ocf-exit-reason:the data folder is missing' >&2; exit 1; }
+    [ ! -e $own.prints ] || { echo starting; echo 'the lock file exists' >&2; exit 1; }
     [ ! -e $own.wrong ] || exit 6
     while [ -e $own.slow ]; do sleep 0.2; done
     echo 0 >$own ;;

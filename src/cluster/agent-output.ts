@@ -1,0 +1,62 @@
+/** Reads from the journal what an agent printed when it failed without giving Pacemaker a reason. */
+import { withoutNumber, type CrmView, type Failure, type Tools } from './crm-mon.ts';
+import { linesOf } from './logs.ts';
+import { pacemaker } from './units.ts';
+
+export const agentLogCommand = [
+  ...['journalctl', '--boot', '--quiet', '--no-pager', '--output=cat', '--lines=5000', `_SYSTEMD_UNIT=${pacemaker}`],
+  ...['SYSLOG_IDENTIFIER=pacemaker-controld', 'SYSLOG_IDENTIFIER=pacemaker-fenced'],
+];
+
+/** Each group is a part of a log line of Pacemaker that holds the output of an agent. */
+const forms = [
+  /(?<operation>\S+)@(?<node>\S+) output \[ (?<text>.*)/,
+  // Pacemaker wrote this form before 2.1.3.
+  /(?<nodeAndOperation>\S+):\d+ \[ (?<text>.*)/,
+  /(?<fenceAgent>\S+)\[\d+\] stderr: \[ (?<text>.*)/,
+];
+
+interface Place {
+  readonly view: CrmView;
+  /** The name of this node. Its journal has nothing of the agents on its peers. */
+  readonly node: string;
+}
+
+/** Returns the failures, with the last line that their agent printed added to a bare reason. */
+export async function askAgentOutput(
+  failures: readonly Failure[],
+  { view, node }: Place,
+  { commands }: Tools,
+  signal: AbortSignal,
+): Promise<readonly Failure[]> {
+  const isWanted = (failure: Failure) => failure.isBare && failure.node === node;
+  if (!failures.some(isWanted)) return failures;
+
+  const { stdout } = await commands.run(agentLogCommand, { timeout: 2000, signal, maxOutput: 4 * 1024 * 1024 });
+  const outputs = linesOf(stdout).flatMap(outputIn);
+  return failures.map(failure => {
+    const words = isWanted(failure) ? lastLineOf(outputs.filter(output => isOf(failure, output, view))) : undefined;
+    return words === undefined ? failure : { ...failure, reason: `${failure.reason}; its agent printed: ${words}` };
+  });
+}
+
+type Output = Readonly<Partial<Record<string, string>>>;
+
+function outputIn(line: string): Output[] {
+  if (!line.includes(' [ ')) return [];
+  return forms.map(form => form.exec(line)?.groups).filter(groups => groups !== undefined);
+}
+
+function isOf({ operation, node, resource }: Failure, output: Output, { resources }: CrmView): boolean {
+  if (output['operation'] !== undefined) return output['operation'] === operation && output['node'] === node;
+  if (output['fenceAgent'] === undefined) return output['nodeAndOperation'] === `${node}-${operation}`;
+  return resources.some(
+    ({ id, agent }) => withoutNumber(id) === resource && agent === `stonith:${output['fenceAgent']}`,
+  );
+}
+
+/** Pacemaker 2 logs all lines of an agent in one, with `\n` between them. */
+function lastLineOf(outputs: readonly Output[]): string | undefined {
+  const lines = outputs.flatMap(({ text = '' }) => text.replace(/ ?\]\s*$/, '').split(String.raw`\n`));
+  return lines.map(line => line.trim()).findLast(line => line !== '');
+}

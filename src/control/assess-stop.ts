@@ -1,0 +1,134 @@
+/** Finds out what `muster down` would do to the cluster, and which of that is a reason to refuse. */
+import { askCrmMon } from '../cluster/crm-mon.ts';
+import { isDcIdle } from '../cluster/live-cib.ts';
+import { inOwnTool } from '../cluster/remedies.ts';
+import { clusterDaemons, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { readLastValid } from '../config/last-valid.ts';
+import { askLosses, type Loss, type Losses } from '../diagnose/resources/losses.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { clauses, joinNames, listing, mostNamed, shortList } from '../lib/text.ts';
+import type { Ports } from '../ports.ts';
+import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
+import { askNextBoot } from '../status/next-boot.ts';
+import { load } from '../status/node-files.ts';
+import { isUp } from '../systemd/systemd.ts';
+import type { Operator } from './operator.ts';
+
+export interface StopTerms {
+  /** True if a lost resource, a node that would not come back, and any doubt about the resources forbid the stop. */
+  readonly strict: boolean;
+  /** The resources, groups and clones that may stop with this node. */
+  readonly mayStop: readonly string[];
+}
+
+export interface Assessment {
+  readonly objections: readonly Objection[];
+  readonly nextBoot: NextBoot | undefined;
+  /** The resources that the stop would cost. It is undefined if the scheduler has not answered. */
+  readonly losses: readonly Loss[] | undefined;
+  /** Why the scheduler has not answered, unless an objection says so. */
+  readonly doubt?: string;
+}
+
+/** A plain stop may be urgent, so it gives the scheduler less time. */
+const schedulerLimits: Readonly<Record<'plain' | 'strict', Milliseconds>> = { plain: 10_000, strict: 60_000 };
+const idleLimit: Milliseconds = 30_000;
+
+/** `running` are the units that would be stopped. */
+export async function assessStop(
+  caller: Operator,
+  { strict, mayStop, running }: StopTerms & { readonly running: readonly string[] },
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Assessment> {
+  // What takes long comes first, so that the check for harm to the cluster is still true at the stop.
+  const nextBoot = running.length > 0 || strict ? await forecast(caller, ports, signal) : undefined;
+  const objections = strict ? staysAway(nextBoot) : [];
+  if (running.length === 0 || caller.bus === 'user') return { objections, nextBoot, losses: [] };
+
+  const stopsResources = await reachesPacemaker(running, ports);
+  if (strict && stopsResources && (await staysBusy(ports, signal))) objections.push(busy);
+  objections.push(...(await objectionsToStop(ports, signal)));
+  if (!stopsResources) return { objections, nextBoot, losses: [] };
+  if (objections.some(({ code }) => code === 'unseen')) return { objections, nextBoot, losses: undefined };
+
+  const losesQuorum = objections.some(({ code }) => code === 'quorum');
+  const timeout = strict ? schedulerLimits.strict : schedulerLimits.plain;
+  const answer = await withOwnTool(await askLosses({ losesQuorum, timeout }, ports, signal), ports);
+  if ('reason' in answer && !strict) return { objections, nextBoot, losses: undefined, doubt: answer.reason };
+  if ('reason' in answer)
+    return { objections: [...objections, unanswered(answer.reason)], nextBoot, losses: undefined };
+
+  const unwanted = unaccepted(answer.losses, mayStop);
+  if (strict && unwanted.length > 0) objections.push(asObjection(unwanted));
+  return { objections, nextBoot, losses: answer.losses };
+}
+
+export function unaccepted(losses: readonly Loss[], mayStop: readonly string[]): Loss[] {
+  return losses.filter(({ names }) => !names.some(name => mayStop.includes(name)));
+}
+
+/** Names every lost resource, because a short list could hide the one that matters. */
+export function asObjection(losses: readonly Loss[]): Objection {
+  const idsOf = (wanted: Loss['effect']) => losses.filter(({ effect }) => effect === wanted).map(one => one.resource);
+  const distinct = (key: 'reason' | 'remedy') => [...new Set(losses.map(one => one[key]))].filter(Boolean);
+  const demoted = idsOf('loses-primary');
+  const message = clauses(
+    demoted.length > 0 ? `${joinNames(demoted)} would have no primary` : '',
+    listing('these would run nowhere:', idsOf('runs-nowhere')),
+    shortList(distinct('reason'), mostNamed, '; '),
+  );
+  return { code: 'resources', message, remedy: clauses(...distinct('remedy').slice(0, mostNamed)) };
+}
+
+async function withOwnTool(answer: Losses, { files }: Ports): Promise<Losses> {
+  if ('reason' in answer) return answer;
+  const translated = answer.losses.map(async loss => ({ ...loss, remedy: await inOwnTool(loss.remedy, files) }));
+  return { losses: await Promise.all(translated) };
+}
+
+async function reachesPacemaker(running: readonly string[], { systemd }: Ports): Promise<boolean> {
+  if (!running.some(unit => clusterDaemons.includes(unit))) return false;
+  return (await systemd.list([pacemaker, pacemakerRemote])).some(isUp);
+}
+
+/** A simulation takes every pending action for a success, so only that of an idle cluster proves a takeover. */
+async function staysBusy(ports: Ports, signal: AbortSignal): Promise<boolean> {
+  const until = ports.clock.now() + idleLimit;
+  while (ports.clock.now() < until) {
+    const view = await askCrmMon(ports, signal);
+    if ('reason' in view || view.resources.length === 0) return false;
+    if (view.dc !== undefined && (await isDcIdle(view.dc, ports, signal))) return false;
+    await ports.clock.sleep(1000, signal);
+  }
+  return true;
+}
+
+const busy: Objection = {
+  code: 'busy',
+  message: `pacemaker is still at work after ${formatDuration(idleLimit)}, and a start on another node may yet fail`,
+  remedy: 'wait until it is done: crm_resource --wait',
+};
+
+function unanswered(reason: string): Objection {
+  const message = `muster cannot find out which resources would stop: ${reason}`;
+  return { code: 'unseen', message, remedy: 'see whether the scheduler works: crm_simulate --live-check' };
+}
+
+function staysAway(nextBoot: NextBoot | undefined): Objection[] {
+  if (nextBoot?.outcome !== 'disabled' && !isAlarming(nextBoot)) return [];
+  const reasons = nextBoot.reasons.slice(0, mostNamed).map(({ message }) => message);
+  return [
+    {
+      code: 'no-return',
+      message: clauses(`after a reboot ${nextBoot.summary}`, ...reasons),
+      remedy: 'see what to do: muster plan',
+    },
+  ];
+}
+
+async function forecast(caller: Operator, ports: Ports, signal: AbortSignal): Promise<NextBoot | undefined> {
+  const config = (await load(caller)).config ?? (caller.usesBootFile ? await readLastValid(ports.files) : undefined);
+  return config && askNextBoot(caller, config, { ports, signal, isThorough: false });
+}
