@@ -101,6 +101,7 @@ files:
   - { to: /usr/share/doc/muster/README.md, from: README.md, kind: doc }
   - { to: /usr/share/doc/muster/docs, from: docs, kind: doc, except: [design.md, testing.md, wording.md] }
   - { to: /usr/share/doc/muster/examples, from: examples, kind: doc }
+  - { to: /usr/share/muster/muster.rules.yml, from: deploy/prometheus/muster.rules.yml }
   - { to: /usr/share/lintian/overrides/muster, from: deploy/packages/lintian-overrides, only: deb }
 
 # Shell, run by root at these moments: see deploy/packages/scripts.

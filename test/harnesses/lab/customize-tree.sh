@@ -4,7 +4,8 @@ set -euo pipefail
 root=$1
 
 # Debian enables daemons as it installs them; a test says itself what shall be enabled.
-for unit in corosync pacemaker pcsd corosync-qdevice corosync-qnetd chrony logd ssh dbus-broker; do
+for unit in corosync pacemaker pcsd corosync-qdevice corosync-qnetd chrony logd ssh dbus-broker \
+  firewalld networking NetworkManager nftables redis-server; do
   systemctl --quiet --root="$root" disable "$unit.service" 2>/dev/null || true
 done
 # The pcsd of Debian 11 does not pull in its Ruby part, which has to be enabled.

@@ -8,6 +8,9 @@ import { runChecked } from './run.ts';
 export const releases = ['bullseye', 'bookworm', 'bookworm-backports', 'trixie'] as const;
 export type Suite = (typeof releases)[number];
 
+/** `trixie-server` also has firewalls, network managers and a database. Only `npm run test:full` builds it. */
+export type Tree = Suite | 'trixie-server';
+
 const named = process.env['MUSTER_SUITES'];
 
 /** `npm run test:full` names the releases to test, and only then cases run that the quick set leaves out. */
@@ -34,7 +37,7 @@ export function buildDebianTree(suite: Suite): void {
 }
 
 /** The Debian tree that nodes and private managers stand on. It must have been built (scripts/setup lab). */
-export async function debianTree(suite: Suite): Promise<string> {
+export async function debianTree(suite: Tree): Promise<string> {
   const path = (await runChecked([script, 'path', suite])).trim();
   if (!existsSync(path)) throw new Error(`the Debian tree ${path} is not built: run scripts/setup lab (as root)`);
   return path;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { Box, type Bind } from './box.ts';
 import { corosyncConf, hosts, quickCib } from './cluster-files.ts';
-import { debianTree, defaultSuite, type Suite } from './debian-tree.ts';
+import { debianTree, defaultSuite, type Tree } from './debian-tree.ts';
 import { installDummies, installDummyPcsd } from './dummies/dummies.ts';
 import { LabNode, nodeFolder, type RingAtBoot } from './lab-node.ts';
 
@@ -17,7 +17,7 @@ export interface LabOptions {
   /** Nodes n1 … nN of one cluster; default 1. */
   readonly nodes?: number;
   /** Default the oldest of those that every case runs on. */
-  readonly suite?: Suite;
+  readonly suite?: Tree;
   /** A CIB with a short election, so that a first node is online after 3 s instead of 21 s; default true. */
   readonly quick?: boolean;
   /** Whether a node has its ring address from the beginning; default `present`. */
@@ -91,7 +91,7 @@ export class Lab {
   }
 }
 
-async function binds(suite: Suite): Promise<Bind[]> {
+async function binds(suite: Tree): Promise<Bind[]> {
   const product = [
     ...['deploy', 'dist', 'examples', 'units'].map(folder => ({ source: join(project, folder), target: folder })),
     { source: join(project, `node_modules/node-linux-${process.arch}/bin/node`), target: 'bin/node' },

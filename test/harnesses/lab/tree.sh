@@ -2,6 +2,7 @@
 # Builds the Debian trees of the lab: tree.sh path SUITE prints where a tree belongs; tree.sh build SUITE... builds what is
 # missing. A tree's name carries the hash of this recipe, so that a changed recipe makes a new tree and a half-built one
 # is never used. SUITE is a release of Debian, or bookworm-backports: Debian 12 with the newer systemd of its backports.
+# trixie-server also has firewalls, network managers and a database, all disabled.
 #
 # Environment: MUSTER_LAB_CACHE    where the trees are kept (default /var/cache/muster-lab)
 #              MUSTER_LAB_MIRROR   a Debian mirror (default: the one in the host's own apt sources, else mmdebstrap's)
@@ -13,7 +14,7 @@ unused_days=14
 
 tree_path() { # SUITE
   local hash
-  hash=$(cat "$here"/{tree.sh,customize-tree.sh,packages.txt} | sha256sum | cut -c1-12)
+  hash=$(cat "$here"/{tree.sh,customize-tree.sh,packages.txt,server-packages.txt} | sha256sum | cut -c1-12)
   echo "$cache/$1-$hash"
 }
 
@@ -58,6 +59,7 @@ build_tree() { # SUITE
     options+=(--setup-hook="printf 'Package: src:systemd\nPin: release n=$suite\nPin-Priority: 500\n' >\"\$1/etc/apt/preferences.d/backports\"")
   fi
   packages=$(grep -v '^#' "$here/packages.txt" | paste -sd, -)
+  [[ $suite != *-server ]] || packages+=,$(grep -v '^#' "$here/server-packages.txt" | paste -sd, -)
   while IFS= read -r option; do options+=("--aptopt=$option"); done < <(apt_options)
   # Its own mount and pid namespaces: a killed build leaves no mount in the half-built tree and no process behind.
   setpriv --pdeathsig KILL unshare --mount --propagation private --pid --fork --kill-child --mount-proc -- \
@@ -67,7 +69,7 @@ build_tree() { # SUITE
     --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/info/*' \
     --dpkgopt='path-exclude=/usr/share/ri/*' \
     --customize-hook="$here/customize-tree.sh" \
-    "${suite%-backports}" "$temporary" ${mirror:+"$mirror"} "${backports[@]}" {lock}>&-
+    "${suite%-*}" "$temporary" ${mirror:+"$mirror"} "${backports[@]}" {lock}>&-
   mv "$temporary" "$path"
   find "$cache" -mindepth 1 -maxdepth 1 -name "$suite-????????????" -mtime "+$unused_days" -exec rm -rf --one-file-system {} +
 }
