@@ -9,3 +9,5 @@ muster_strict: true
 muster_check: true
 muster_reboot: false
 muster_ready_timeout: 1800
+muster_share_timeout: 300
+muster_may_stop: []

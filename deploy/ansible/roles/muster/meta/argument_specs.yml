@@ -46,8 +46,17 @@ argument_specs:
         default: false
         description:
           - Whether a node that was changed, or that muster has not started in this boot, is rebooted.
-          - muster down stops the cluster on it first, and refuses where that would harm.
+          - muster down --strict stops the cluster on it first, and refuses if a resource would run nowhere.
       muster_ready_timeout:
         type: int
         default: 1800
         description: Seconds that a reboot may take, and after it the start of the cluster.
+      muster_share_timeout:
+        type: int
+        default: 300
+        description: Seconds that a rebooted node has to become able to take over, for example to catch up with a primary.
+      muster_may_stop:
+        type: list
+        elements: str
+        default: []
+        description: The resources, groups and clones that may stop with their node.

@@ -14,6 +14,7 @@
   when: muster_began.stdout == '0' or muster_fallback.stdout == 'failed' or muster_changes | select('changed') | length > 0
   vars:
     muster_changes: '{{ [muster_deb, muster_rpm, muster_named, muster_file, muster_installed] }}'
+    muster_has_ended: "{{ muster_report.rc == 0 and (muster_report.stdout == '' or (muster_report.stdout | from_json).exitCode != 124) }}"
   block:
     - name: Ask whether the node would start its cluster after a reboot
       ansible.builtin.command:
@@ -34,11 +35,14 @@
       vars:
         muster_next_boot: '{{ (muster_forecast.stdout | from_json).nextBoot | default({}, true) }}'
 
-    # It refuses where the stop would cost the cluster its quorum, or leave resources unseen: then nothing is stopped.
-    - name: Stop the cluster on this node, unless that would harm
+    - name: Note what was wrong before the reboot
       ansible.builtin.command:
-        argv: ['{{ muster_command }}', down]
-      changed_when: true
+        argv: ['{{ muster_command }}', status, --format, json]
+      register: muster_before
+      changed_when: false
+
+    - name: Stop the cluster on this node, unless that would harm
+      ansible.builtin.include_tasks: stop.yml
 
     - name: Reboot
       ansible.builtin.reboot:
@@ -52,7 +56,15 @@
       changed_when: false
       delay: 5
       retries: '{{ (muster_ready_timeout | int) // 5 }}'
-      until: muster_report.rc == 0 and (muster_report.stdout == '' or (muster_report.stdout | from_json).exitCode != 124)
+      failed_when: false
+      until: muster_has_ended | bool or muster_report.attempts >= (muster_ready_timeout | int) // 5
+
+    - name: Show what the node still waits for
+      ansible.builtin.command:
+        argv: ['{{ muster_command }}', status]
+      changed_when: false
+      failed_when: true
+      when: not muster_has_ended | bool
 
     - name: Require that muster could run
       ansible.builtin.assert:

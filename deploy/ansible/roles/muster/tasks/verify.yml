@@ -49,3 +49,7 @@
     fail_msg: 'the node is not as it should be; see: muster status'
   vars:
     muster_status: '{{ muster_status_said.stdout | from_json }}'
+
+- name: Require that this node could take over from the next one
+  ansible.builtin.include_tasks: share.yml
+  when: muster_reboot | bool

@@ -14,3 +14,12 @@ muster_mended:
 muster_accepted:
   - unmet-now
   - would-be-held
+# These warnings mean that the node has not rejoined its peers or cannot take over, however old they are.
+muster_not_rejoined:
+  - peer-unseen
+  - peer-silent
+muster_share_retries: '{{ (muster_share_timeout | int) // 5 + 1 }}'
+muster_in_the_way: "{{ lookup('ansible.builtin.template', 'in-the-way.j2') | default('', true) | trim }}"
+# `--extra-vars muster_may_stop=a,b` gives text.
+muster_stoppable: "{{ muster_may_stop.split(',') | select | list if muster_may_stop is string else muster_may_stop }}"
+muster_peers: "{{ lookup('ansible.builtin.template', 'peers.j2', convert_data=false) | from_json }}"

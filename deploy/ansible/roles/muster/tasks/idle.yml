@@ -1,0 +1,11 @@
+- name: Wait until pacemaker has done its work
+  ansible.builtin.shell:
+    cmd: dc=$(crmadmin --dc_lookup) && crmadmin --status "${dc##* }"
+  delegate_to: '{{ muster_asked }}'
+  register: muster_controller
+  changed_when: false
+  failed_when: false
+  delay: 2
+  retries: '{{ (muster_share_timeout | int) // 2 + 1 }}'
+  # A cluster that stays busy does not fail this task. `muster down --strict` on the next node refuses it.
+  until: "'S_IDLE' in muster_controller.stdout or muster_controller.attempts > (muster_share_timeout | int) // 2"
