@@ -58,7 +58,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   systemctl: words(`
     cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
     list-sockets list-unit-files mask reboot reenable rescue reset-failed restart set-default show start status stop try-restart unmask
-    -p -s --after --all --before --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
+    -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version
   `),
   'systemd-analyze': words('security verify'),

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   await node.write(file, config);
-  expect(await node.muster(['up', '--recover'])).toMatchObject({ exitCode: 0 });
+  expect(await node.muster(['up', '--recover', '--yes'])).toMatchObject({ exitCode: 0 });
 });
 afterAll(() => lab.down());
 

@@ -28,7 +28,7 @@ const web = '/etc/systemd/system/web.service';
 // prettier-ignore
 const faults: readonly Fault[] = [
   { title: 'a saved firewall without the ring port', onDisk: drop('input', 'udp dport 5405'), repair: openFirewall, says: /does not see n2/ },
-  { title: 'a saved firewall without the replication', onDisk: drop('output', 'tcp dport 6379'), repair: openFirewall, says: /db cannot run on this node|db would have no primary/ },
+  { title: 'a saved firewall without the replication', onDisk: drop('output', 'tcp dport 6379'), repair: openFirewall, says: /the start of db failed on n1/ },
   { title: 'a lock file', onDisk: 'touch /var/lib/proxy.lock', repair: 'rm /var/lib/proxy.lock', says: /proxy cannot run on this node.*proxy.lock exists/ },
   { title: 'a typo for the database', onDisk: 'echo maxmemroy 1gb >>/etc/redis/redis.conf', repair: 'sed -i /maxmemroy/d /etc/redis/redis.conf', says: /db cannot run on this node: the start of db failed/ },
   { title: 'a database that is not installed', onDisk: 'mv /usr/bin/redis-server /root', repair: 'mv /root/redis-server /usr/bin', says: /db cannot run on this node.*(not installed|redis-server)/i },
