@@ -120,6 +120,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     guard: guardOf(call, config),
     sinks: [...outputs.sinks, holdHalfWay(call, config)].filter(sink => sink !== undefined),
     recover: options.recover === true,
+    usesBootFile: call.usesBootFile,
     without: { names: [...new Set(options.without)], by: whoAsks(call) },
     onBegin: (stop, orders) => {
       system.stopOnSignals(stop, onHangup(call, orders, follower));

@@ -200,10 +200,9 @@ export class BootQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async finish(): Promise<void> {
-    const { unitStates } = this.#context;
-    // A manual `muster up` may use a configuration without corosync and pacemaker. The parked units must then continue
-    // to wait for the cluster.
-    const hasCluster = isBoot(this.#context) || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
+    const { unitStates, usesBootFile = false } = this.#context;
+    // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
+    const hasCluster = isBoot(this.#context) || usesBootFile || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (this.#isInUse && hasCluster)
       await this.#inTurn(() =>
         this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, this.#context.stop.signal),

@@ -36,6 +36,8 @@ export interface RunSettings {
    * True with `muster up --recover`. The run then starts corosync even if it is down while pacemaker is still active.
    */
   readonly recover?: boolean;
+  /** True if the run uses the file of the boot, and not one of `--config`. */
+  readonly usesBootFile?: boolean;
   /** Decides whether this node may rejoin the cluster by itself after a crash. It is unset under `systemd --user`. */
   readonly guard?: RejoinGuard | undefined;
   /**

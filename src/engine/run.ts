@@ -14,6 +14,7 @@ import {
   Stopped,
   unitsOf,
   Wakeup,
+  daemonsOf,
   type RunContext,
   type RunSettings,
 } from './context.ts';
@@ -150,6 +151,8 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
   if (!ending.lostSystemd) await queue.leave({ willRestart: willRestart(context, ending) }).catch(expected);
+  // A file that lists no daemon has not asked that the enabled ones depend on its services.
+  if (outcome === 'failed' && daemonsOf(context.config).length === 0) await queue.finish().catch(expected);
   await startEvenIfHeld(context).catch(expected);
 
   const advised = { ...ending, ...(await advising) };
