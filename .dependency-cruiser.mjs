@@ -8,11 +8,11 @@ const core = [
   'messages',
   '(ports|systemd)',
   'cluster',
-  'reboot',
+  'outlook',
   'kinds',
   'config',
   'services',
-  'boot',
+  'gate',
   'engine',
   'report',
 ];

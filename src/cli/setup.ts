@@ -12,7 +12,7 @@ import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
 import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';

@@ -2,7 +2,7 @@
  * Implements `muster up`: reads muster.yaml and starts the cluster on this node, under a lock that allows one run at a
  * time. It passes signals and `muster skip` requests to the run, and shows its progress.
  */
-import { removeLoginMessage } from '../boot/pointers.ts';
+import { removeLoginMessage } from '../gate/pointers.ts';
 import type { Config } from '../config/config.ts';
 import { noneKnown } from '../config/plan.ts';
 import { refuseWithAbandonedLockspace } from '../control/abandoned-lockspace.ts';

@@ -2,7 +2,7 @@
 import { withSteps } from '../lib/advice.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
 import { openScreen } from '../report/live/screen.ts';
 import { statusDocument, withoutTime } from '../status/for-programs.ts';
 import { inspectNode, patienceOfPeople } from '../status/inspect.ts';

@@ -8,7 +8,7 @@ import { askLosses, type Loss, type Losses } from '../diagnose/resources/losses.
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, joinNames, listing, mostNamed, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { askNextBoot } from '../status/next-boot.ts';
 import { load } from '../status/node-files.ts';

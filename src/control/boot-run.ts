@@ -2,11 +2,11 @@
  * What `muster up` does only as muster.service: it sends heartbeats to muster-fallback.service, leaves a disabled
  * cluster down, and reports why it cannot run.
  */
-import { isClusterDisabled } from '../boot/enabled.ts';
-import { keepClusterDown } from '../boot/parking.ts';
-import { removeLoginMessage } from '../boot/pointers.ts';
-import { giveSignsOfLife } from '../boot/signs-of-life.ts';
-import { bootUnit } from '../boot/units.ts';
+import { isClusterDisabled } from '../gate/enabled.ts';
+import { keepClusterDown } from '../gate/parking.ts';
+import { removeLoginMessage } from '../gate/pointers.ts';
+import { giveSignsOfLife } from '../gate/signs-of-life.ts';
+import { bootUnit } from '../gate/units.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { restartStatus } from '../engine/ending.ts';

@@ -1,5 +1,5 @@
 /** The interfaces that commands such as `muster up` and `muster down` use to print, lock and handle signals. */
-import type { Sign } from '../boot/signs-of-life.ts';
+import type { Sign } from '../gate/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
 import type { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';

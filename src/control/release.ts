@@ -1,5 +1,5 @@
 /** The steps of `muster release`, which lets a held node join its cluster again. */
-import { bootUnit } from '../boot/units.ts';
+import { bootUnit } from '../gate/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFolder } from '../engine/guard.ts';
 import { timedOut, within } from '../lib/async.ts';

@@ -2,10 +2,10 @@
  * Implements `muster down`: stops the cluster services unless that would harm the cluster, and keeps muster.service
  * from starting them again.
  */
-import type { Services } from '../boot/behind-the-gate.ts';
-import { keepClusterDown } from '../boot/parking.ts';
-import { removeLoginMessage } from '../boot/pointers.ts';
-import { bootUnit } from '../boot/units.ts';
+import type { Services } from '../gate/behind-the-gate.ts';
+import { keepClusterDown } from '../gate/parking.ts';
+import { removeLoginMessage } from '../gate/pointers.ts';
+import { bootUnit } from '../gate/units.ts';
 import { pcsd, pcsdRuby } from '../cluster/units.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import type { Loss } from '../diagnose/resources/losses.ts';
@@ -13,7 +13,7 @@ import { isDown, leftOf, type StoppedService } from '../engine/stop-in-order.ts'
 import { labelled } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
-import { isAlarming, type NextBoot } from '../reboot/next-boot.ts';
+import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
 import { renderNextBoot } from '../report/text/next-boot.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { load } from '../status/node-files.ts';

@@ -3,9 +3,9 @@
  * time.
  */
 import * as z from 'zod/mini';
-import { leaveQueue } from '../boot/parking.ts';
-import { giveSignsOfLife } from '../boot/signs-of-life.ts';
-import { bootUnit, gateUnit } from '../boot/units.ts';
+import { leaveQueue } from '../gate/parking.ts';
+import { giveSignsOfLife } from '../gate/signs-of-life.ts';
+import { bootUnit, gateUnit } from '../gate/units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { isInactive } from '../engine/context.ts';
 import { isDown } from '../engine/stop-in-order.ts';

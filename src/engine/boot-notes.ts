@@ -1,5 +1,5 @@
 /** Tells the administrator what the wait of the boot has done to other units. */
-import type { ParkedUnit } from '../boot/parked-list.ts';
+import type { ParkedUnit } from '../gate/parked-list.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/text.ts';

@@ -9,11 +9,11 @@ import {
   unitsBehindTheGate,
   type JobGraph,
   type QueuedUnit,
-} from '../boot/behind-the-gate.ts';
-import { spareFinishedOneshots } from '../boot/finished-oneshots.ts';
-import { openGate, park, passGate } from '../boot/parking.ts';
-import { gateUnit, requestedTarget, waitingTarget } from '../boot/units.ts';
-import { WaitingUnits } from '../boot/waiting-units.ts';
+} from '../gate/behind-the-gate.ts';
+import { spareFinishedOneshots } from '../gate/finished-oneshots.ts';
+import { openGate, park, passGate } from '../gate/parking.ts';
+import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
+import { WaitingUnits } from '../gate/waiting-units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import { untilAborted } from '../lib/async.ts';

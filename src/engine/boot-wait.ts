@@ -2,9 +2,9 @@
  * Decides how long the boot waits with all its jobs queued. That is only for the plain wait, and only once in a boot.
  * Whatever else happens ends it, because a node with parked jobs blocks nobody.
  */
-import { waitsOutside, type JobGraph } from '../boot/behind-the-gate.ts';
-import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../boot/units.ts';
-import { readWaitRecord, writeWaitRecord } from '../boot/wait-record.ts';
+import { waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
+import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../gate/units.ts';
+import { readWaitRecord, writeWaitRecord } from '../gate/wait-record.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';

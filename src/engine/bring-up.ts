@@ -3,7 +3,7 @@
  * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
-import { gateUnit } from '../boot/units.ts';
+import { gateUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';

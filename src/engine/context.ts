@@ -2,7 +2,7 @@
  * Defines what all steps of one `muster up` share: its settings, its progress, commands from the administrator, and the
  * states of systemd units.
  */
-import { gateUnit } from '../boot/units.ts';
+import { gateUnit } from '../gate/units.ts';
 import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.ts';
 import { clusterDaemons, corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';

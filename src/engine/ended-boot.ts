@@ -1,6 +1,6 @@
 /** Looks after a node whose boot has ended without the cluster. Some parked units have to start all the same. */
-import type { ParkedUnit } from '../boot/parked-list.ts';
-import { leaveQueue, startWithoutCluster } from '../boot/parking.ts';
+import type { ParkedUnit } from '../gate/parked-list.ts';
+import { leaveQueue, startWithoutCluster } from '../gate/parking.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { BootWait } from './boot-wait.ts';

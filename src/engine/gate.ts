@@ -1,5 +1,5 @@
 /** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
-import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
+import { earlierStartsTarget, isClusterDisabled } from '../gate/enabled.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';

@@ -2,7 +2,7 @@
  * Connects a run to the rejoin guard, which can keep a crashed node out of the cluster. The run asks whether the node
  * may join, and later checks that muster-guard.service would notice the next crash.
  */
-import { ownStopNote } from '../boot/units.ts';
+import { ownStopNote } from '../gate/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';

@@ -2,7 +2,7 @@
  * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
  * start.
  */
-import { ownStopNote } from '../boot/units.ts';
+import { ownStopNote } from '../gate/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';

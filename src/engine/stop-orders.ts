@@ -2,7 +2,7 @@
  * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
-import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../boot/units.ts';
+import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';

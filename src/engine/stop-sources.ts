@@ -3,7 +3,7 @@
  * that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops the daemon
  * for the time of an upgrade.
  */
-import { askOnce, reach } from '../boot/behind-the-gate.ts';
+import { askOnce, reach } from '../gate/behind-the-gate.ts';
 import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';

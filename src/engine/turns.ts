@@ -1,6 +1,6 @@
 /** Gives each service of muster.yaml its turn, with as few parked jobs as systemd's own orders allow. */
-import { isOfTheSite, isOwn, waitsForAny, waitsOutside, type JobGraph } from '../boot/behind-the-gate.ts';
-import { gateUnit } from '../boot/units.ts';
+import { isOfTheSite, isOwn, waitsForAny, waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
+import { gateUnit } from '../gate/units.ts';
 import { behindTheCluster, clusterDaemons, corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { isUp, type Systemd, type UnitCondition } from '../systemd/systemd.ts';

@@ -1,6 +1,6 @@
 /** Checks which units start the cluster at boot, and which could start it without muster. */
-import { earlierStartsTarget, isClusterDisabled } from '../boot/enabled.ts';
-import { bootUnit, gateUnit } from '../boot/units.ts';
+import { earlierStartsTarget, isClusterDisabled } from '../gate/enabled.ts';
+import { bootUnit, gateUnit } from '../gate/units.ts';
 import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units.ts';
 import { walk, type Ways } from '../lib/graph.ts';
 import type { Finding } from '../messages/findings.ts';

@@ -1,5 +1,5 @@
 /** Finds lines of /etc/fstab that need the cluster, because a long wait lets the units after them run without them. */
-import { isOfTheSite } from '../boot/behind-the-gate.ts';
+import { isOfTheSite } from '../gate/behind-the-gate.ts';
 import { fstabPath, isAutomount, isNoauto, readFstab } from '../cluster/fstab.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { formatDuration } from '../lib/duration.ts';

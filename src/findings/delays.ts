@@ -2,7 +2,7 @@
  * Finds sleeps and other waits that delay the cluster daemons, and time limits in muster.yaml that conflict with those
  * of systemd.
  */
-import { generatedDropIn } from '../boot/units.ts';
+import { generatedDropIn } from '../gate/units.ts';
 import { loginUnits } from '../cluster/iscsi.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';

@@ -1,6 +1,6 @@
 /** Works out whether this node would start its cluster after an orderly reboot. */
-import { isClusterDisabled } from '../boot/enabled.ts';
-import { bootUnit } from '../boot/units.ts';
+import { isClusterDisabled } from '../gate/enabled.ts';
+import { bootUnit } from '../gate/units.ts';
 import { behindTheCluster, lastOfTheCluster } from '../cluster/units.ts';
 import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../config/config.ts';
@@ -10,10 +10,10 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { joinNames, messageOf, mostNamed } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { whyEmergency } from '../reboot/emergency.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
-import { lost, notKnown, type Lost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
-import { startsAtBoot, whyUnusable } from '../reboot/units.ts';
+import { whyEmergency } from '../outlook/emergency.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
+import { lost, notKnown, type Lost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
+import { startsAtBoot, whyUnusable } from '../outlook/units.ts';
 import type { Report } from '../report/report.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { checkResourceCircles } from './circular.ts';

@@ -8,8 +8,8 @@ import type { PartSpec } from '../kinds/condition.ts';
 import { conditionOf, describeSpec, kindOf, leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
-import { lastChangeOf } from '../reboot/changes.ts';
-import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../reboot/outlook.ts';
+import { lastChangeOf } from '../outlook/changes.ts';
+import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import type { Report } from '../report/report.ts';
 
 export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough' | 'isClusterUp' | 'unit'> {

@@ -1,5 +1,5 @@
 /** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
-import { bootUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
+import { bootUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../gate/units.ts';
 import { pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { unitsUnderTheCluster } from '../config/prerequisite-units.ts';
 import type { Ways } from '../lib/graph.ts';

@@ -1,5 +1,5 @@
 /** Checks whether the units in the prerequisites file can start, and whether they would wait for muster. */
-import { bootUnit } from '../boot/units.ts';
+import { bootUnit } from '../gate/units.ts';
 import { readCib } from '../cluster/cib.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { behindTheGate } from '../config/behind-the-gate.ts';

@@ -22,7 +22,7 @@ import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { isSea } from 'node:sea';
-import { lifePath, signLine, type Sign } from '../boot/signs-of-life.ts';
+import { lifePath, signLine, type Sign } from '../gate/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { Program } from '../ports.ts';

@@ -1,9 +1,9 @@
 /** Predicts whether an address of this node is there again after a boot. */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { knownAddresses } from '../cluster/host-names.ts';
-import { networkOutlook, savedSettingsOf } from '../reboot/network.ts';
-import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode } from '../reboot/outlook.ts';
-import type { SavedSettings } from '../reboot/saved-settings.ts';
+import { networkOutlook, savedSettingsOf } from '../outlook/network/network.ts';
+import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
+import type { SavedSettings } from '../outlook/network/saved-settings.ts';
 import { familyOf, linksNow, type Link } from './ip.ts';
 
 export async function addressOutlook(written: string, node: RunningNode): Promise<Outlook> {

@@ -6,7 +6,7 @@ import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Clock } from '../ports.ts';
-import { atLeastOf, byLastBoot, unitFolder, unlessLost } from '../reboot/outlook.ts';
+import { atLeastOf, byLastBoot, unitFolder, unlessLost } from '../outlook/outlook.ts';
 import {
   met,
   unknown,

@@ -7,7 +7,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
-import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
+import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { concealed, placeholder, realOf } from './concealed.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';

@@ -9,7 +9,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Clock, Ports } from '../ports.ts';
-import type { Outlook, RunningNode } from '../reboot/outlook.ts';
+import type { Outlook, RunningNode } from '../outlook/outlook.ts';
 
 /**
  * An `unmet` condition can still be met. For a `broken` one, waiting longer cannot help. An `unknown` one could not be

@@ -5,8 +5,8 @@
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
-import { byLastBoot, unitFolder } from '../reboot/outlook.ts';
-import { startsAtBoot, unitOutlook } from '../reboot/units.ts';
+import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
+import { startsAtBoot, unitOutlook } from '../outlook/units.ts';
 import { isUnitName, shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
 import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';

@@ -7,7 +7,7 @@ import { nameByUdev } from '../cluster/fstab.ts';
 import { iscsiSessions } from '../cluster/iscsi.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Ports } from '../ports.ts';
-import { deviceOutlook } from '../reboot/devices.ts';
+import { deviceOutlook } from '../outlook/devices.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath, shellQuote } from '../systemd/unit-name.ts';
 import { checker, eventKind, met, unmet, type Observation } from './condition.ts';

@@ -4,7 +4,7 @@ import { installHints } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
-import type { RunningNode } from '../reboot/outlook.ts';
+import type { RunningNode } from '../outlook/outlook.ts';
 import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
 // One `ip monitor` process serves all prerequisites about links, addresses and routes. muster takes each line of its

@@ -10,8 +10,8 @@ import { automaticTargets, iscsiSessions, loginUnits, recordFolders, type IscsiS
 import { within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { recordsOf, toLogInAtBoot } from '../reboot/devices.ts';
-import { lost, lostUnlessUnchanged, returns, type Lost } from '../reboot/outlook.ts';
+import { recordsOf, toLogInAtBoot } from '../outlook/devices.ts';
+import { lost, lostUnlessUnchanged, returns, type Lost } from '../outlook/outlook.ts';
 import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 

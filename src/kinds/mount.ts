@@ -10,7 +10,7 @@ import { readCib, type Resource } from '../cluster/cib.ts';
 import { readMountTable } from '../cluster/mount-table.ts';
 import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import type { Files, Ports } from '../ports.ts';
-import { mountOutlook } from '../reboot/mounts.ts';
+import { mountOutlook } from '../outlook/mounts.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath, shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';

@@ -12,7 +12,7 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../reboot/outlook.ts';
+import { returns } from '../outlook/outlook.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { canonical, readLinks, cannotSee } from './ip.ts';
 import { echo } from './ping.ts';

@@ -4,7 +4,7 @@ import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../reboot/outlook.ts';
+import { returns } from '../outlook/outlook.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { nameOrIPv4, noAnswer, unanswered } from './network.ts';

@@ -3,7 +3,7 @@ import * as z from 'zod/mini';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { count } from '../lib/text.ts';
 import type { NameAnswer } from '../ports.ts';
-import { returns } from '../reboot/outlook.ts';
+import { returns } from '../outlook/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { addressPattern, firstOf, oneOf, optional, textField, tryTimeoutField, withRules } from './fields.ts';
 import { canonical } from './ip.ts';

@@ -6,7 +6,7 @@ import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
 import { allowAllResources } from '../cluster/remedies.ts';
 import { noted } from '../lib/schema.ts';
-import { notKnown } from '../reboot/outlook.ts';
+import { notKnown } from '../outlook/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 

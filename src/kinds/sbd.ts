@@ -10,7 +10,7 @@ import { sbdDisksOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
 import { count } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { atLeastOf } from '../reboot/outlook.ts';
+import { atLeastOf } from '../outlook/outlook.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import {
   asUnknown,

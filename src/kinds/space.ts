@@ -4,7 +4,7 @@
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
-import { pathOutlook } from '../reboot/paths.ts';
+import { pathOutlook } from '../outlook/paths.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { absolutePath } from './fields.ts';
 

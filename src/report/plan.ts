@@ -2,7 +2,7 @@
 import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
 import { clean, Page, prefixed, present, type Style } from './text/layout.ts';
 import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';

@@ -12,7 +12,7 @@ import {
   stopOrderTarget,
   stopOrderUnit,
   unparkUnit,
-} from '../boot/units.ts';
+} from '../gate/units.ts';
 import {
   behindTheCluster,
   clusterDaemons,

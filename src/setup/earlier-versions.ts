@@ -2,8 +2,8 @@
  * Finds and undoes what earlier versions of muster left on a node. 0.1.0 disabled the daemons. 0.2.0 made `systemctl
  * enable` link them into a target that no boot reaches. Both disabled other units that pull the daemons in.
  */
-import { bootLink, earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
-import { bootUnit } from '../boot/units.ts';
+import { bootLink, earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
+import { bootUnit } from '../gate/units.ts';
 import { agentDepsTarget, clusterDaemons, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import { collect } from '../findings/node-facts.ts';
 import type { Files } from '../ports.ts';

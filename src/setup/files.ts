@@ -2,8 +2,8 @@
  * Lists the files that `muster install` writes: the program, its systemd units, and settings for other tools such as
  * needrestart.
  */
-import { enabledMark } from '../boot/enabled.ts';
-import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../boot/units.ts';
+import { enabledMark } from '../gate/enabled.ts';
+import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../gate/units.ts';
 import { pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';

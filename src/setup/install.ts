@@ -10,8 +10,8 @@
  * A package already has the program and its units, so only the node's own files are written. An earlier installation by
  * hand is removed: first its units, so that those of the package take effect, and then its program.
  */
-import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
-import { bootUnit, runFolder, stopOrderTarget, stopOrderUnit } from '../boot/units.ts';
+import { earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
+import { bootUnit, runFolder, stopOrderTarget, stopOrderUnit } from '../gate/units.ts';
 import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';

@@ -3,8 +3,8 @@
  * the upgrade may run in a chroot without systemd. muster's next run writes the drop-ins for which it must query
  * systemd.
  */
-import { bootLink, earlierStartsTarget } from '../boot/enabled.ts';
-import { bootUnit } from '../boot/units.ts';
+import { bootLink, earlierStartsTarget } from '../gate/enabled.ts';
+import { bootUnit } from '../gate/units.ts';
 import type { Config } from '../config/config.ts';
 import { writtenStopOrder } from '../findings/stop-order.ts';
 import { dropInsWithoutSystemd } from './drop-ins.ts';

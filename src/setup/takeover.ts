@@ -3,7 +3,7 @@
  * muster's units, then the daemons, and last writes the file that makes muster obey `pcs cluster disable`. In this
  * order, an interruption at any step leaves a node that still starts its whole cluster.
  */
-import { bootLink, enabledMark } from '../boot/enabled.ts';
+import { bootLink, enabledMark } from '../gate/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';

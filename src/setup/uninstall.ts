@@ -3,10 +3,10 @@
  * node can always start its cluster. It deletes its list of changes (install.json) last, so that an interrupted
  * uninstall can be repeated.
  */
-import { earlierStartsTarget, enabledMark } from '../boot/enabled.ts';
-import { readParked } from '../boot/parked-list.ts';
-import { removeLoginMessage } from '../boot/pointers.ts';
-import { gateUnit } from '../boot/units.ts';
+import { earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
+import { readParked } from '../gate/parked-list.ts';
+import { removeLoginMessage } from '../gate/pointers.ts';
+import { gateUnit } from '../gate/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';

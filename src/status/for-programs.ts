@@ -3,7 +3,7 @@ import type { FailCount } from '../cluster/crm-mon.ts';
 import type { Choice } from '../diagnose/resources/choices.ts';
 import { checkStatus } from '../messages/exit-status.ts';
 import type { Obstacle } from '../messages/findings.ts';
-import { nextBootOutcomes, type NextBoot } from '../reboot/next-boot.ts';
+import { nextBootOutcomes, type NextBoot } from '../outlook/next-boot.ts';
 import { exposition, type Sample } from '../report/prometheus.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite } from '../report/report.ts';
 import { attentionOf, type Attention } from '../report/phrases/outcome.ts';

@@ -1,7 +1,7 @@
 /** Computes the Nagios level and the one-line output of `muster status --check`. */
 import { shortList } from '../lib/text.ts';
 import type { checkStatus } from '../messages/exit-status.ts';
-import { isAlarming } from '../reboot/next-boot.ts';
+import { isAlarming } from '../outlook/next-boot.ts';
 import { prefixed, present, safeLine } from '../report/text/layout.ts';
 import { cut } from '../report/text/wrap.ts';
 import { describeAttempt, describeCluster } from '../report/phrases/outcome.ts';

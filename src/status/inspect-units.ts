@@ -1,5 +1,5 @@
 /** Checks the current state of the cluster daemons and of muster.service, for `muster status`. */
-import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../boot/units.ts';
+import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { askLastWords } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';

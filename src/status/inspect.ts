@@ -1,5 +1,5 @@
 /** Gathers everything that `muster status` shows about this node. */
-import { isClusterDisabled } from '../boot/enabled.ts';
+import { isClusterDisabled } from '../gate/enabled.ts';
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
@@ -7,7 +7,7 @@ import { readLastValid } from '../config/last-valid.ts';
 import { defaultFile, type LoadResult } from '../config/load-config.ts';
 import { countCrashes } from '../engine/guard.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
 import type { Report } from '../report/report.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';

@@ -1,7 +1,7 @@
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
 import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../findings/next-boot.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
 import type { Observer } from './observer.ts';
 

@@ -1,5 +1,5 @@
 /** Checks whether the result of the last run still holds, before `muster status` repeats it. */
-import { isClusterDisabled } from '../boot/enabled.ts';
+import { isClusterDisabled } from '../gate/enabled.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';

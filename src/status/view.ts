@@ -4,7 +4,7 @@ import { describeCrashes } from '../diagnose/node-evidence.ts';
 import type { Choice } from '../diagnose/resources/choices.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
-import type { NextBoot } from '../reboot/next-boot.ts';
+import type { NextBoot } from '../outlook/next-boot.ts';
 import type { Report, ReportedCluster } from '../report/report.ts';
 import type { FailedUnit } from './failed-units.ts';
 import type { WaitingUnit } from './waiting-units.ts';

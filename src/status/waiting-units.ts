@@ -1,6 +1,6 @@
 /** Finds the units that wait for the cluster, for `muster status`. */
-import { isOwed, readParked } from '../boot/parked-list.ts';
-import { stoppedWhileParked, watchedOf } from '../boot/stand-ins.ts';
+import { isOwed, readParked } from '../gate/parked-list.ts';
+import { stoppedWhileParked, watchedOf } from '../gate/stand-ins.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';

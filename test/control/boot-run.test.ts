@@ -1,7 +1,7 @@
 /** What muster.service tells the fallback, and what the verbs do in a boot whose gate is shut. */
 import { describe, expect, test } from 'vitest';
-import { bootLink } from '../../src/boot/enabled.ts';
-import { bootUnit, fallbackNote, fallbackUnit, gateUnit } from '../../src/boot/units.ts';
+import { bootLink } from '../../src/gate/enabled.ts';
+import { bootUnit, fallbackNote, fallbackUnit, gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import {
   boot,
@@ -12,7 +12,7 @@ import {
   waitsForData,
   type Boot,
   type BootOptions,
-} from '../boot/support/boot.ts';
+} from '../gate/support/boot.ts';
 import { node } from '../cli/support/node.ts';
 
 const words = ({ signs }: Boot) => signs.map(sign => sign.split(' ')[1]);

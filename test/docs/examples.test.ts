@@ -5,7 +5,7 @@ import { prerequisiteUnits, unitsUnderTheCluster } from '../../src/config/prereq
 import { readConfig } from '../../src/config/read-config.ts';
 import { leavesOf } from '../../src/kinds/spec.ts';
 import { node, type CliNode } from '../cli/support/node.ts';
-import { nextBootOf } from '../reboot/support/running-node.ts';
+import { nextBootOf } from '../outlook/support/running-node.ts';
 import { fittingNode } from './support/fitting-node.ts';
 
 const folder = `${import.meta.dirname}/../../examples`;

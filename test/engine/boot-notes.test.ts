@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { afterBoot, lateBy, reportOf, waitsForData } from '../boot/support/boot.ts';
+import { afterBoot, lateBy, reportOf, waitsForData } from '../gate/support/boot.ts';
 
 const optional = 'version: 1\nprerequisites: { data: { path: /srv/data, required: false, timeout: 20s } }\n';
 

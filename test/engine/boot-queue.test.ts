@@ -1,7 +1,7 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
 import { describe, expect, test } from 'vitest';
-import { writeParked } from '../../src/boot/parked-list.ts';
-import { bootUnit, gateUnit, runFolder } from '../../src/boot/units.ts';
+import { writeParked } from '../../src/gate/parked-list.ts';
+import { bootUnit, gateUnit, runFolder } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import {
   boot,
@@ -18,7 +18,7 @@ import {
   wants,
   withSbd,
   type BootOptions,
-} from '../boot/support/boot.ts';
+} from '../gate/support/boot.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const site = [follows, wants, needs];

@@ -1,7 +1,7 @@
 /** How long a boot waits with its jobs queued, and what ends that wait. */
 import { describe, expect, test } from 'vitest';
-import { bootTarget, gateUnit, runFolder, unparkUnit } from '../../src/boot/units.ts';
-import { readWaitRecord } from '../../src/boot/wait-record.ts';
+import { bootTarget, gateUnit, runFolder, unparkUnit } from '../../src/gate/units.ts';
+import { readWaitRecord } from '../../src/gate/wait-record.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
 import { guardFolder } from '../../src/engine/guard.ts';
 import {
@@ -15,7 +15,7 @@ import {
   startsOfAll,
   waitsForData,
   type Boot,
-} from '../boot/support/boot.ts';
+} from '../gate/support/boot.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const login: VirtualUnit = { name: 'login.service', type: 'oneshot', remainAfterExit: true, ...failsAtFirst };

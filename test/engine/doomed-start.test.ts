@@ -12,7 +12,7 @@ import {
   wants,
   withSbd,
   type Boot,
-} from '../boot/support/boot.ts';
+} from '../gate/support/boot.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const site = [follows, wants, needs];

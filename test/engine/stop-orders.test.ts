@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/boot/units.ts';
+import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../boot/support/boot.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../gate/support/boot.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';

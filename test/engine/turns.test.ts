@@ -1,6 +1,6 @@
 /** Whole boots in which the file lists more services than the daemons. */
 import { describe, expect, test } from 'vitest';
-import { gateUnit } from '../../src/boot/units.ts';
+import { gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
 import {
   afterBoot,
@@ -14,7 +14,7 @@ import {
   startsOfAll,
   stops,
   waitsForData,
-} from '../boot/support/boot.ts';
+} from '../gate/support/boot.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 describe('services of the file', () => {

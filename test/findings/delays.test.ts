@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { generatedDropIn } from '../../src/boot/units.ts';
+import { generatedDropIn } from '../../src/gate/units.ts';
 import {
   checkGap,
   checkIscsiLogin,

@@ -3,10 +3,10 @@ import { cibPath } from '../../src/cluster/cib.ts';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
 import { createRejoinGuard } from '../../src/engine/guard.ts';
 import { forecastNextBoot } from '../../src/findings/next-boot.ts';
-import type { NextBoot } from '../../src/reboot/next-boot.ts';
+import type { NextBoot } from '../../src/outlook/next-boot.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
-import { answerOf, nextBootOf, up, type Setup } from '../reboot/support/running-node.ts';
+import { answerOf, nextBootOf, up, type Setup } from '../outlook/support/running-node.ts';
 import { cib, primitive } from './support/cib.ts';
 import { config } from './support/node.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { runningNodeFor } from '../../src/findings/outlooks.ts';
 import { millisecondsOf } from '../../src/lib/iso-time.ts';
-import type { RunningNode } from '../../src/reboot/outlook.ts';
+import type { RunningNode } from '../../src/outlook/outlook.ts';
 import type { Report } from '../../src/report/report.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
-import { answerOf, nextBootOf, type Setup } from '../reboot/support/running-node.ts';
+import { answerOf, nextBootOf, type Setup } from '../outlook/support/running-node.ts';
 import { goodBoot } from '../report/support/runs.ts';
 import { reportOf } from '../report/support/stream.ts';
 import { config as configOf, files } from './support/node.ts';

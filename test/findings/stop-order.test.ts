@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../src/boot/units.ts';
+import { generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../src/gate/units.ts';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { findings } from '../../src/findings/findings.ts';
 import { look, type NodeFacts } from '../../src/findings/node-facts.ts';

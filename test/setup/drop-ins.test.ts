@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { generatedDropIn } from '../../src/boot/units.ts';
+import { generatedDropIn } from '../../src/gate/units.ts';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { guardUnit } from '../../src/engine/guard.ts';
 import { look } from '../../src/findings/node-facts.ts';

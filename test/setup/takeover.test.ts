@@ -1,6 +1,6 @@
 /** Each way to put muster in front of the daemons or to take it away, from each kind of node, killed at each change. */
 import { describe, expect, test } from 'vitest';
-import { enabledMark } from '../../src/boot/enabled.ts';
+import { enabledMark } from '../../src/gate/enabled.ts';
 import { recordPath } from '../../src/setup/layout.ts';
 import { config } from '../findings/support/node.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loginMessagePath } from '../../src/boot/pointers.ts';
+import { loginMessagePath } from '../../src/gate/pointers.ts';
 import { guardFiles, guardFolder } from '../../src/engine/guard.ts';
 import { config } from '../findings/support/node.ts';
 import { nodeOf010, changeRecord, nodeOf020 } from './support/earlier.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { afterBoot, lateBy, needs } from '../boot/support/boot.ts';
+import { afterBoot, lateBy, needs } from '../gate/support/boot.ts';
 
 const [first, last] = [needs.name, afterBoot.name];
 

@@ -1,5 +1,5 @@
 /** Follows a run at boot, and leaves a login message that tells administrators why this node is not in its cluster. */
-import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../boot/pointers.ts';
+import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../gate/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
 import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink, RunEvent } from '../../engine/event.ts';

@@ -1,6 +1,6 @@
 /** Prints whether this node will come back after a reboot. */
 import { shortList } from '../../lib/text.ts';
-import { isAlarming, type NextBoot } from '../../reboot/next-boot.ts';
+import { isAlarming, type NextBoot } from '../../outlook/next-boot.ts';
 import { Page, type Style, type Tone } from './layout.ts';
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Proposes the units that the cluster needs: those that drop-ins name, those that resources use, and the time daemon.
  */
-import { generatedDropIn } from '../../boot/units.ts';
+import { generatedDropIn } from '../../gate/units.ts';
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { readFstab, type Mount } from '../../cluster/fstab.ts';
 import { timeDaemons } from '../../cluster/units.ts';

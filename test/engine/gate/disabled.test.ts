@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { bootLink, enabledMark } from '../../../src/boot/enabled.ts';
+import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { stopOrderTarget } from '../../../src/boot/units.ts';
+import { stopOrderTarget } from '../../../src/gate/units.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
 import { unit } from '../support/needs.ts';
 import { play, schedules, type Schedule } from '../support/schedule.ts';

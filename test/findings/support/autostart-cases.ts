@@ -1,5 +1,5 @@
 /** Findings about what starts the cluster at boot, past muster or not at all. */
-import { enabledMark } from '../../../src/boot/enabled.ts';
+import { enabledMark } from '../../../src/gate/enabled.ts';
 import type { Case } from './case.ts';
 import type { FakeUnit } from './fake-systemd.ts';
 

@@ -1,5 +1,5 @@
 /** Findings about what the cluster brings up itself, and about how long it waits for a node. */
-import { generatedDropIn, stopOrderTarget } from '../../../src/boot/units.ts';
+import { generatedDropIn, stopOrderTarget } from '../../../src/gate/units.ts';
 import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
 import type { Case } from './case.ts';
 import { cib, primitive } from './cib.ts';

@@ -1,5 +1,5 @@
-src/boot/behind-the-gate.ts:
-  test: test/boot/behind-the-gate.test.ts
+src/gate/behind-the-gate.ts:
+  test: test/gate/behind-the-gate.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
     code: '|| ofTheLogin.test(unit)'
@@ -21,8 +21,8 @@ src/boot/behind-the-gate.ts:
     code: '|| startersOf(facts).some(starter => inQueue.has(starter))'
     becomes: ''
 
-src/boot/parking.ts:
-  test: test/boot/parking.test.ts
+src/gate/parking.ts:
+  test: test/gate/parking.test.ts
   first-job-parked-first:
     means: a unit that is ordered after pacemaker runs as soon as the job of pacemaker is gone
     code: of units.toReversed()
@@ -44,13 +44,13 @@ src/boot/parking.ts:
     code: writeParked(mergeLists(listed, earlier), ports)
     becomes: writeParked(listed, ports)
   start-limit-not-reset:
-    test: test/boot/waiting-units.test.ts
+    test: test/gate/waiting-units.test.ts
     means: a unit at its start limit stays down when the cluster comes
     code: if (facts.activeState === 'failed') await systemd.resetFailed(one.unit);
     becomes: ''
 
-src/boot/signs-of-life.ts:
-  test: test/boot/signs-of-life.test.ts
+src/gate/signs-of-life.ts:
+  test: test/gate/signs-of-life.test.ts
   first-sign-at-once:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
     code: await clock.sleep(firstAfter, signal);
@@ -67,7 +67,7 @@ src/control/boot-run.ts:
     code: if (atBoot && !lostSystemd)
     becomes: if (atBoot)
 
-src/boot/waiting-units.ts:
+src/gate/waiting-units.ts:
   test: test/engine/boot-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
@@ -78,22 +78,22 @@ src/boot/waiting-units.ts:
     code: this.#remember(saved);
     becomes: ''
   failed-dependency-is-a-stop:
-    test: test/boot/waiting-units.test.ts
+    test: test/gate/waiting-units.test.ts
     means: a unit whose dependency has failed never starts with the cluster
     code: activeState === 'failed' || job?.type === 'stop'
     becomes: job?.type === 'stop'
   slow-dependency-is-a-stop:
-    test: test/boot/waiting-units.test.ts
+    test: test/gate/waiting-units.test.ts
     means: a unit whose dependency stops slowly never starts with the cluster
     code: "|| job?.type === 'stop'"
     becomes: ''
   absent-disk-is-a-stop:
-    test: test/boot/waiting-units.test.ts
+    test: test/gate/waiting-units.test.ts
     means: a unit whose disk came too late never starts with the cluster
     code: activeState === 'inactive' && inactiveExitAt === 0 && job === undefined
     becomes: 'false'
   catch-up-without-limit:
-    test: test/boot/waiting-units.test.ts
+    test: test/gate/waiting-units.test.ts
     means: a parked unit that hangs keeps a failed web server down
     code: catchUpLimit, clock
     becomes: '3_600_000, clock'
@@ -169,29 +169,29 @@ src/engine/stop-orders.ts:
     code: if (!isBoot(context)) return undefined;
     becomes: ''
 
-src/boot/enabled.ts:
-  test: test/boot/enabled.test.ts
+src/gate/enabled.ts:
+  test: test/gate/enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
     code: mark === undefined || link !== undefined
     becomes: link !== undefined
 
-src/boot/finished-oneshots.ts:
-  test: test/boot/finished-oneshots.test.ts
+src/gate/finished-oneshots.ts:
+  test: test/gate/finished-oneshots.test.ts
   queued-oneshot-not-spared:
     means: a oneshot that is still queued runs again at a late start
     code: facts.inactiveExitAt > 0 || facts.job !== undefined
     becomes: facts.inactiveExitAt > 0
 
-src/boot/parked-list.ts:
-  test: test/boot/parked-list.test.ts
+src/gate/parked-list.ts:
+  test: test/gate/parked-list.test.ts
   own-service-not-unparked:
     means: a start by hand leaves the parked services of the file down
     code: role !== 'own' || !clusterDaemons.includes(unit)
     becomes: role !== 'own'
 
-src/boot/wait-record.ts:
-  test: test/boot/wait-record.test.ts
+src/gate/wait-record.ts:
+  test: test/gate/wait-record.test.ts
   wait-record-with-fraction:
     means: the next attempt cannot read since when the boot waits
     code: Math.round(since)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loginMessagePath } from '../../../src/boot/pointers.ts';
+import { loginMessagePath } from '../../../src/gate/pointers.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NextBoot } from '../../../src/reboot/next-boot.ts';
+import type { NextBoot } from '../../../src/outlook/next-boot.ts';
 import { renderNextBoot } from '../../../src/report/text/next-boot.ts';
 
 const text = (nextBoot: NextBoot): string => renderNextBoot(nextBoot, { columns: 100, colour: false, utf8: true });

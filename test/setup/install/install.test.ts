@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { enabledMark } from '../../../src/boot/enabled.ts';
+import { enabledMark } from '../../../src/gate/enabled.ts';
 import { config } from '../../findings/support/node.ts';
 import { scripts, stopOrder, takeover, unitFiles } from '../support/lines.ts';
 import { distribution, installed, machine, stack } from '../support/machine.ts';

@@ -1,5 +1,5 @@
 /** What the next boot of a machine would do, worked out from its disk. */
-import { enabledMark } from '../../../src/boot/enabled.ts';
+import { enabledMark } from '../../../src/gate/enabled.ts';
 import { byHand, packaged } from '../../../src/setup/layout.ts';
 import { unitFolder, type Machine } from './machine.ts';
 

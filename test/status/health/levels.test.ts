@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Obstacle } from '../../../src/messages/findings.ts';
-import type { NextBoot } from '../../../src/reboot/next-boot.ts';
+import type { NextBoot } from '../../../src/outlook/next-boot.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { checkLine, healthOf, type Level } from '../../../src/status/health.ts';
 import type { NodeState } from '../../../src/status/node-state.ts';

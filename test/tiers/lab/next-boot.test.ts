@@ -1,7 +1,7 @@
 /** muster predicts the next boot of a changed node, the node reboots, and the test compares. */
 import { describe, expect, it } from 'vitest';
-import type { NextBoot } from '../../../src/reboot/next-boot.ts';
-import { afterStart } from '../../../src/reboot/units.ts';
+import type { NextBoot } from '../../../src/outlook/next-boot.ts';
+import { afterStart } from '../../../src/outlook/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';

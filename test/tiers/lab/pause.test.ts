@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { gateUnit } from '../../../src/boot/units.ts';
+import { gateUnit } from '../../../src/gate/units.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { awaitBootRun, clusterWasNeverStarted, readReport } from './support/site.ts';

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { describe, expect } from 'vitest';
-import { fallbackUnit, gateUnit, generatedDropIn } from '../../../src/boot/units.ts';
+import { fallbackUnit, gateUnit, generatedDropIn } from '../../../src/gate/units.ts';
 import { byHand, configPath } from '../../../src/setup/layout.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';

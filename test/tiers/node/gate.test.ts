@@ -1,7 +1,7 @@
 /** The jobs of a boot behind muster-gate.service: muster lets them through, or parks them and brings them back. */
 import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
-import { fallbackUnit, gateUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { fallbackUnit, gateUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { defaultSuite, isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';

@@ -1,6 +1,6 @@
 /** What becomes of single units between the end of the boot and the start of the cluster. */
 import { describe, expect } from 'vitest';
-import { standInOf } from '../../../src/boot/stand-ins.ts';
+import { standInOf } from '../../../src/gate/stand-ins.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';

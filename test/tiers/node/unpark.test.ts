@@ -1,6 +1,6 @@
 /** What units/muster-fallback does with the file's own services, and with orders to stop that muster cannot hear. */
 import { describe, expect } from 'vitest';
-import { fallbackUnit } from '../../../src/boot/units.ts';
+import { fallbackUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';

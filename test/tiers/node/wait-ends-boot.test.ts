@@ -1,6 +1,6 @@
 /** When a boot ends without the cluster, and what becomes of its units then. */
 import { describe, expect } from 'vitest';
-import { gateUnit } from '../../../src/boot/units.ts';
+import { gateUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { patience, poll } from '../../harnesses/lab/poll.ts';

@@ -1,7 +1,7 @@
 /** A request for a daemon returns during a wait, whatever has become of muster, and the units of the boot follow. */
 import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
-import { fallbackNote } from '../../../src/boot/units.ts';
+import { fallbackNote } from '../../../src/gate/units.ts';
 import { byHand } from '../../../src/setup/layout.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';

@@ -1,6 +1,6 @@
 /** A stop during a wait starts no daemon and loses no unit of the boot. Only an order to stop ends the wait. */
 import { describe, expect } from 'vitest';
-import { fallbackUnit, gateUnit } from '../../../src/boot/units.ts';
+import { fallbackUnit, gateUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { bootWaits, phases, untilMusterHasGoneOn } from '../lab/support/boot-phases.ts';

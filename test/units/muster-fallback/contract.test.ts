@@ -1,7 +1,7 @@
 /** muster and its fallback share files and rules. Here the real code of one side writes, and that of the other reads. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { spareFinishedOneshots } from '../../../src/boot/finished-oneshots.ts';
+import { spareFinishedOneshots } from '../../../src/gate/finished-oneshots.ts';
 import {
   isOwed,
   readParked,
@@ -9,10 +9,10 @@ import {
   writeParked,
   type ParkedUnit,
   type Role,
-} from '../../../src/boot/parked-list.ts';
-import type { Sign } from '../../../src/boot/signs-of-life.ts';
-import { requestedTarget, runFolder, unparkUnit } from '../../../src/boot/units.ts';
-import { writeWaitRecord } from '../../../src/boot/wait-record.ts';
+} from '../../../src/gate/parked-list.ts';
+import type { Sign } from '../../../src/gate/signs-of-life.ts';
+import { requestedTarget, runFolder, unparkUnit } from '../../../src/gate/units.ts';
+import { writeWaitRecord } from '../../../src/gate/wait-record.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Operator } from '../../../src/control/operator.ts';
 import { takeLock } from '../../../src/control/take-lock.ts';
@@ -20,7 +20,7 @@ import { createRejoinGuard, guardFolder, type RejoinGuard } from '../../../src/e
 import { acquireLock } from '../../../src/host/system.ts';
 import type { Ports } from '../../../src/ports.ts';
 import type { UnitFacts } from '../../../src/systemd/systemd.ts';
-import { boot } from '../../boot/support/boot.ts';
+import { boot } from '../../gate/support/boot.ts';
 import { fakeSystemd } from '../../findings/support/fake-systemd.ts';
 import { config } from '../../findings/support/node.ts';
 import type { Machine, Properties, Run } from './support/machine.ts';

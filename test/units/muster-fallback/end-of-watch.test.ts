@@ -1,6 +1,6 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { fallbackNote, waitingTarget } from '../../../src/boot/units.ts';
+import { fallbackNote, waitingTarget } from '../../../src/gate/units.ts';
 import { pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {

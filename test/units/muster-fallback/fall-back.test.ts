@@ -1,6 +1,6 @@
 /** What the watcher does when muster cannot run. contract.test.ts has the holds that depend on crashes. */
 import { describe, expect, test } from 'vitest';
-import { bootUnit, fallbackNote, waitingTarget } from '../../../src/boot/units.ts';
+import { bootUnit, fallbackNote, waitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {

@@ -1,7 +1,7 @@
 /** A gate that ends although nobody has opened it parks the jobs behind it. */
 import { expect, test } from 'vitest';
-import { standInOf } from '../../../src/boot/stand-ins.ts';
-import { bootTarget, fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../../src/boot/units.ts';
+import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { bootTarget, fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
-import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons } from '../../../src/cluster/units.ts';
 import { script, type Machine, type Run } from './support/machine.ts';
 import {

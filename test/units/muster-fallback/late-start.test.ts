@@ -1,7 +1,7 @@
 /** The verbs that run when somebody starts the cluster after the boot has ended. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { standInOf } from '../../../src/boot/stand-ins.ts';
+import { standInOf } from '../../../src/gate/stand-ins.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine } from './support/machine.ts';
 import {

@@ -1,6 +1,6 @@
 /** The watcher hears `pcs cluster start` while the boot waits, even if muster does not. */
 import { describe, expect, test } from 'vitest';
-import { requestedTarget, waitingTarget } from '../../../src/boot/units.ts';
+import { requestedTarget, waitingTarget } from '../../../src/gate/units.ts';
 import { corosync } from '../../../src/cluster/units.ts';
 import type { Machine, Run } from './support/machine.ts';
 import {

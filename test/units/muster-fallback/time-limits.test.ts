@@ -1,7 +1,7 @@
 /** How long the watcher waits for muster, and what that wait costs. */
 import { describe, expect, test } from 'vitest';
-import { lifePath, type Sign } from '../../../src/boot/signs-of-life.ts';
-import { bootUnit } from '../../../src/boot/units.ts';
+import { lifePath, type Sign } from '../../../src/gate/signs-of-life.ts';
+import { bootUnit } from '../../../src/gate/units.ts';
 import type { Machine, Run, RunOptions } from './support/machine.ts';
 import {
   daemons,

@@ -1,6 +1,6 @@
 /** A node with dummy daemons whose boot has units around the cluster, for the tests of the gate and of the fallback. */
 import { test, expect } from 'vitest';
-import { fallbackUnit, gateUnit } from '../../../../src/boot/units.ts';
+import { fallbackUnit, gateUnit } from '../../../../src/gate/units.ts';
 import { Lab } from '../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../harnesses/lab/poll.ts';

@@ -1,5 +1,5 @@
 /** Lets the real TypeScript of muster read and write the tree in which the script runs. */
-import { fallbackUnit } from '../../../../src/boot/units.ts';
+import { fallbackUnit } from '../../../../src/gate/units.ts';
 import { hostFiles } from '../../../../src/host/files.ts';
 import type { Files } from '../../../../src/ports.ts';
 import { dropInsWithoutSystemd } from '../../../../src/setup/drop-ins.ts';

@@ -1,6 +1,6 @@
 /** The situations in which the fallback finds a node, and the things that muster does there. */
-import { lifePath, signLine, type Sign } from '../../../../src/boot/signs-of-life.ts';
-import { bootTarget, bootUnit, gateUnit, waitingTarget } from '../../../../src/boot/units.ts';
+import { lifePath, signLine, type Sign } from '../../../../src/gate/signs-of-life.ts';
+import { bootTarget, bootUnit, gateUnit, waitingTarget } from '../../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../../src/cluster/units.ts';
 import { Machine, type Properties, type Run } from './machine.ts';
 

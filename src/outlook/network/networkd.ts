@@ -2,8 +2,8 @@
  * Reads the settings of systemd-networkd for an interface, from its files as they are on disk now: systemd.network(5).
  */
 import { basename } from 'node:path';
-import type { Files } from '../ports.ts';
-import type { RunningNode } from './outlook.ts';
+import type { Files } from '../../ports.ts';
+import type { RunningNode } from '../outlook.ts';
 import { addressIn, routeOf, type SavedRoute, type SavedSettings } from './saved-settings.ts';
 
 const ownFolder = '/etc/systemd/network';

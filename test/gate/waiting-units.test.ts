@@ -1,7 +1,7 @@
 /** Which units of the boot start with a late cluster. Nothing plays muster-unpark.service here, so muster starts them. */
 import { describe, expect, test } from 'vitest';
-import { readParked } from '../../src/boot/parked-list.ts';
-import { runFolder } from '../../src/boot/units.ts';
+import { readParked } from '../../src/gate/parked-list.ts';
+import { runFolder } from '../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import {

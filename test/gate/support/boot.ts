@@ -1,9 +1,9 @@
 /** A virtual node at the moment of its boot at which the jobs of the enabled cluster wait behind the shut gate. */
-import { bootLink, enabledMark } from '../../../src/boot/enabled.ts';
-import { readParked } from '../../../src/boot/parked-list.ts';
-import type { Sign } from '../../../src/boot/signs-of-life.ts';
-import { standInOf } from '../../../src/boot/stand-ins.ts';
-import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/boot/units.ts';
+import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
+import { readParked } from '../../../src/gate/parked-list.ts';
+import type { Sign } from '../../../src/gate/signs-of-life.ts';
+import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
 import type { Trigger } from '../../../src/engine/event.ts';
 import type { Milliseconds } from '../../../src/lib/duration.ts';

@@ -3,7 +3,7 @@ import { createRejoinGuard } from '../../../src/engine/guard.ts';
 import { forecastNextBoot } from '../../../src/findings/next-boot.ts';
 import { describeSpec } from '../../../src/kinds/spec.ts';
 import type { FileType, Files, Ports } from '../../../src/ports.ts';
-import type { NextBoot } from '../../../src/reboot/next-boot.ts';
+import type { NextBoot } from '../../../src/outlook/next-boot.ts';
 import { noFiles } from '../../../src/rehearsal/script.ts';
 import type { Report } from '../../../src/report/report.ts';
 import { fakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';

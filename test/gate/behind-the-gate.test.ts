@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit } from '../../src/boot/behind-the-gate.ts';
-import { gateUnit } from '../../src/boot/units.ts';
+import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit } from '../../src/gate/behind-the-gate.ts';
+import { gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd, qdevice } from '../../src/cluster/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type BootOptions } from './support/boot.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/boot/behind-the-gate.ts';
-import { writeParked } from '../../src/boot/parked-list.ts';
-import { keepClusterDown, leaveQueue, openGate, park, startWithoutCluster } from '../../src/boot/parking.ts';
-import { bootUnit, gateUnit } from '../../src/boot/units.ts';
+import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/gate/behind-the-gate.ts';
+import { writeParked } from '../../src/gate/parked-list.ts';
+import { keepClusterDown, leaveQueue, openGate, park, startWithoutCluster } from '../../src/gate/parking.ts';
+import { bootUnit, gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
 

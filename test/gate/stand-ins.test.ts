@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { standInOf } from '../../src/boot/stand-ins.ts';
+import { standInOf } from '../../src/gate/stand-ins.ts';
 import { pacemaker } from '../../src/cluster/units.ts';
 import { follows, lateBy, needs, startsOfAll, waitsForData } from './support/boot.ts';
 

@@ -1,6 +1,6 @@
 /** Reads the settings of NetworkManager for an interface, from the profile that is active on it. */
-import { isUp } from '../systemd/systemd.ts';
-import type { RunningNode } from './outlook.ts';
+import { isUp } from '../../systemd/systemd.ts';
+import type { RunningNode } from '../outlook.ts';
 import { addressIn, routeOf, type SavedSettings } from './saved-settings.ts';
 
 const manager = 'NetworkManager.service';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bootLink, enabledMark, isClusterDisabled } from '../../src/boot/enabled.ts';
+import { bootLink, enabledMark, isClusterDisabled } from '../../src/gate/enabled.ts';
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../../src/cluster/units.ts';
 import { createWorld } from '../engine/support/world.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { spareFinishedOneshots } from '../../src/boot/finished-oneshots.ts';
-import { pathInThisBoot } from '../../src/boot/parked-list.ts';
-import { runFolder, unparkUnit } from '../../src/boot/units.ts';
+import { spareFinishedOneshots } from '../../src/gate/finished-oneshots.ts';
+import { pathInThisBoot } from '../../src/gate/parked-list.ts';
+import { runFolder, unparkUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../src/cluster/units.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';

@@ -1,5 +1,5 @@
 /** Describes what NetworkManager or networkd would set up on one interface at the next boot. */
-import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
+import { canonicalAddress, networkAddress } from '../../lib/ip-address.ts';
 
 export interface SavedSettings {
   /** The unit of the network manager. */

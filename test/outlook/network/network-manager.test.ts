@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from './support/running-node.ts';
+import { answerOf, type Setup } from '../support/running-node.ts';
 
 const uuid = '368cc32b-1c8b-45ce-a1ff-7fcc027bcb47';
 const keyfile = '/etc/NetworkManager/system-connections/lan: one.nmconnection';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readParked, writeList, writeParked, type ParkedUnit } from '../../src/boot/parked-list.ts';
-import { runFolder } from '../../src/boot/units.ts';
+import { readParked, writeList, writeParked, type ParkedUnit } from '../../src/gate/parked-list.ts';
+import { runFolder } from '../../src/gate/units.ts';
 import { boot } from './support/boot.ts';
 
 const own: ParkedUnit = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from './support/running-node.ts';
+import { answerOf, type Setup } from '../support/running-node.ts';
 
 const own = '/etc/systemd/network/20-lan.network';
 const usual: Setup = {

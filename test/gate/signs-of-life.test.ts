@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { giveSignsOfLife, signLine } from '../../src/boot/signs-of-life.ts';
+import { giveSignsOfLife, signLine } from '../../src/gate/signs-of-life.ts';
 import { seconds } from '../engine/support/times.ts';
 import { createWorld } from '../engine/support/world.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readWaitRecord, writeWaitRecord } from '../../src/boot/wait-record.ts';
+import { readWaitRecord, writeWaitRecord } from '../../src/gate/wait-record.ts';
 import { boot } from './support/boot.ts';
 
 test('the next attempt knows since when the boot waits, although a real clock has fractions', async () => {

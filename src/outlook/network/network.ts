@@ -1,5 +1,5 @@
 /** Predicts whether an interface, an address or a route is there again after a boot. */
-import { usualConf } from '../cluster/corosync-conf.ts';
+import { usualConf } from '../../cluster/corosync-conf.ts';
 import { networkdSettings } from './networkd.ts';
 import { networkManagerSettings } from './network-manager.ts';
 import {
@@ -12,9 +12,9 @@ import {
   type Lost,
   type Outlook,
   type RunningNode,
-} from './outlook.ts';
+} from '../outlook.ts';
 import type { SavedSettings } from './saved-settings.ts';
-import { startsAtBoot } from './units.ts';
+import { startsAtBoot } from '../units.ts';
 
 /**
  * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
