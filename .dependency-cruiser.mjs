@@ -17,7 +17,7 @@ const core = [
   'report',
 ];
 /** The core imports none of these. Where a run uses one, `cli` hands it in. */
-const beside = ['findings', 'diagnose', 'status', 'pictures', 'setup', 'rehearsal', 'control'];
+const beside = ['diagnose', 'checks', 'status', 'pictures', 'setup', 'rehearsal', 'control'];
 const entries = ['run-process', 'main', 'executable'];
 const layers = [...core, ...beside, 'cli', ...entries];
 const mayNotImport = (from, to, reason) => ({

@@ -18,7 +18,7 @@ export default defineConfig({
     // `vitest run --project unit --coverage`, as npm run test:full does. Only what decides: adapters are proved on real systems.
     coverage: {
       provider: 'v8',
-      include: ['src/engine/**', 'src/findings/**', 'src/config/**'],
+      include: ['src/engine/**', 'src/checks/**', 'src/config/**'],
       reporter: [['text', { skipFull: true }]],
       thresholds: { lines: 95, branches: 95 },
     },

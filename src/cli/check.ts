@@ -1,6 +1,6 @@
 import type { Prerequisite } from '../config/config.ts';
 import { loadOrExplain } from '../control/load.ts';
-import { prerequisiteFindings } from '../findings/findings.ts';
+import { prerequisiteFindings } from '../checks/run.ts';
 import { withHint } from '../kinds/condition.ts';
 import { conditionOf, describeSpec } from '../kinds/spec.ts';
 import { exitStatus } from '../messages/exit-status.ts';

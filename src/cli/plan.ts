@@ -1,8 +1,8 @@
 import { planRun } from '../config/plan.ts';
 import { loadOrExplain } from '../control/load.ts';
-import { unitTimeouts } from '../findings/delays.ts';
-import { findingsByHand, withReasons } from '../findings/findings.ts';
-import { look } from '../findings/node-facts.ts';
+import { unitTimeouts } from '../checks/file/delays.ts';
+import { findingsByHand, withReasons } from '../checks/run.ts';
+import { look } from '../checks/node-facts.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import { planDot } from '../report/plan-dot.ts';
 import { planDocument, renderPlan } from '../report/plan.ts';

@@ -4,7 +4,7 @@ import { isDcIdle } from '../cluster/live-cib.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
 import { clusterDaemons, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { readLastValid } from '../config/last-valid.ts';
-import { askLosses, type Loss, type Losses } from '../diagnose/resources/losses.ts';
+import { askLosses, type Loss, type Losses } from '../checks/cluster/resources/losses.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, joinNames, listing, mostNamed, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';

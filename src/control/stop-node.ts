@@ -8,7 +8,7 @@ import { removeLoginMessage } from '../gate/pointers.ts';
 import { bootUnit } from '../gate/units.ts';
 import { pcsd, pcsdRuby } from '../cluster/units.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
-import type { Loss } from '../diagnose/resources/losses.ts';
+import type { Loss } from '../checks/cluster/resources/losses.ts';
 import { isDown, leftOf, type StoppedService } from '../engine/stop-in-order.ts';
 import { labelled } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';

@@ -5,7 +5,7 @@
  */
 import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
-import { withoutQuorum } from '../diagnose/missing-peers.ts';
+import { withoutQuorum } from '../checks/cluster/missing-peers.ts';
 import type { Probes } from '../engine/probes.ts';
 import { met, pollingCondition, unmet, type Condition, type Polling } from '../kinds/condition.ts';
 import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';

@@ -24,8 +24,8 @@ import {
 } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
-import { collect, look, waysFrom, type NodeFacts } from '../findings/node-facts.ts';
-import { unitsToStopLater } from '../findings/stop-order.ts';
+import { collect, look, waysFrom, type NodeFacts } from '../checks/node-facts.ts';
+import { unitsToStopLater } from '../checks/file/stop-order.ts';
 import type { Files } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { byHand } from './layout.ts';

@@ -15,11 +15,11 @@ import { bootUnit, runFolder, stopOrderTarget, stopOrderUnit } from '../gate/uni
 import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { daemonTriggers } from '../findings/autostart.ts';
-import { collect, loadEnabled, look, type NodeFacts } from '../findings/node-facts.ts';
-import { checkVersions } from '../findings/programs.ts';
-import { unitsToStopLater } from '../findings/stop-order.ts';
-import { checkDeadlock, checkServiceUnits } from '../findings/units.ts';
+import { daemonTriggers } from '../checks/node/autostart.ts';
+import { collect, loadEnabled, look, type NodeFacts } from '../checks/node-facts.ts';
+import { checkVersions } from '../checks/node/programs.ts';
+import { unitsToStopLater } from '../checks/file/stop-order.ts';
+import { checkDeadlock, checkServiceUnits } from '../checks/file/units.ts';
 import { joinNames } from '../lib/text.ts';
 import type { Files } from '../ports.ts';
 import type { Change } from './changes.ts';

@@ -6,7 +6,7 @@
 import { bootLink, earlierStartsTarget } from '../gate/enabled.ts';
 import { bootUnit } from '../gate/units.ts';
 import type { Config } from '../config/config.ts';
-import { writtenStopOrder } from '../findings/stop-order.ts';
+import { writtenStopOrder } from '../checks/file/stop-order.ts';
 import { dropInsWithoutSystemd } from './drop-ins.ts';
 import { earlierStopOrder, hasStartsTarget, isOfEarlierVersion } from './earlier-versions.ts';
 import { withUnrecorded } from './files.ts';

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
-import type { NodeFactsPorts } from '../findings/node-facts.ts';
+import type { NodeFactsPorts } from '../checks/node-facts.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';

@@ -7,7 +7,7 @@ import { bootLink, enabledMark } from '../gate/enabled.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { collect } from '../findings/node-facts.ts';
+import { collect } from '../checks/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
 import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';

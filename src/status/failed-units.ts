@@ -1,6 +1,6 @@
 /** Lists the units that have failed in this boot, which `muster status` shows beside a problem. */
 import { askLastWords } from '../cluster/logs.ts';
-import { otherFailedUnits } from '../diagnose/node-evidence.ts';
+import { otherFailedUnits } from '../checks/cluster/node-evidence.ts';
 import type { Inspection } from './inspection.ts';
 
 export interface FailedUnit {

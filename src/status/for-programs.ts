@@ -1,6 +1,6 @@
 /** The status as JSON and as metrics. */
 import type { FailCount } from '../cluster/crm-mon.ts';
-import type { Choice } from '../diagnose/resources/choices.ts';
+import type { Choice } from '../checks/cluster/resources/choices.ts';
 import { checkStatus } from '../messages/exit-status.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import { nextBootOutcomes, type NextBoot } from '../outlook/next-boot.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
-import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../findings/next-boot.ts';
+import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../checks/verdict.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
 import type { Observer } from './observer.ts';

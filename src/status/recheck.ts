@@ -5,7 +5,7 @@ import { defaults } from '../config/fields.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { heldByDisable } from '../engine/gate.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { isFull } from '../findings/space.ts';
+import { isFull } from '../checks/node/space.ts';
 import { conditionOf } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';

@@ -1,5 +1,5 @@
 /** The text of `muster status`: the run in progress or the last one, and the daemons as they are now. */
-import { describeCount } from '../diagnose/resources/exclusions.ts';
+import { describeCount } from '../checks/cluster/resources/exclusions.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { count, shortList } from '../lib/text.ts';

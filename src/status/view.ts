@@ -1,7 +1,7 @@
 /** The facts about a node from which `muster status` makes its answer. */
 import type { FailCount } from '../cluster/crm-mon.ts';
-import { describeCrashes } from '../diagnose/node-evidence.ts';
-import type { Choice } from '../diagnose/resources/choices.ts';
+import { describeCrashes } from '../checks/cluster/node-evidence.ts';
+import type { Choice } from '../checks/cluster/resources/choices.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';

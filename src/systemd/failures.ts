@@ -18,7 +18,7 @@ export type DownCode = keyof typeof downs;
 const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
 
 /**
- * The reasons why a unit can be down, by code, each with its text and remedy. The checks in src/findings and the
+ * The reasons why a unit can be down, by code, each with its text and remedy. The checks in src/checks and the
  * diagnoses in src/diagnose use some of the same codes.
  */
 export const downs = {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { agentLogCommand, askAgentOutput } from '../../src/cluster/agent-output.ts';
-import { failures, stopped, viewOf } from '../diagnose/resources/support/cluster.ts';
+import { failures, stopped, viewOf } from '../checks/cluster/resources/support/cluster.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 async function reasonWith(stdout: string, besides = failures('app_start_0', ['n1'], '')): Promise<string | undefined> {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { mostPrerequisites } from '../../src/config/fields.ts';
 import { planRun } from '../../src/config/plan.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 
 const chain = `
 deadline: 5min

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { simulationCommand } from '../../src/cluster/scheduler.ts';
 import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { runs, stopped } from '../diagnose/resources/support/cluster.ts';
-import { predict } from '../diagnose/resources/support/scheduler.ts';
+import { runs, stopped } from '../checks/cluster/resources/support/cluster.ts';
+import { predict } from '../checks/cluster/resources/support/scheduler.ts';
 import { service } from '../support/cib-configuration.ts';
 
 const up = { initially: 'active' } as const;

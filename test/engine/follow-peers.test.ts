@@ -1,7 +1,7 @@
 import { describe } from 'vitest';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { cib } from '../findings/support/cib.ts';
+import { cib } from '../checks/support/cib.ts';
 import { corosyncConf } from '../harnesses/lab/cluster-files.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';

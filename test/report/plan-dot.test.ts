@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan.ts';
 import { planDot } from '../../src/report/plan-dot.ts';
 import { node } from '../cli/support/node.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 
 test('arrows go from what is waited for to what waits, through the gate to the services', () => {
   const text = `

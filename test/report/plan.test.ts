@@ -3,7 +3,7 @@ import { mostPrerequisites } from '../../src/config/fields.ts';
 import { planRun } from '../../src/config/plan.ts';
 import type { Finding } from '../../src/messages/findings.ts';
 import { planDocument, renderPlan } from '../../src/report/plan.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 
 const file = `
 prerequisites:

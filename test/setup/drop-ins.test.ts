@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { generatedDropIn } from '../../src/gate/units.ts';
 import { cibPath } from '../../src/cluster/cib.ts';
 import { guardUnit } from '../../src/engine/guard.ts';
-import { look } from '../../src/findings/node-facts.ts';
-import { writtenStopOrder } from '../../src/findings/stop-order.ts';
+import { look } from '../../src/checks/node-facts.ts';
+import { writtenStopOrder } from '../../src/checks/file/stop-order.ts';
 import { dropInsOf, hasDropIns } from '../../src/setup/drop-ins.ts';
-import { cib, primitive } from '../findings/support/cib.ts';
-import { fakeSystemd, type FakeUnit } from '../findings/support/fake-systemd.ts';
-import { config, files, node } from '../findings/support/node.ts';
+import { cib, primitive } from '../checks/support/cib.ts';
+import { fakeSystemd, type FakeUnit } from '../checks/support/fake-systemd.ts';
+import { config, files, node } from '../checks/support/node.ts';
 import { changeRecord, earlierStopOrder, nodeOf020, tracesOfMuster } from './support/earlier.ts';
 import { distribution, killedEverywhere, machine, unitFolder } from './support/machine.ts';
 

@@ -3,7 +3,7 @@ import { planRun } from '../../src/config/plan.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { example, units } from '../../src/setup/embedded.ts';
 import { byHand, packaged, starterFile } from '../../src/setup/layout.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 
 const unit = units['muster.service'] ?? '';
 const settings = (key: string) => [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map(match => match[1] ?? '');

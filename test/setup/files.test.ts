@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { units } from '../../src/setup/embedded.ts';
 import { nodeFiles, withUnrecorded } from '../../src/setup/files.ts';
 import type { InstallRecord } from '../../src/setup/steps.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 import { distribution, machine } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
 

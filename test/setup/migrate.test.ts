@@ -1,6 +1,6 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
-import { writtenStopOrder } from '../../src/findings/stop-order.ts';
+import { writtenStopOrder } from '../../src/checks/file/stop-order.ts';
 import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, nodeOf030, siteFile } from './support/earlier.ts';
 import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';

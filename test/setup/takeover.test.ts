@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { enabledMark } from '../../src/gate/enabled.ts';
 import { recordPath } from '../../src/setup/layout.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 import {
   changeRecord,
   nodeOf010,

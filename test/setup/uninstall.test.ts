@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loginMessagePath } from '../../src/gate/pointers.ts';
 import { guardFiles, guardFolder } from '../../src/engine/guard.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 import { nodeOf010, changeRecord, nodeOf020 } from './support/earlier.ts';
 import { lastRemovals, scripts, takenBack, unitFiles } from './support/lines.ts';
 import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { unmetKernelCondition } from '../../src/systemd/failures.ts';
 import type { UnitCondition } from '../../src/systemd/systemd.ts';
-import { files } from '../findings/support/node.ts';
+import { files } from '../checks/support/node.ts';
 
 const kernel = (parameter: string, changes: Partial<UnitCondition> = {}): UnitCondition => ({
   type: 'ConditionKernelCommandLine',

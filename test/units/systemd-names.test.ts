@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { outsideArgv } from '../../src/host/commands.ts';
 import { units } from '../../src/setup/embedded.ts';
 import { read, root } from '../docs/support/pages.ts';
-import { config } from '../findings/support/node.ts';
+import { config } from '../checks/support/node.ts';
 import { machine } from '../setup/support/machine.ts';
 import { commands, directives, newerDirectives, newerVerbs, properties } from '../setup/support/systemd-names.ts';
 

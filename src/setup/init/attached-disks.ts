@@ -3,7 +3,7 @@
  * they appear only after the cluster has started.
  */
 import type { Cib, Resource } from '../../cluster/cib.ts';
-import { isBelow } from '../../findings/cluster-provides.ts';
+import { isBelow } from '../../checks/cluster-provides.ts';
 import type { NodeEvidence } from './evidence.ts';
 
 /**

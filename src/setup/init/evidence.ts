@@ -8,8 +8,8 @@ import { deviceOf, fstabPath, readFstab, serversOf, type Server } from '../../cl
 import { resolvedAddresses } from '../../cluster/host-names.ts';
 import { automaticTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
 import { pacemaker } from '../../cluster/units.ts';
-import { clusterProvides, drbdFolder, type Provided } from '../../findings/cluster-provides.ts';
-import { collect } from '../../findings/node-facts.ts';
+import { clusterProvides, drbdFolder, type Provided } from '../../checks/cluster-provides.ts';
+import { collect } from '../../checks/node-facts.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
 import { messageOf, shortList } from '../../lib/text.ts';

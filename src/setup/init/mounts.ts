@@ -1,6 +1,6 @@
 /** Proposes prerequisites for the mounts of /etc/fstab that the cluster may need. */
 import { fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../../cluster/fstab.ts';
-import { isBelow, type Provided } from '../../findings/cluster-provides.ts';
+import { isBelow, type Provided } from '../../checks/cluster-provides.ts';
 import { shortList } from '../../lib/text.ts';
 import type { NodeEvidence } from './evidence.ts';
 import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';

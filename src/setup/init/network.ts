@@ -6,7 +6,7 @@ import { cibPath, isFencingOn, type Resource } from '../../cluster/cib.ts';
 import { clusterNodes, confSections, usualConf } from '../../cluster/corosync-conf.ts';
 import { deviceOf } from '../../cluster/fstab.ts';
 import { knownAddresses } from '../../cluster/host-names.ts';
-import { drbdSection } from '../../findings/cluster-provides.ts';
+import { drbdSection } from '../../checks/cluster-provides.ts';
 import { isInNetwork } from '../../kinds/ip.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
 import { shortList } from '../../lib/text.ts';

@@ -2,7 +2,7 @@
 import { cibPath, type Cib, type Resource } from '../../cluster/cib.ts';
 import { deviceOf, serversOf } from '../../cluster/fstab.ts';
 import { loginStarters } from '../../cluster/iscsi.ts';
-import { drbdSection } from '../../findings/cluster-provides.ts';
+import { drbdSection } from '../../checks/cluster-provides.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import { originTest } from './attached-disks.ts';

@@ -1,5 +1,5 @@
 import { crmMonCommand, readCrmMon } from '../../../src/cluster/crm-mon.ts';
-import { stoppedOf, wholeResources } from '../../../src/diagnose/resources/resource-list.ts';
+import { stoppedOf, wholeResources } from '../../../src/checks/cluster/resources/resource-list.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { inTurn, type Bench } from '../bench.ts';

@@ -1,7 +1,7 @@
 import { leavesOf } from '../../../src/kinds/spec.ts';
 import { mountUnitName } from '../../../src/systemd/unit-name.ts';
-import type { FakeUnit } from '../../findings/support/fake-systemd.ts';
-import { config } from '../../findings/support/node.ts';
+import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
+import { config } from '../../checks/support/node.ts';
 import { up, type Setup } from '../../outlook/support/running-node.ts';
 
 /** A running node that has booted with this file, and has each thing in it in the usual way. */

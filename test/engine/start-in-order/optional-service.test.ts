@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { toRestart } from '../../../src/engine/recover.ts';
-import { config } from '../../findings/support/node.ts';
+import { config } from '../../checks/support/node.ts';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { onlyPcsd } from '../support/stories.ts';

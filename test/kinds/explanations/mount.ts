@@ -1,5 +1,5 @@
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 import { specOf, type Explanation } from '../support/explain.ts';
 import type { World } from '../support/world.ts';
 import type { UnitDetails } from '../../../src/systemd/systemd.ts';

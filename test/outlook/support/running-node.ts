@@ -1,13 +1,13 @@
 /** A running node that stands still, for questions about its next boot. */
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import { forecastNextBoot } from '../../../src/findings/next-boot.ts';
+import { forecastNextBoot } from '../../../src/checks/verdict.ts';
 import { describeSpec } from '../../../src/kinds/spec.ts';
 import type { FileType, Files, Ports } from '../../../src/ports.ts';
 import type { NextBoot } from '../../../src/outlook/next-boot.ts';
 import { noFiles } from '../../../src/rehearsal/script.ts';
 import type { Report } from '../../../src/report/report.ts';
-import { fakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';
-import { config as configOf } from '../../findings/support/node.ts';
+import { fakeSystemd, type FakeUnit } from '../../checks/support/fake-systemd.ts';
+import { config as configOf } from '../../checks/support/node.ts';
 import { goodBoot } from '../../report/support/runs.ts';
 import { reportOf } from '../../report/support/stream.ts';
 import type { ScriptedAnswer, VirtualLink, VirtualRoute } from '../../harnesses/simulation/commands.ts';

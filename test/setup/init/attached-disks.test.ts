@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 import { group, lun, ocf, onDevice } from './support/resources.ts';
 import { nothing, requireStorage, written } from './support/written.ts';
 

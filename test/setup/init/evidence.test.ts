@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { isRemoteNode } from '../../../src/setup/init/evidence.ts';
-import { cib } from '../../findings/support/cib.ts';
+import { cib } from '../../checks/support/cib.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualCommands, type ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { look } from './support/look.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { primitive } from '../../findings/support/cib.ts';
+import { primitive } from '../../checks/support/cib.ts';
 import { pool } from './support/resources.ts';
 import { nothing, written, type Written } from './support/written.ts';
 

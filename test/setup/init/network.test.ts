@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 import { disabled, lun, ocf } from './support/resources.ts';
 import { sites } from './support/sites.ts';
 import { nothing, written, type Fields } from './support/written.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 import { lun, ocf, onDevice } from './support/resources.ts';
 import { sites, type Site } from './support/sites.ts';
 import { nothing, requireStorage, written } from './support/written.ts';

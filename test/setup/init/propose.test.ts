@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { fileSchema } from '../../../scripts/json-schema.ts';
 import { readConfig } from '../../../src/config/read-config.ts';
-import { clusterProvides, isBelow } from '../../../src/findings/cluster-provides.ts';
+import { clusterProvides, isBelow } from '../../../src/checks/cluster-provides.ts';
 import { propose } from '../../../src/setup/init/propose.ts';
 import { byHand } from '../../../src/setup/layout.ts';
 import { multicast, twoRings, unicast, withDevice } from '../../support/corosync-2.ts';

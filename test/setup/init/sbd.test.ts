@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { primitive } from '../../findings/support/cib.ts';
+import { primitive } from '../../checks/support/cib.ts';
 import { pool } from './support/resources.ts';
 import { type Site } from './support/sites.ts';
 import { nothing, written } from './support/written.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { primitive } from '../../findings/support/cib.ts';
+import { primitive } from '../../checks/support/cib.ts';
 import { disabled, group, lun, ocf, onDevice, pool, stopped } from './support/resources.ts';
 import { nothing, requireStorage, written } from './support/written.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { primitive } from '../../findings/support/cib.ts';
+import { primitive } from '../../checks/support/cib.ts';
 import { ocf } from './support/resources.ts';
 import { nothing, written, type Fields, type Written } from './support/written.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { enabledMark } from '../../../src/gate/enabled.ts';
-import { config } from '../../findings/support/node.ts';
+import { config } from '../../checks/support/node.ts';
 import { scripts, stopOrder, takeover, unitFiles } from '../support/lines.ts';
 import { distribution, installed, machine, stack } from '../support/machine.ts';
 import { nextBoot } from '../support/next-boot.ts';

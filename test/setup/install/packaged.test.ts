@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { units } from '../../../src/setup/embedded.ts';
 import { byHand, filled, layoutOf, packaged } from '../../../src/setup/layout.ts';
-import { config } from '../../findings/support/node.ts';
+import { config } from '../../checks/support/node.ts';
 import { lastRemovals, scripts, takenBack, takeover, unitFiles } from '../support/lines.ts';
 import { distribution, installed, machine } from '../support/machine.ts';
 import { nextBoot } from '../support/next-boot.ts';

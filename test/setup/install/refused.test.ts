@@ -1,7 +1,7 @@
 /** A systemd that does not take what muster's units say: one that is too old, or a drop-in of the site. */
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { config } from '../../findings/support/node.ts';
+import { config } from '../../checks/support/node.ts';
 import { distribution, machine, stack } from '../support/machine.ts';
 import { nextBoot } from '../support/next-boot.ts';
 

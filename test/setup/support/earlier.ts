@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { recordPath } from '../../../src/setup/layout.ts';
 import type { InstallRecord } from '../../../src/setup/steps.ts';
-import type { FakeUnit } from '../../findings/support/fake-systemd.ts';
-import { config } from '../../findings/support/node.ts';
+import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
+import { config } from '../../checks/support/node.ts';
 import { machine, unitFolder, type Machine } from './machine.ts';
 
 type Units = Readonly<Record<string, FakeUnit>>;

@@ -9,8 +9,8 @@ import { filled, packaged } from '../../../src/setup/layout.ts';
 import { migrate } from '../../../src/setup/migrate.ts';
 import type { InstallContext, InstallRecord } from '../../../src/setup/steps.ts';
 import { uninstall } from '../../../src/setup/uninstall.ts';
-import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../findings/support/fake-systemd.ts';
-import { node } from '../../findings/support/node.ts';
+import { fakeSystemd, type FakeSystemd, type FakeUnit } from '../../checks/support/fake-systemd.ts';
+import { node } from '../../checks/support/node.ts';
 import { memoryTree, type MemoryTree } from './memory-tree.ts';
 
 export const distribution = ['corosync.service', 'pacemaker.service', 'pcsd.service'];

@@ -1,6 +1,6 @@
 /** The file of `muster init` keeps no node down, whatever has changed or failed since. */
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { primitive } from '../../findings/support/cib.ts';
+import { primitive } from '../../checks/support/cib.ts';
 import { quickCib } from '../../harnesses/lab/cluster-files.ts';
 import { placeCib } from '../../harnesses/lab/lab.ts';
 import { laterByAtMost } from '../lab/support/beside-enable/checks.ts';

@@ -6,7 +6,7 @@ import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import type { Site } from '../lab/support/finding-site.ts';
 import { sites } from '../lab/support/finding-sites.ts';
 import { deploy, findingsOf } from '../lab/support/site.ts';
-import { withFacts } from '../../findings/support/facts.ts';
+import { withFacts } from '../../checks/support/facts.ts';
 
 describe('muster plan on a real node finds what is wrong with it, and nothing else', () => {
   let lab: Lab;

@@ -3,7 +3,7 @@ import type { Finding } from '../../../src/messages/findings.ts';
 import { deploy } from '../lab/support/site.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 
 const config = `version: 1
 prerequisites:

@@ -3,7 +3,7 @@ import { placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { HandRun } from '../lab/support/hand-run.ts';
 import { findingsOf, readReport, serviceOf } from '../lab/support/site.ts';
-import { cib, primitive } from '../../findings/support/cib.ts';
+import { cib, primitive } from '../../checks/support/cib.ts';
 import { useNode } from './support/use-node.ts';
 
 const config = `version: 1

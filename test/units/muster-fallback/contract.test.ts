@@ -21,8 +21,8 @@ import { acquireLock } from '../../../src/host/system.ts';
 import type { Ports } from '../../../src/ports.ts';
 import type { UnitFacts } from '../../../src/systemd/systemd.ts';
 import { boot } from '../../gate/support/boot.ts';
-import { fakeSystemd } from '../../findings/support/fake-systemd.ts';
-import { config } from '../../findings/support/node.ts';
+import { fakeSystemd } from '../../checks/support/fake-systemd.ts';
+import { config } from '../../checks/support/node.ts';
 import type { Machine, Properties, Run } from './support/machine.ts';
 import { configure, filesOf, portsOf } from './support/muster-side.ts';
 import {

@@ -6,7 +6,7 @@ import { renderPlan } from '../../../../src/report/plan.ts';
 import { renderRuns } from '../../../../src/report/runs.ts';
 import { renderText } from '../../../../src/report/text/report.ts';
 import { renderCheck } from '../../../../src/report/text/check.ts';
-import { config } from '../../../findings/support/node.ts';
+import { config } from '../../../checks/support/node.ts';
 import { bootId, inBoot, record } from '../../support/boots.ts';
 import { longWait, pictured } from '../../support/pictures.ts';
 import * as runs from '../../support/runs.ts';

@@ -2,7 +2,7 @@
 import { cibPath } from '../../../../src/cluster/cib.ts';
 import { usualConf } from '../../../../src/cluster/corosync-conf.ts';
 import { mountUnitName } from '../../../../src/systemd/unit-name.ts';
-import { cib, primitive } from '../../../findings/support/cib.ts';
+import { cib, primitive } from '../../../checks/support/cib.ts';
 
 /** One thing of a node or around it. `isSpare`: the peers must not fence the node because it waits for this. */
 export type Thing = { readonly name: string; readonly isSpare?: true } & (

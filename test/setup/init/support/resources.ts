@@ -1,5 +1,5 @@
 /** Short forms of the resources that the tests of `muster init` put into a CIB. */
-import { primitive } from '../../../findings/support/cib.ts';
+import { primitive } from '../../../checks/support/cib.ts';
 
 export const lun = '/dev/disk/by-id/wwn-0x600a';
 export const stopped = '<meta_attributes id="m"><nvpair id="r" name="target-role" value="Stopped"/></meta_attributes>';

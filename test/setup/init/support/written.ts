@@ -3,7 +3,7 @@ import { parse } from 'yaml';
 import { cibPath } from '../../../../src/cluster/cib.ts';
 import { readConfig } from '../../../../src/config/read-config.ts';
 import { propose, type Starter } from '../../../../src/setup/init/propose.ts';
-import { cib } from '../../../findings/support/cib.ts';
+import { cib } from '../../../checks/support/cib.ts';
 import { look } from './look.ts';
 import type { Site } from './sites.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Config } from '../../../../src/config/config.ts';
 import { surroundings } from '../../../../src/config/load-config.ts';
 import { readConfig } from '../../../../src/config/read-config.ts';
-import { look, type NodeFactsPorts } from '../../../../src/findings/node-facts.ts';
+import { look, type NodeFactsPorts } from '../../../../src/checks/node-facts.ts';
 import { hostFiles } from '../../../../src/host/files.ts';
 import type { Commands, Files } from '../../../../src/ports.ts';
 import { dropInsOf } from '../../../../src/setup/drop-ins.ts';

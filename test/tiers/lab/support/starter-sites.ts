@@ -1,6 +1,6 @@
 /** Who starts a unit or a program: systemd, muster or the cluster. */
 import { cibPath } from '../../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../../findings/support/cib.ts';
+import { cib, primitive } from '../../../checks/support/cib.ts';
 import { enabled, runs, type Site } from './finding-site.ts';
 
 export const starterSites: readonly Site[] = [

@@ -3,8 +3,8 @@ import { fallbackUnit } from '../../../../src/gate/units.ts';
 import { hostFiles } from '../../../../src/host/files.ts';
 import type { Files } from '../../../../src/ports.ts';
 import { dropInsWithoutSystemd } from '../../../../src/setup/drop-ins.ts';
-import { fakeSystemd, type FakeSystemd } from '../../../findings/support/fake-systemd.ts';
-import { config, files } from '../../../findings/support/node.ts';
+import { fakeSystemd, type FakeSystemd } from '../../../checks/support/fake-systemd.ts';
+import { config, files } from '../../../checks/support/node.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';
 

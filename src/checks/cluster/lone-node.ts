@@ -1,0 +1,96 @@
+/**
+ * Explains why a node is cut off although no peer is at fault. It covers corosync on a loopback address, a quorum
+ * server that drops this node's connection, and a pacemaker_remote that no cluster connects to.
+ */
+import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../../cluster/corosync-conf.ts';
+import type { CrmView } from '../../cluster/crm-mon.ts';
+import { readLog } from '../../cluster/logs.ts';
+import { renewQuorumDevice } from '../../cluster/remedies.ts';
+import { pacemakerRemote, qdevice } from '../../cluster/units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { isLoopback } from '../../lib/ip-address.ts';
+import type { Obstacle } from '../../messages/findings.ts';
+import type { Ports } from '../../ports.ts';
+import { deviceConnection } from '../../services/qdevice.ts';
+import type { QuorumAfter } from '../../services/quorum-after.ts';
+import { isRemoteConnected } from '../../services/pacemaker-remote.ts';
+
+const timeout: Milliseconds = 3000;
+
+/**
+ * Warns if corosync runs alone on a loopback address by mistake. That is so if corosync.conf is still Debian's sample
+ * file, or if pacemaker knows other nodes.
+ */
+export async function onSampleFile(
+  { address }: QuorumAfter,
+  view: CrmView | undefined,
+  { files }: Ports,
+): Promise<Obstacle | undefined> {
+  if (!isLoopback(address)) return undefined;
+  const conf = (await readCorosyncConf(files)) ?? '';
+  const cluster = confSections(conf)
+    .find(({ path }) => path === 'totem')
+    ?.values.get('cluster_name');
+  const isSample = cluster === 'debian' && clusterNodes(conf).every(({ name }) => name === 'node1');
+  const members = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
+  if (!isSample && members.length < 2) return undefined;
+
+  const file = isSample ? 'is the sample file of the package' : `has the ring address ${address}`;
+  const message = `${usualConf} ${file}, so no other node can reach this one. If the cluster runs elsewhere too, both sides may run the same resources`;
+  const remedy = `stop the cluster here: systemctl stop pacemaker corosync; copy ${usualConf} from a working node; then: muster up; for a new cluster: pcs cluster setup NAME NODE NODE`;
+  const effect = `this node forms a cluster of its own on ${address}`;
+  return { code: 'ring-loopback', severity: 'warning', effect, blocks: false, message, remedy };
+}
+
+/**
+ * Matches what corosync-qdevice logs when the quorum server accepts its connection and then drops it. A server that is
+ * switched off causes other lines.
+ */
+const hangsUp = /Disconnecting from server|certificate verification failure/;
+
+export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
+  if (!quorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
+  const [answer, { lines }] = await Promise.all([
+    ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }),
+    readLog(ports, { unit: qdevice, id: '' }, signal, { timeout, lines: 2 }),
+  ]);
+
+  const connection = deviceConnection(answer);
+  if (!connection || connection.state.startsWith('Connected')) return undefined;
+  // muster requires two logged disconnects, because a single one may come from a restart of the quorum server.
+  if (lines.filter(line => hangsUp.test(line)).length < 2) return undefined;
+
+  const host = connection.server.replace(/:\d+$/, '');
+  const message = `the quorum server ${host} accepts the connection of corosync-qdevice, which then breaks, most often because of new certificates`;
+  const remedy = `see the reason on ${host}: journalctl -u corosync-qnetd | tail; if its certificates are new, ${renewQuorumDevice}`;
+  return {
+    code: 'qdevice-dropped',
+    severity: 'warning',
+    effect: 'the quorum device refuses this node',
+    blocks: false,
+    message,
+    remedy,
+  };
+}
+
+/**
+ * How long pacemaker_remote may run without a connection from the cluster before muster warns. A cluster that expects
+ * this node tries to connect every few seconds.
+ */
+const connectsWithin: Milliseconds = 30_000;
+
+export async function unconnectedRemote({ systemd, files, clock }: Ports): Promise<Obstacle | undefined> {
+  if ((await isRemoteConnected(files)) !== false) return undefined;
+  const { activeEnterAt } = await systemd.details(pacemakerRemote);
+  if (clock.now() - activeEnterAt < connectsWithin) return undefined;
+
+  // The remedy must name the cluster resource that connects to this remote node. That has the node's name, which is
+  // usually the short host name.
+  const [name = 'NODE'] = /^[\w-]+/.exec((await files.read('/proc/sys/kernel/hostname')) ?? '') ?? [];
+  const command = `pcs resource cleanup ${name}`;
+  const message =
+    'no cluster node is connected to pacemaker_remote, so this node runs no resources. The cluster may have given it up after a failure';
+  const remedy = `on a cluster node, see why: muster status; and let it connect again: ${command}`;
+  const effect = 'the cluster has not connected';
+  return { code: 'remote-unconnected', severity: 'warning', effect, blocks: false, message, remedy, command };
+}

@@ -1,0 +1,54 @@
+/** Finds what this node knows beside a problem, without knowing any agent: its failed units and its earlier crashes. */
+import type { Config } from '../../config/config.ts';
+import { countCrashes } from '../../engine/guard.ts';
+import { joinNames, mostNamed } from '../../lib/text.ts';
+import type { Finding } from '../../messages/findings.ts';
+import type { Ports } from '../../ports.ts';
+
+/** Returns the failed units. It leaves out muster's own and those that are `known`, which are reported elsewhere. */
+export async function otherFailedUnits(
+  known: readonly string[],
+  { systemd }: Pick<Ports, 'systemd'>,
+): Promise<string[]> {
+  const failed = await systemd.failedUnits();
+  return failed.filter(unit => !known.includes(unit) && !/^muster[-.]/.test(unit)).toSorted();
+}
+
+/** Describes a row of crashes. One alone is no row. */
+export function describeCrashes(crashes: number, most: number | undefined): Finding | undefined {
+  if (crashes < 2) return undefined;
+  const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
+  const limit =
+    most === undefined
+      ? 'to end a fence loop, add `rejoin: { maxUncleanBoots: 2 }` to the prerequisites file'
+      : `muster holds it after more than ${most} (maxUncleanBoots)`;
+  return {
+    code: 'crashes-in-a-row',
+    severity: 'warning',
+    message,
+    remedy: `to find out why: journalctl -b -1 -e; ${limit}`,
+  };
+}
+
+/** Returns the evidence for the report of a run. It has no log lines, because every user can read that report. */
+export async function findEvidence(
+  { rejoin, services }: Config,
+  hasProblem: boolean,
+  ports: Ports,
+): Promise<Finding[]> {
+  const crashes = describeCrashes(await countCrashes(ports.files), rejoin.maxUncleanBoots);
+  const found = crashes ? [crashes] : [];
+  const failed = hasProblem
+    ? await otherFailedUnits(
+        services.map(({ unit }) => unit),
+        ports,
+      )
+    : [];
+  if (failed.length === 0) return found;
+
+  const message = `${joinNames(failed, mostNamed)} ${failed.length === 1 ? 'has' : 'have'} failed in this boot`;
+  return [
+    ...found,
+    { code: 'failed-units', severity: 'note', message, remedy: 'see the last line of each: muster status' },
+  ];
+}

@@ -1,0 +1,105 @@
+/** Finds what keeps a cluster from doing its work although all daemons of this node run. */
+import { cibPath } from '../../cluster/cib.ts';
+import { askCrmMon, askNodeName, type CrmView } from '../../cluster/crm-mon.ts';
+import type { Running } from '../../cluster/evidence.ts';
+import { inOwnTool } from '../../cluster/remedies.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { fullDisk, saveCib } from '../node/space.ts';
+import { timedOut, within } from '../../lib/async.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import type { Obstacle } from '../../messages/findings.ts';
+import type { Ports } from '../../ports.ts';
+import { isRemoteConnected } from '../../services/pacemaker-remote.ts';
+import { unconnectedRemote } from './lone-node.ts';
+import { missingPeers } from './missing-peers.ts';
+import { examineResources, type Examined } from './resources/examine.ts';
+
+const timeout: Milliseconds = 2000;
+
+export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+  return (await examineRunningNode(running, ports, signal)).obstacles;
+}
+
+/**
+ * Finds problems of a node whose daemons all run, such as missing peers, stopped resources or a full disk. It has a
+ * time limit, never rejects, and leaves out what it cannot check.
+ */
+export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  const { units } = running;
+  const ofDisk = async () => {
+    const full = await fullDisk(units, ports.files);
+    if (!units.includes(pacemaker)) return full;
+    return full.length > 0 ? full : [await unsavedCib(ports, signal)];
+  };
+
+  const [cluster, disk] = await Promise.all([
+    units.includes(corosync)
+      ? ofCluster(running, ports, signal)
+      : ofRemoteNode(running, ports, signal).catch(() => nothing),
+    within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => []),
+  ]);
+
+  const found = [...cluster.obstacles, ...(disk === timedOut ? [] : disk)].filter(one => one !== undefined);
+  return { ...cluster, obstacles: await Promise.all(found.map(one => withOwnTool(one, ports))) };
+}
+
+const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
+
+async function ofRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  if (!running.units.includes(pacemakerRemote)) return nothing;
+  const unconnected = await unconnectedRemote(ports);
+  if (unconnected) return { ...nothing, obstacles: [unconnected] };
+  if (!(await isRemoteConnected(ports.files))) return nothing;
+
+  const [view, node] = await Promise.all([askCrmMon(ports, signal, 3000), askNodeName(ports, signal, 3000)]);
+  return 'reason' in view ? nothing : examineResources({ ...running, view, node }, ports, signal);
+}
+
+/**
+ * Looks for missing peers, and then for stopped resources. It skips the resources without quorum or during a fencing,
+ * because they are then stopped only as a consequence.
+ */
+async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  let { view } = running;
+  const askView = async (): Promise<CrmView | undefined> => {
+    const answer = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
+    view = answer && 'reason' in answer ? undefined : answer;
+    return view;
+  };
+
+  const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(() => []);
+  if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return { ...nothing, obstacles: ofPeers };
+  // A `ready:` of the file replaces the check that learns the name of this node.
+  const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(() => undefined));
+  const examined = await examineResources({ ...running, view, node }, ports, signal).catch(() => nothing);
+  return { ...examined, obstacles: [...ofPeers, ...examined.obstacles] };
+}
+
+async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
+  const { remedy, command } = obstacle;
+  return {
+    ...obstacle,
+    remedy: await inOwnTool(remedy, files),
+    ...(command !== undefined && { command: await inOwnTool(command, files) }),
+  };
+}
+
+/**
+ * Warns if pacemaker no longer saves its configuration (CIB): it logged `Disabling disk writes`, and cib.xml has an
+ * older version than the running cluster. muster requires both signs, because the log line remains after a repair, and
+ * `cibadmin --bump` raises the version without saving.
+ */
+async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
+  const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
+  const log = await ask('journalctl', '-b', '-t', 'pacemaker-based', '-p', 'err', '--output=cat', '--lines=1000');
+  if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
+
+  const epochOf = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
+  const live = epochOf(await ask('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
+  if (epochOf(await files.read(cibPath, 4096)) >= live) return undefined;
+
+  const effect = 'changes of the configuration are not saved';
+  const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;
+  const remedy = `find the error and fix it: journalctl -b -t pacemaker-based -p err; ${saveCib}`;
+  return { code: 'cib-unsaved', severity: 'warning', effect, blocks: false, message, remedy };
+}

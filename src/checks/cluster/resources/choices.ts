@@ -1,0 +1,72 @@
+/** Finds what an administrator has chosen to stop or keep away. That raises no alarm, but `muster status` says it. */
+import type { TicketNeed } from '../../../cluster/constraints.ts';
+import type { CrmView } from '../../../cluster/crm-mon.ts';
+import { isInStandby } from './cluster-wide.ts';
+import { hasPromoted, lacksPrimary, type WholeResource } from './resource-list.ts';
+import { factsOf, primariesOf, type Scene } from './scene.ts';
+
+export interface Choice {
+  /** `moved` is a ban that `pcs resource move` or `ban` has left, and `banned` any other. */
+  readonly code: 'moved' | 'banned' | 'peer-standby' | 'disabled' | 'unmanaged' | 'ticket' | 'unpromoted';
+  readonly message: string;
+}
+
+/** Returns the choices that crm_mon shows by itself. */
+export function shownChoices(view: CrmView, resources: readonly WholeResource[], node: string | undefined): Choice[] {
+  const services = resources.filter(({ isFenceDevice }) => !isFenceDevice);
+  const ofPeers = view.nodes
+    .filter(peer => peer.name !== node && isInStandby(peer))
+    .map(({ name }): Choice => ({ code: 'peer-standby', message: `${name} is in standby` }));
+  return [...bansFrom(node, view, services), ...ofPeers, ...services.flatMap(one => switchedOff(one, view) ?? [])];
+}
+
+function bansFrom(node: string | undefined, view: CrmView, services: readonly WholeResource[]): Choice[] {
+  const names = new Set(services.flatMap(({ names }) => names));
+  const bans = [...view.bans, ...view.promotionBans].filter(ban => ban.node === node && ban.isMandatory);
+  return bans
+    .filter(({ resource }) => names.has(resource))
+    .map(({ id, resource, isOfPromotion }) => ({
+      code: id.startsWith('cli-') ? 'moved' : 'banned',
+      message: `${id} keeps ${isOfPromotion ? 'the primary of ' : ''}${resource} from this node`,
+    }));
+}
+
+function switchedOff({ id, isDisabled, instances }: WholeResource, view: CrmView): Choice | undefined {
+  if (isDisabled) return { code: 'disabled', message: `${id} is disabled` };
+  if (view.maintenanceMode || instances.every(({ managed }) => managed)) return undefined;
+  return { code: 'unmanaged', message: `${id} is unmanaged` };
+}
+
+/** Returns the choices that only the CIB shows. */
+export function configuredChoices(scene: Scene): Choice[] {
+  const waiting = scene.resources.filter(one => (one.runsNowhere && !one.isDisabled) || lacksPrimary(one));
+  return waiting.flatMap((resource): Choice[] => {
+    const { id, runsNowhere } = resource;
+    const [need] = missingTickets(resource, scene);
+    if (need) return [{ code: 'ticket', message: `${id} waits for the ticket ${need.ticket}` }];
+    if (runsNowhere || !staysUnpromoted(resource, scene)) return [];
+    return [{ code: 'unpromoted', message: `${id} is set to have no primary` }];
+  });
+}
+
+/**
+ * True if the resource is stopped on purpose: it is disabled, or this site of a multi-site cluster lacks its ticket.
+ * Also true if it needs a promoted clone whose promotion is deliberately prevented.
+ */
+export function isMeantToStop(resource: WholeResource, scene: Scene): boolean {
+  if (resource.isDisabled || missingTickets(resource, scene).some(({ onlyToPromote }) => !onlyToPromote)) return true;
+  return primariesOf(resource, scene).some(
+    ([primary, { role }]) => role === 'promoted' && !hasPromoted(primary) && staysUnpromoted(primary, scene),
+  );
+}
+
+/** True if a ticket, `target-role` or `promoted-max` asks for a clone without a primary. */
+export function staysUnpromoted(clone: WholeResource, scene: Scene): boolean {
+  if (missingTickets(clone, scene).length > 0 || clone.instances.some(({ demoted }) => demoted)) return true;
+  const metas = clone.names.flatMap(name => scene.cib.meta.get(name) ?? []);
+  return metas.some(meta => meta.get('promoted-max') === '0' || meta.get('master-max') === '0');
+}
+
+function missingTickets(resource: WholeResource, { cib }: Scene): TicketNeed[] {
+  return factsOf(resource, cib.tickets).filter(({ ticket }) => !cib.heldTickets.has(ticket));
+}

@@ -1,0 +1,52 @@
+/** Finds the settings that keep every resource of a cluster from starting. */
+import { lacksFenceDevice } from '../../../cluster/cib.ts';
+import type { CrmNode } from '../../../cluster/crm-mon.ts';
+import { addFenceDevice, allowAllResources } from '../../../cluster/remedies.ts';
+import { joinNames, mostNamed } from '../../../lib/text.ts';
+import { shellQuote } from '../../../systemd/unit-name.ts';
+import type { Reason, Scene } from './scene.ts';
+
+export function clusterWideReason(scene: Scene): Reason | undefined {
+  const { view, cib } = scene;
+  if (view.stopsAll) {
+    const message = 'the cluster property stop-all-resources is set';
+    const remedy = `if the resources may run again: ${allowAllResources}`;
+    return { code: 'stop-all-resources', message, command: allowAllResources, remedy, proof: 'always' };
+  }
+
+  if (lacksFenceDevice(cib, view.resources)) {
+    const message = 'fencing is on, but the cluster has no fence device';
+    return {
+      code: 'no-fence-device',
+      message,
+      command: 'pcs stonith create NAME AGENT OPTIONS',
+      remedy: addFenceDevice,
+      proof: 'always',
+    };
+  }
+
+  const members = view.nodes.filter(({ type, online }) => type !== 'remote' && online);
+  if (members.length === 0 || !members.every(isInStandby)) return undefined;
+  const names = members.map(({ name }) => name);
+  const command = leaveStandby(names, scene);
+  const message = `every node that is online is in standby: ${joinNames(names, mostNamed)}`;
+  return { code: 'all-nodes-standby', message, command, remedy: `end the standby: ${command}`, proof: 'always' };
+}
+
+/**
+ * True if an administrator has put the node in standby. Pacemaker also reports a joining node as standby, and one with
+ * a failure under `on-fail=standby`.
+ */
+export function isInStandby({ standby, pending, standby_onfail }: CrmNode): boolean {
+  return standby && !pending && !standby_onfail;
+}
+
+/**
+ * Returns the command that ends the standby of these nodes, normally `pcs node unstandby --all`. pcs cannot end a
+ * standby set with `--lifetime reboot`. If all nodes have that kind, it returns a crm_standby command for the first.
+ */
+export function leaveStandby(names: readonly string[], { cib }: Scene): string {
+  const [first = ''] = names;
+  if (!names.every(name => cib.inStandbyUntilReboot.has(name))) return 'pcs node unstandby --all';
+  return `crm_standby --node ${shellQuote(first)} --delete --lifetime reboot`;
+}

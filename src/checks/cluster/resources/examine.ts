@@ -1,0 +1,98 @@
+/** Gathers the facts from which muster judges the resources. It calls no cluster tool unless crm_mon shows a problem. */
+import { askAgentOutput } from '../../../cluster/agent-output.ts';
+import { askCrmMon, type CrmView, type FailCount } from '../../../cluster/crm-mon.ts';
+import type { Running } from '../../../cluster/evidence.ts';
+import { askLiveCib, isDcIdle } from '../../../cluster/live-cib.ts';
+import type { Obstacle } from '../../../messages/findings.ts';
+import type { Ports } from '../../../ports.ts';
+import { completeUnitName } from '../../../systemd/unit-name.ts';
+import { configuredChoices, shownChoices, type Choice } from './choices.ts';
+import { outagesOf, type Moment } from './outages.ts';
+import { lacksPrimary, stoppedOf, stuckOn, wholeResources, type WholeResource } from './resource-list.ts';
+import { sceneOf, type Scene } from './scene.ts';
+import { onceFenced, peersOut, runningElsewhere, shareOf, showsTroubleOn, type MissingUnits } from './share.ts';
+
+export interface Examined {
+  readonly obstacles: Obstacle[];
+  readonly choices: readonly Choice[];
+  readonly failCounts: readonly FailCount[];
+}
+
+type ExaminePorts = Pick<Ports, 'commands' | 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
+type Question = Pick<Running, 'node' | 'quotesLogs'> & { readonly view: CrmView };
+
+/** Rejects only on abort, or if systemd does not answer. */
+export async function examineResources(
+  question: Question,
+  ports: ExaminePorts,
+  signal: AbortSignal,
+): Promise<Examined> {
+  const { view, node = '', quotesLogs } = question;
+  const resources = wholeResources(view);
+  const shown = { obstacles: [], choices: shownChoices(view, resources, node), failCounts: view.failCounts };
+  if (view.dc === undefined) return shown;
+
+  const missingUnits = await askMissingUnits(runningElsewhere(node, resources), ports);
+  if (missingUnits.size === 0 && !showsProblem(view, node)) return shown;
+
+  const [cib, isIdle] = await Promise.all([askLiveCib(ports, signal), isDcIdle(view.dc, ports, signal)]);
+  if (cib === undefined) return { ...shown, obstacles: [unexamined] };
+  const now = ports.clock.wallTime().getTime();
+  const scene = sceneOf(view, cib);
+  const known = { ...shown, choices: [...configuredChoices(scene), ...shown.choices] };
+  if (obstaclesOf(scene, { isIdle, now, node, missingUnits }).length === 0) return known;
+
+  // A resource that crm_mon showed as stopped may have started before Pacemaker reported that no actions are pending.
+  // To avoid a false warning, muster runs crm_mon again and checks that the same resources are still stopped.
+  const again = await askCrmMon(ports, signal, 4000);
+  const latest = 'reason' in again ? view : again;
+  const isStill = isIdle && latest === again && idsOfOutages(latest) === idsOfOutages(view);
+
+  const failures = [...latest.failures, ...cib.failedProbes];
+  const quoted = quotesLogs ? await askAgentOutput(failures, { view: latest, node }, ports, signal) : failures;
+  const obstacles = obstaclesOf(sceneOf(latest, cib, quoted), { isIdle: isStill, now, node, missingUnits });
+  return { ...known, obstacles };
+}
+
+const unexamined: Obstacle = {
+  code: 'not-visible',
+  severity: 'warning',
+  effect: 'muster could not check the resources',
+  blocks: false,
+  message: 'crm_mon shows a stopped or failed resource or a fenced node, and cibadmin does not answer',
+  remedy: 'see for yourself: crm_mon -1 --inactive',
+};
+
+interface Here extends Moment {
+  readonly node: string;
+  readonly missingUnits: MissingUnits;
+}
+
+export function obstaclesOf(scene: Scene, here: Here): Obstacle[] {
+  return [...outagesOf(scene, here), ...shareOf(here.node, scene, here.missingUnits), ...peersOut(scene)];
+}
+
+function showsProblem(view: CrmView, node: string): boolean {
+  return idsOfOutages(view) !== '' || showsTroubleOn(node, view) || onceFenced(view).length > 0;
+}
+
+function idsOfOutages(view: CrmView): string {
+  const resources = wholeResources(view);
+  const impaired = resources.filter(one => lacksPrimary(one) || stuckOn(one).length > 0);
+  return [...stoppedOf(resources, view), ...impaired].map(({ id }) => id).join();
+}
+
+/** Asks systemd, because Pacemaker's probe takes a missing unit for a stopped one. */
+async function askMissingUnits(resources: readonly WholeResource[], { systemd }: ExaminePorts): Promise<MissingUnits> {
+  const wanted = resources.flatMap(({ id, instances: [first] }) => {
+    const name = first?.replica === undefined ? /^systemd:(.+)$/.exec(first?.agent ?? '')?.[1] : undefined;
+    return name === undefined ? [] : [{ id, unit: completeUnitName(name) }];
+  });
+  if (wanted.length === 0) return new Map();
+
+  const states = await systemd.list(wanted.map(({ unit }) => unit));
+  const missing = states.filter(({ loadState }) => loadState !== 'loaded');
+  return new Map(
+    wanted.flatMap(({ id, unit }) => missing.filter(({ name }) => name === unit).map(one => [id, one] as const)),
+  );
+}

@@ -1,0 +1,129 @@
+/** Explains why Pacemaker does not place a resource on one node. */
+import { pacemakerFlag } from '../../../cluster/cib.ts';
+import { infinity } from '../../../cluster/cib-elements.ts';
+import { anyResource, roleOf, type Location, type ResourceRole } from '../../../cluster/constraints.ts';
+import type { CrmNode, FailCount, Failure } from '../../../cluster/crm-mon.ts';
+import type { LiveCib } from '../../../cluster/live-cib.ts';
+import { isInStandby } from './cluster-wide.ts';
+import type { WholeResource } from './resource-list.ts';
+import { factsOf, primariesOf, type Scene } from './scene.ts';
+
+export type Exclusion = { readonly node: string } & (
+  | { readonly by: 'failure'; readonly failure: Failure }
+  /**
+   * A location constraint keeps the resource off the node. The kind `move` comes from `pcs resource ban` or `move`, and
+   * `plan` depends on the time or site. `rule` tests a changing node attribute, and `location` never changes by itself.
+   */
+  | { readonly by: 'move' | 'rule' | 'plan' | 'location'; readonly location: Location; readonly resource: string }
+  /**
+   * A colocation constraint excludes the node. The resource must run with a `partner` that is elsewhere, or apart from
+   * a `rival` that is here.
+   */
+  | { readonly by: 'partner' | 'rival'; readonly other: string }
+  | { readonly by: 'opt-in' | 'standby' | 'maintenance' | 'offline' | 'health' | 'unfencing' }
+);
+
+/**
+ * Returns why the resource cannot run on this host. Lasting reasons come first, because no repair helps on a node that
+ * the configuration forbids.
+ */
+export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene): Exclusion | undefined {
+  const node = host.name;
+  const bans = bansOn(node, resource, scene);
+  const lasting = bans.find(({ by }) => by === 'location' || by === 'plan');
+  if (lasting) return lasting;
+  if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
+
+  const failure = barringFailure(resource, host, scene);
+  if (failure) return { node, by: 'failure', failure };
+  // muster blames the node's state, such as standby, before it blames a constraint. Standby also stops the resources
+  // and removes the node attributes that constraints depend on, so these would only be a symptom.
+  return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
+}
+
+/** True if the configuration never lets the resource run on that node, or not at this time or site. */
+export function isLasting(exclusion: Exclusion | undefined): boolean {
+  return exclusion?.by === 'location' || exclusion?.by === 'opt-in' || exclusion?.by === 'plan';
+}
+
+/** Returns the failure after which Pacemaker does not try the resource on this node again. */
+export function barringFailure(resource: WholeResource, host: CrmNode, scene: Scene): Failure | undefined {
+  const node = host.name;
+  const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
+  const isStartFatal = pacemakerFlag(scene.cib.options.get('start-failure-is-fatal') ?? '') !== false;
+  const fatal = failures.find(({ action, isHard }) => isHard || (action === 'start' && isStartFatal));
+  if (fatal) return fatal;
+
+  const reached = factsOf(resource, scene.failCounts).find(one => one.node === node && one.isAtThreshold);
+  if (reached === undefined) return host.standby_onfail ? failures[0] : undefined;
+  const reason = `its fail count of ${describeCount(reached)} has reached migration-threshold`;
+  const [last] = failures;
+  if (last) return { ...last, reason: `${last.reason}; ${reason}` };
+  return { operation: '', resource: reached.resource, action: 'operation', node, reason, isBare: false, isHard: false };
+}
+
+/** Writes a fail count as pcs and crmsh do. */
+export function describeCount({ count }: FailCount): string {
+  return count >= infinity ? 'INFINITY' : String(count);
+}
+
+const siteAttributes = ['#cluster-name', '#site-name'];
+
+function bansOn(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
+  const here = factsOf(resource, bans).filter(ban => ban.node === node);
+  return here.flatMap(ban => {
+    const location = locationsOf(resource, cib).find(({ id, ruleIds }) => id === ban.id || ruleIds.includes(ban.id));
+    return location ? [{ node, by: kindOf(location, cib), location, resource: ban.resource }] : [];
+  });
+}
+
+function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[] {
+  return [...factsOf(resource, locations), ...(locations.get(anyResource) ?? [])];
+}
+
+function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 'rule' | 'plan' | 'location' {
+  if (id.startsWith('cli-')) return 'move';
+  if (hasDates || attributes.some(name => siteAttributes.includes(name))) return 'plan';
+  // A location rule counts as a permanent ban if it tests only node attributes that never change by themselves. Those
+  // are built-in ones, such as `#uname`, and ones that last through a reboot.
+  const isFixed = (name: string) => name.startsWith('#') || cib.permanentAttributes.has(name);
+  return attributes.every(isFixed) ? 'location' : 'rule';
+}
+
+/**
+ * True if the resource is eligible for this node. With `symmetric-cluster=false`, that takes a location constraint that
+ * names the node or has a rule, which muster assumes to match.
+ */
+function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
+  const needsMember =
+    resource.isFenceDevice || resource.instances.some(({ agent }) => agent === 'ocf:pacemaker:remote');
+  if (needsMember && host.type === 'remote') return false;
+  if (pacemakerFlag(cib.options.get('symmetric-cluster') ?? '') !== false) return true;
+  return locationsOf(resource, cib).some(({ node, score }) => node === '' || (node === host.name && score >= 0));
+}
+
+function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
+  const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
+    const here = instances.filter(({ nodes }) => nodes.includes(node));
+    // muster ignores the required role, such as promoted, for a resource in a container (bundle). crm_mon lists each
+    // container as a separate node and shows the role there, not on its host.
+    return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
+  };
+
+  const partners = primariesOf(resource, scene).filter(([one, need]) => need.needsSameNode && !one.runsNowhere);
+  const [partner] = partners.find(([one, need]) => !runsHere(one, need.role)) ?? [];
+  if (partner) return { node, by: 'partner', other: partner.id };
+
+  const rivals = factsOf(resource, scene.cib.rivals).flatMap(name => scene.byName.get(name) ?? []);
+  const rival = rivals.find(one => one !== resource && runsHere(one));
+  return rival && { node, by: 'rival', other: rival.id };
+}
+
+function byState(host: CrmNode, { view }: Scene): Exclusion | undefined {
+  const node = host.name;
+  if (isInStandby(host)) return { node, by: 'standby' };
+  if (!host.online) return { node, by: 'offline' };
+  if (host.maintenance) return { node, by: 'maintenance' };
+  if (host.health === 'red') return { node, by: 'health' };
+  return view.notUnfenced.includes(node) ? { node, by: 'unfencing' } : undefined;
+}

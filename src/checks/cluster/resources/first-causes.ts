@@ -1,0 +1,107 @@
+/**
+ * Finds the root causes among stopped cluster resources: those that are stopped for a reason of their own, and not
+ * because they depend on another. It does no I/O.
+ */
+import type { CrmNode } from '../../../cluster/crm-mon.ts';
+import { isMeantToStop } from './choices.ts';
+import { clusterWideReason } from './cluster-wide.ts';
+import { exclusionOf, isLasting } from './exclusions.ts';
+import { blocked, noReason, reasonOf } from './reasons.ts';
+import { stoppedOf, stuckOn, type WholeResource } from './resource-list.ts';
+import { onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+
+export interface FirstCause {
+  readonly reason: Reason;
+  /** The ids of the cluster resources that are stopped directly because of `reason`. */
+  readonly resources: readonly string[];
+  /** The number of other resources that wait for the stopped ones. */
+  readonly followers: number;
+  readonly isClusterWide: boolean;
+}
+
+export function firstCauses(scene: Scene): FirstCause[] {
+  const down = scene.resources.filter(({ runsNowhere }) => runsNowhere);
+  const waitsFor = new Map(down.map(resource => [resource, stoppedPrimariesOf(resource, scene)]));
+  const open = new Set(stoppedOf(down, scene.view));
+  const close = closing(open, waitsFor);
+  const stuck = scene.resources
+    .filter(resource => stuckOn(resource).length > 0)
+    .map(resource => {
+      open.delete(resource);
+      return {
+        reason: blocked(resource, scene),
+        resources: [resource.id],
+        followers: close([resource]),
+        isClusterWide: false,
+      };
+    });
+  close(down.filter(resource => isMeantToStop(resource, scene)));
+
+  const general = open.size > 0 ? clusterWideReason(scene) : undefined;
+  if (general)
+    return [...stuck, { reason: general, resources: [...open].map(({ id }) => id), followers: 0, isClusterWide: true }];
+
+  const heads = [...open].filter(resource => !waitsFor.get(resource)?.some(primary => open.has(primary)));
+  const reasons = new Map(heads.map(resource => [resource, reasonOf(resource, scene)]));
+  close(heads.filter(resource => reasons.get(resource) === onPurpose));
+
+  const found: { readonly id: string; readonly reason: Reason | undefined; readonly followers: number }[] = [];
+  const blame = (resource: WholeResource, reason: Reason | typeof onPurpose | undefined) => {
+    if (!open.has(resource)) return;
+    const followers = close([resource]) - 1;
+    if (reason !== onPurpose) found.push({ id: resource.id, reason, followers });
+  };
+  for (const [resource, reason] of reasons) blame(resource, reason);
+
+  // Stopped resources that are still unexplained depend on each other in a cycle, such as an order constraint one way
+  // and a colocation the other.
+  for (const resource of open) {
+    const reason = reasonOf(resource, scene);
+    if (reason) blame(resource, reason);
+  }
+  for (const resource of open) blame(resource, undefined);
+
+  const stopped = [...Map.groupBy(found, ({ reason }) => reason?.message).values()].map(alike => ({
+    reason: alike[0]?.reason ?? noReason,
+    resources: alike.map(({ id }) => id),
+    followers: alike.reduce((sum, { followers }) => sum + followers, 0),
+    isClusterWide: false,
+  }));
+  return [...stuck, ...stopped];
+}
+
+type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
+
+/**
+ * Returns a function that marks stopped resources, and all that depend on them, as explained by removing them from the
+ * set `open`. That function returns how many it removed.
+ */
+function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
+  const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));
+  const followersOf = Map.groupBy(pairs, ({ primary }) => primary);
+  return first => {
+    const reached = new Set(first);
+    for (const resource of reached) for (const { follower } of followersOf.get(resource) ?? []) reached.add(follower);
+    return [...reached].filter(resource => open.delete(resource)).length;
+  };
+}
+
+function stoppedPrimariesOf(resource: WholeResource, scene: Scene): WholeResource[] {
+  const primaries = primariesOf(resource, scene).map(([primary]) => primary);
+  // A guest node (a VM) depends on the resource that runs it. Pacemaker represents the guest by an implicit resource
+  // with the node's name.
+  const guest = scene.hosts.find(({ name }) => name === resource.id)?.id_as_resource ?? [];
+  const ofNodes = [guest, connectionsFor(resource, scene)].flat().flatMap(name => scene.byName.get(name) ?? []);
+  return [...primaries, ...ofNodes].filter(({ runsNowhere }) => runsNowhere);
+}
+
+/**
+ * If a resource may run only on remote or guest nodes that are offline, returns the ids of the resources that bring
+ * those nodes online.
+ */
+function connectionsFor(resource: WholeResource, scene: Scene): string[] {
+  const isAway = ({ type, online }: CrmNode) => type === 'remote' && !online;
+  if (!scene.hosts.some(isAway)) return [];
+  const allowed = scene.hosts.filter(host => !isLasting(exclusionOf(resource, host, scene)));
+  return allowed.every(isAway) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
+}

@@ -1,0 +1,117 @@
+/** Asks the scheduler which resources would run nowhere, or lose their primary, if this node stopped. */
+import { pacemakerFlag } from '../../../cluster/cib.ts';
+import { askNodeName, type CrmView, type Tools } from '../../../cluster/crm-mon.ts';
+import { askCibText, readLiveCib, type LiveCib } from '../../../cluster/live-cib.ts';
+import { simulate } from '../../../cluster/scheduler.ts';
+import type { Milliseconds } from '../../../lib/duration.ts';
+import { joinNames, mostNamed } from '../../../lib/text.ts';
+import { leaveStandby } from './cluster-wide.ts';
+import { exclusionOf } from './exclusions.ts';
+import { noReason, reasonOf } from './reasons.ts';
+import { hasPromoted, wholeResources, type WholeResource } from './resource-list.ts';
+import { onPurpose, primariesOf, sceneOf, type Reason, type Scene } from './scene.ts';
+
+export interface Loss {
+  readonly resource: string;
+  /** The ids of the resource and of its groups and clones. */
+  readonly names: readonly string[];
+  readonly effect: 'runs-nowhere' | 'loses-primary';
+  /** Why no other node takes over. It is empty if the resource only needs another one that is lost. */
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+export interface LossQuestion {
+  readonly losesQuorum: boolean;
+  /** The time limit of one simulation. */
+  readonly timeout: Milliseconds;
+}
+
+export type Losses = { readonly losses: readonly Loss[] } | { readonly reason: string };
+
+/** Rejects only on abort. */
+export async function askLosses(question: LossQuestion, tools: Tools, signal: AbortSignal): Promise<Losses> {
+  const [text = '', node] = await Promise.all([askCibText(tools, signal), askNodeName(tools, signal, 4000)]);
+  const cib = readLiveCib(text);
+  if (cib === undefined) return { reason: 'cibadmin does not answer' };
+  if (cib.meta.size === 0) return { losses: [] };
+  if (node === undefined) return { reason: 'crm_node does not report the name of this node' };
+
+  const compare = async (transitions: number): Promise<Losses> => {
+    const unchanged = { cib: text, transitions, timeout: question.timeout };
+    const [before, after] = await Promise.all([
+      simulate(unchanged, tools, signal),
+      simulate({ ...unchanged, ...question, leaving: node }, tools, signal),
+    ]);
+    if ('reason' in before) return before;
+    if ('reason' in after) return after;
+    const left = after.resources.find(({ managed, nodes }) => managed && nodes.includes(node));
+    if (left) return { reason: `the scheduler plans no stop of ${left.id} on this node` };
+    return { losses: lossesOf(before, sceneOf(after, cib), { ...question, node }) };
+  };
+
+  // A simulation does not record a shutdown lock, so a further transition would wrongly move the locked resources.
+  const first = await compare(1);
+  if ('reason' in first || first.losses.length === 0 || locksAtShutdown(cib)) return first;
+  const settled = await compare(3);
+  return 'reason' in settled ? first : settled;
+}
+
+function locksAtShutdown({ options }: LiveCib): boolean {
+  return pacemakerFlag(options.get('shutdown-lock') ?? '') === true;
+}
+
+type Stop = Pick<LossQuestion, 'losesQuorum'> & { readonly node: string };
+type Words = Pick<Reason, 'message' | 'remedy'>;
+
+/** Compares the two futures, so that a resource that is down or moving anyway does not count against the stop. */
+function lossesOf(before: CrmView, after: Scene, stop: Stop): Loss[] {
+  const running = new Map(wholeResources(before).flatMap(one => (one.runsNowhere ? [] : [[one.id, one] as const])));
+  const isLost = (resource: WholeResource) => {
+    const was = running.get(resource.id);
+    // The connection to a remote node is a resource with the name of that node.
+    if (was === undefined || resource.isFenceDevice || resource.id === stop.node) return false;
+    return resource.runsNowhere || (hasPromoted(was) && !hasPromoted(resource));
+  };
+
+  const lost = after.resources.filter(isLost);
+  const heads = lost.filter(resource => !primariesOf(resource, after).some(([primary]) => isLost(primary)));
+  const others = { ...after, hosts: after.hosts.filter(({ name }) => name !== stop.node) };
+  return lost.map(resource => {
+    const isHead = heads.length === 0 || heads.includes(resource);
+    const { message: reason = '', remedy = '' } = isHead ? explain(resource, others, stop) : {};
+    const effect = resource.runsNowhere ? 'runs-nowhere' : 'loses-primary';
+    return { resource: resource.id, names: resource.names, effect, reason, remedy };
+  });
+}
+
+function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop): Words {
+  if (losesQuorum) return { message: 'the other nodes would have no quorum', remedy: '' };
+  if (others.hosts.length === 0) return { message: 'the cluster has no other node', remedy: '' };
+
+  const inStandby = others.hosts
+    .filter(host => exclusionOf(resource, host, others)?.by === 'standby')
+    .map(({ name }) => name);
+  if (inStandby.length > 0) {
+    const message = `${joinNames(inStandby, mostNamed)} ${inStandby.length === 1 ? 'is' : 'are'} in standby`;
+    return { message, remedy: `end the standby: ${leaveStandby(inStandby, others)}` };
+  }
+  if (!resource.runsNowhere) return withoutSuccessor(resource, others);
+
+  const reason = reasonOf(resource, others);
+  if (reason === onPurpose)
+    return { message: `a rule on the date or site keeps ${resource.id} from the other nodes`, remedy: '' };
+  if (reason === undefined && locksAtShutdown(others.cib))
+    return { message: 'shutdown-lock keeps resources for this node', remedy: '' };
+  return reason ?? noReason;
+}
+
+function withoutSuccessor({ id, names }: WholeResource, { view, hosts }: Scene): Words {
+  const ban = view.promotionBans.find(
+    one => names.includes(one.resource) && hosts.some(({ name }) => name === one.node),
+  );
+  const message = ban
+    ? `the constraint ${ban.id} forbids a promotion on ${ban.node}`
+    : `no other instance of ${id} may be promoted, as when its data is not up to date`;
+  return { message, remedy: `check the replication of ${id}; ${noReason.remedy}` };
+}

@@ -1,0 +1,280 @@
+/** Explains why one resource runs nowhere, although everything that it depends on runs. */
+import { pacemakerFlag } from '../../../cluster/cib.ts';
+import type { Failure } from '../../../cluster/crm-mon.ts';
+import { redactFileText } from '../../../lib/redact.ts';
+import { joinNames, mostNamed, shortList } from '../../../lib/text.ts';
+import { shellQuote } from '../../../systemd/unit-name.ts';
+import { exclusionOf, type Exclusion } from './exclusions.ts';
+import { hasPromoted, isActiveOn, stuckOn, type WholeResource } from './resource-list.ts';
+import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
+
+/** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
+export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
+  const unpromoted = primariesOf(resource, scene).find(([one, need]) => need.role === 'promoted' && !hasPromoted(one));
+  if (unpromoted) return notPromoted(unpromoted[0], scene);
+
+  const exclusions = scene.hosts.map(host => exclusionOf(resource, host, scene));
+  const everywhere = exclusions.every(one => one !== undefined) ? withoutNode(resource, exclusions) : undefined;
+  if (everywhere === onPurpose) return onPurpose;
+
+  const hold = unmanaged(resource, scene) ?? locked(resource, scene);
+  if (hold) return hold;
+  if (everywhere) return everywhere;
+
+  // A failure on one node can be the whole reason: with invalid parameters or `on-fail=stop`, Pacemaker keeps the
+  // resource stopped on all nodes.
+  const failures = factsOf(resource, scene.failures);
+  if (failures.length > 0) return failed(resource, failures, 'idle');
+  return withoutCapacity(resource, scene);
+}
+
+const scores = 'crm_simulate --live-check --show-scores';
+
+export const repairHealth = [
+  'repair the node; see which #health attribute is red',
+  `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
+] as const;
+
+export const noReason = reasonWith(
+  'resource-stopped',
+  'pacemaker plans no start, and gives no reason',
+  ['see the scores of the nodes', scores],
+  'settled',
+);
+
+function reasonWith(
+  code: Reason['code'],
+  message: string,
+  step: readonly [words: string, command: string],
+  proof: Reason['proof'],
+): Reason {
+  const [words, command] = step;
+  return { code, message, command, remedy: `${words}: ${command}`, proof };
+}
+
+function nodesOf(places: readonly { readonly node: string }[]): string {
+  return joinNames([...new Set(places.map(({ node }) => node))], mostNamed);
+}
+
+// The next functions explain a resource that has failed.
+
+const longestWords = 240;
+
+function describeFailures(failures: readonly Failure[]): string {
+  const alike = Map.groupBy(failures, ({ resource, action, reason }) => [resource, action, reason].join('\0'));
+  const sentences = [...alike.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const words = redactFileText(first.reason).slice(0, longestWords);
+    return `the ${first.action} of ${first.resource} failed on ${nodesOf([first, ...others])}${words && `: ${words}`}`;
+  });
+  return shortList(sentences, 2, '; ');
+}
+
+/**
+ * Returns the command that clears a resource's failures. Fence devices get crm_resource, because pcs handles them under
+ * another subcommand.
+ */
+function cleanupOf({ id, isFenceDevice }: WholeResource): string {
+  return isFenceDevice
+    ? `crm_resource --cleanup --resource ${shellQuote(id)}`
+    : `pcs resource cleanup ${shellQuote(id)}`;
+}
+
+function seeDetails({ id }: WholeResource, node: string): string {
+  return `see the details on ${node}: journalctl -b -u pacemaker | grep -F ${shellQuote(id)}`;
+}
+
+export function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
+  const words = `${seeDetails(resource, failures[0]?.node ?? '')}; fix that error; then`;
+  return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
+}
+
+/**
+ * Explains a failed resource that Pacemaker does not recover, because it is blocked or unmanaged. The suggested cleanup
+ * is safe, because Pacemaker checks whether the resource still runs before starting another copy.
+ */
+export function blocked(resource: WholeResource, scene: Scene): Reason {
+  const nodes = stuckOn(resource);
+  const failures = factsOf(resource, scene.failures).filter(({ node }) => nodes.includes(node));
+  const message = describeFailures(failures) || `${resource.id} has failed`;
+  const isOnHold = !resource.instances.some(({ blocked }) => blocked) || scene.view.maintenanceMode;
+  const hold = isOnHold ? unmanaged(resource, scene) : undefined;
+  if (hold) return { ...hold, message: `${message}, and ${hold.message}` };
+
+  const words = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, mostNamed))}; stop it there by hand; then`;
+  const whole = `${message}; pacemaker has blocked it, and does not recover it`;
+  return reasonWith('resource-blocked', whole, [words, cleanupOf(resource)], 'always');
+}
+
+// The next functions explain a resource that an administrator has switched off for a while.
+
+function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
+  const left = (message: string, command: string) =>
+    reasonWith('maintenance-left-on', message, ['when the maintenance is over', command], 'always');
+  if (view.maintenanceMode)
+    return left('the cluster is in maintenance mode', 'pcs property set maintenance-mode=false');
+  if (instances.every(({ managed }) => managed)) return undefined;
+
+  const withMeta = (key: string, value: boolean) =>
+    names.findLast(name => pacemakerFlag(cib.meta.get(name)?.get(key) ?? '') === value);
+  const inMaintenance = withMeta('maintenance', true);
+  if (inMaintenance !== undefined) {
+    const command = `crm_resource --resource ${shellQuote(inMaintenance)} --meta --delete-parameter maintenance`;
+    return left(`${inMaintenance} is in maintenance`, command);
+  }
+  const id = withMeta('is-managed', false);
+  if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${shellQuote(id)}`);
+
+  // If no setting of the resource makes it unmanaged, a node in maintenance may. Pacemaker stops managing every
+  // resource with recorded operations on such a node.
+  const node = view.nodes.find(({ maintenance }) => maintenance)?.name;
+  if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${shellQuote(node)}`);
+  return left('the defaults make resources unmanaged', 'crm_attribute --type rsc_defaults --name is-managed --delete');
+}
+
+function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
+  const node = cib.lockedTo.get(id);
+  if (node === undefined || pacemakerFlag(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
+  const message = `shutdown-lock keeps ${id} for ${node}, where it ran before that node was shut down`;
+  const command = `crm_resource --refresh --resource ${shellQuote(id)} --node ${shellQuote(node)}`;
+  return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
+}
+
+// The next functions explain a resource that is stopped because a clone it needs is promoted nowhere, or because no
+// node has capacity left.
+
+export function notPromoted(primary: WholeResource, scene: Scene): Reason {
+  const hold = unmanaged(primary, scene);
+  if (hold) return hold;
+  const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
+  if (failures.length > 0) return failed(primary, failures, 'idle');
+  const { id } = primary;
+  const ban = scene.view.promotionBans.find(
+    one => one.isMandatory && primary.names.includes(one.resource) && isActiveOn(one.node, primary),
+  );
+  if (ban) {
+    const banned = `${id} is promoted on no node, and the constraint ${ban.id} forbids that on ${ban.node}`;
+    const command = `crm_resource --constraints --resource ${shellQuote(ban.resource)}`;
+    return reasonWith(
+      'resource-not-promoted',
+      banned,
+      [`check the replication of ${id}; see its constraints`, command],
+      'settled',
+    );
+  }
+  const message = `${id} is promoted on no node. Its agent decides that, and often waits for data that is up to date`;
+  const words = `check the replication of ${id}; see the promotion scores`;
+  return reasonWith('resource-not-promoted', message, [words, scores], 'settled');
+}
+
+function withoutCapacity({ id, names }: WholeResource, { cib }: Scene): Reason | undefined {
+  const strategy = cib.options.get('placement-strategy') ?? 'default';
+  if (strategy === 'default' || !names.some(name => cib.withUtilization.has(name))) return undefined;
+  const message = `no node that may run ${id} has enough capacity left for its utilization`;
+  const words = `raise the capacity of a node, or lower the utilization of ${id}; to compare them`;
+  return reasonWith('resource-no-node', message, [words, 'crm_simulate --live-check --show-utilization'], 'idle');
+}
+
+// The rest of this file explains a resource that is allowed on none of the nodes.
+
+/**
+ * If the nodes refuse a resource for different reasons, muster reports the one that comes first here. Reasons that are
+ * easy to repair and probably unintended come first.
+ */
+const ranking: readonly Exclusion['by'][] = [
+  ...(['failure', 'move', 'rule', 'unfencing', 'health', 'maintenance', 'standby', 'plan'] as const),
+  ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),
+];
+
+function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
+  // A standby explains nothing if another node is free except for a rival.
+  const hasRival = exclusions.some(({ by }) => by === 'rival');
+  const telling = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
+  const [first] = telling.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
+  if (!first) return undefined;
+
+  const alike = exclusions.filter(({ by }) => by === first.by);
+  const nodes = nodesOf(alike);
+  const others = alike.length < exclusions.length ? '; no other node may run it' : '';
+  const node = shellQuote(first.node);
+
+  switch (first.by) {
+    case 'standby':
+    case 'plan':
+      return onPurpose;
+    case 'failure':
+      return failed(
+        resource,
+        alike.flatMap(one => (one.by === 'failure' ? one.failure : [])),
+        'always',
+      );
+    case 'move': {
+      const message = `a move or ban has left a constraint that keeps ${first.resource} from ${nodes}${others}`;
+      return reasonWith(
+        'resource-banned',
+        message,
+        ['remove it', `pcs resource clear ${shellQuote(first.resource)}`],
+        'always',
+      );
+    }
+    case 'rule': {
+      const { id, attributes } = first.location;
+      const message = `the rule of ${id} keeps ${first.resource} from ${nodes}, because of the node attribute ${joinNames(attributes)}${others}`;
+      const words = 'repair what sets that attribute; see its values';
+      return reasonWith('resource-banned', message, [words, 'crm_mon --one-shot --show-node-attributes'], 'settled');
+    }
+    case 'location': {
+      const { id } = first.location;
+      const message = `location constraints keep ${first.resource} from ${nodes}${others}`;
+      return reasonWith(
+        'resource-banned',
+        message,
+        [`if it may run on ${first.node}`, `pcs constraint delete ${shellQuote(id)}`],
+        'idle',
+      );
+    }
+    case 'opt-in': {
+      const id = resource.outerId;
+      const message = `symmetric-cluster is off, and no location constraint allows a node for ${id}`;
+      const command = `crm_resource --move --resource ${shellQuote(id)} --node ${node}`;
+      return reasonWith('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
+    }
+    case 'rival':
+    case 'partner': {
+      const tie =
+        first.by === 'rival'
+          ? `keeps ${resource.id} from ${first.other}, which runs on ${nodes}`
+          : `ties ${resource.id} to ${first.other}`;
+      const command = `crm_resource --constraints --resource ${shellQuote(resource.id)}`;
+      return reasonWith(
+        'resource-banned',
+        `a colocation ${tie}${others}`,
+        ['add a node, or change the constraints', command],
+        'idle',
+      );
+    }
+    case 'maintenance':
+      return reasonWith(
+        'maintenance-left-on',
+        `pacemaker starts nothing on ${nodes} during maintenance`,
+        ['when the maintenance is over', `pcs node unmaintenance ${node}`],
+        'always',
+      );
+    case 'offline':
+      return reasonWith(
+        'resource-no-node',
+        `the cluster does not run on ${nodes}${others}`,
+        [`start ${first.node}, and run there`, 'muster up'],
+        'idle',
+      );
+    case 'health':
+      return reasonWith('resource-no-node', `the health of ${nodes} is red${others}`, repairHealth, 'always');
+    case 'unfencing':
+      return reasonWith(
+        'resource-no-node',
+        `the unfencing of ${nodes} has failed${others}`,
+        ['see why: stonith_admin --history "*"; repair the fence device; then', `stonith_admin --unfence ${node}`],
+        'always',
+      );
+  }
+}

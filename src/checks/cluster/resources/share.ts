@@ -1,0 +1,111 @@
+/** Finds what keeps this node, or a peer, from taking over resources that still run elsewhere. */
+import type { CrmNode, CrmView } from '../../../cluster/crm-mon.ts';
+import { joinNames } from '../../../lib/text.ts';
+import type { Obstacle } from '../../../messages/findings.ts';
+import type { UnitState } from '../../../systemd/systemd.ts';
+import { shellQuote } from '../../../systemd/unit-name.ts';
+import { isInStandby } from './cluster-wide.ts';
+import { barringFailure, exclusionOf, isLasting } from './exclusions.ts';
+import { failed, repairHealth } from './reasons.ts';
+import { isActiveOn, serviceNames, type WholeResource } from './resource-list.ts';
+import { primariesOf, type Reason, type Scene } from './scene.ts';
+
+/** Maps the id of a `systemd:` resource to its unit, if systemd cannot load that on this node. */
+export type MissingUnits = ReadonlyMap<string, UnitState>;
+
+type Words = Pick<Reason, 'message' | 'remedy' | 'command'>;
+
+const warning = { severity: 'warning', blocks: false } as const;
+
+/** Returns the resources that this node may have to take over. */
+export function runningElsewhere(node: string, resources: readonly WholeResource[]): WholeResource[] {
+  return resources.filter(one => !one.runsNowhere && !one.isDisabled && !isActiveOn(node, one));
+}
+
+/** True if crm_mon shows any sign that this node cannot do its share. Only then is the CIB worth reading. */
+export function showsTroubleOn(node: string, view: CrmView): boolean {
+  if (view.withFailedProbe.includes(node)) return true;
+  if (view.nodes.some(({ name, health, standby_onfail }) => name === node && (health === 'red' || standby_onfail)))
+    return true;
+  if (view.failCounts.some(one => one.node === node && one.isAtThreshold)) return true;
+  return view.failures.some(one => one.node === node && (one.isHard || one.action === 'start'));
+}
+
+export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits): Obstacle[] {
+  const host = scene.hosts.find(({ name, online }) => name === node && online);
+  if (host === undefined) return [];
+
+  const wanted = runningElsewhere(node, scene.resources).filter(one => isMeantFor(host, one, scene));
+  const barred = wanted.flatMap((resource): Obstacle[] => {
+    const words = whyNotHere(resource, host, scene, missingUnits);
+    if (words === undefined) return [];
+    const { message, remedy, command } = words;
+    const effect = `${host.standby_onfail ? 'no resource can' : `${resource.id} cannot`} run on this node`;
+    return [
+      { code: 'resource-not-here', ...warning, effect, message, remedy, command, notHere: serviceNames([resource]) },
+    ];
+  });
+  return [...unhealthy(host, wanted, scene), ...barred];
+}
+
+/** False if the configuration keeps the resource from this node, or one that it must run with. */
+function isMeantFor(host: CrmNode, resource: WholeResource, scene: Scene): boolean {
+  const tied = new Set([resource]);
+  for (const one of tied) {
+    if (isLasting(exclusionOf(one, host, scene))) return false;
+    for (const [partner, { needsSameNode }] of primariesOf(one, scene)) if (needsSameNode) tied.add(partner);
+  }
+  return true;
+}
+
+function whyNotHere(resource: WholeResource, host: CrmNode, scene: Scene, missing: MissingUnits): Words | undefined {
+  const failure = barringFailure(resource, host, scene);
+  // A node that only votes stays in standby, and has none of the software.
+  if (isInStandby(host) && (failure === undefined || failure.action === 'probe')) return undefined;
+  if (failure) return failed(resource, [failure], 'always');
+
+  const unit = missing.get(resource.id);
+  if (unit === undefined) return undefined;
+  const name = shellQuote(unit.name);
+  if (unit.loadState === 'masked') {
+    const command = `systemctl unmask ${name}`;
+    return { message: `${unit.name} is masked here`, remedy: command, command };
+  }
+  const command = `systemctl status ${name}`;
+  const message = `${unit.name} ${unit.loadState === 'not-found' ? 'is not installed' : 'cannot be loaded'} here`;
+  return { message, remedy: `install or repair that unit; then check it: ${command}`, command };
+}
+
+function unhealthy(host: CrmNode, wanted: readonly WholeResource[], { cib, resources }: Scene): Obstacle[] {
+  if (host.health !== 'red' || wanted.length === 0) return [];
+  // With these strategies, crm_mon calls any negative score red, although other scores may outweigh it.
+  const isWeighed = /^(progressive|custom)$/i.test(cib.options.get('node-health-strategy') ?? '');
+  const isExempt = ({ names }: WholeResource) => names.some(name => cib.meta.get(name)?.has('allow-unhealthy-nodes'));
+  if (isWeighed && resources.some(one => isActiveOn(host.name, one) && !isExempt(one))) return [];
+
+  const [words, command] = repairHealth;
+  const effect = 'the health of this node keeps resources away';
+  const message = `the health of ${host.name} is red`;
+  const remedy = `${words}: ${command}`;
+  return [{ code: 'node-unhealthy', ...warning, effect, message, remedy, command, notHere: serviceNames(wanted) }];
+}
+
+/** Returns the offline nodes that were fenced at some time. They may have joined and been shut down since. */
+export function onceFenced({ nodes, fenced }: CrmView): string[] {
+  const targets = new Set(fenced.filter(({ action }) => action !== 'on').map(({ node }) => node));
+  return nodes.filter(({ name, online, pending }) => !online && !pending && targets.has(name)).map(({ name }) => name);
+}
+
+export function peersOut({ view, cib }: Scene): Obstacle[] {
+  const out = onceFenced(view).filter(name => !cib.withHistory.has(name));
+  const [first] = out;
+  if (first === undefined) return [];
+
+  const names = joinNames(out, 3);
+  const effect = `${names} ${out.length === 1 ? 'is' : 'are'} out after a fencing`;
+  const times = view.fenced.filter(({ node, action }) => node === first && action !== 'on').length;
+  const message = `the cluster has fenced ${first}${times > 1 ? ` ${times} times` : ''}, and it has not joined since`;
+  const command = `stonith_admin --history ${shellQuote(first)}`;
+  const remedy = `see when: ${command}; switch ${names} on, and run there: muster status`;
+  return [{ code: 'peer-out', ...warning, effect, message, remedy, command }];
+}

@@ -1,0 +1,187 @@
+/**
+ * Finds prerequisites that can be met only after the cluster has started, and so would block its start. Also finds
+ * units that both pacemaker and systemd start.
+ */
+import { readCib } from '../../cluster/cib.ts';
+import { clusterNodes, nodeNamed, readCorosyncConf } from '../../cluster/corosync-conf.ts';
+import { fstabPath, readFstab, serversOf } from '../../cluster/fstab.ts';
+import { corosync, pacemaker, pcsd } from '../../cluster/units.ts';
+import { behindTheGate } from '../../config/behind-the-gate.ts';
+import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { describeSpec, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
+import { isUnitName, mountUnitName, shellQuote } from '../../systemd/unit-name.ts';
+import { startersOf } from '../../systemd/systemd.ts';
+import { clusterProvides, isBelow, readDrbd, type Provided } from '../cluster-provides.ts';
+import { collect, factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
+
+const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
+
+/** Finds prerequisites that need the running cluster: a resource in the CIB, or a unit that starts with a daemon. */
+export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
+  return (await Promise.all([checkStartedWithDaemons(node), checkResourceCircles(node)])).flat();
+}
+
+export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> {
+  const cib = await readCib(node.files);
+  const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
+  const provided = clusterProvides(cib, drbd);
+  const behind = behindTheGate(node.config);
+
+  const circlesIn = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
+    if (spec.kind === 'not') return [];
+    const parts = partsOf(spec);
+    const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
+    if (parts.length > 0) return collect(parts, part => circlesIn(name, part, needsEach));
+
+    if (await waitsForLaterPcsd(spec, node)) {
+      const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
+      return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
+    }
+
+    // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
+    // Connecting to a server that the cluster runs may work, because a peer may already run it.
+    const here = provided.find(one => isProvidedHere(spec, one));
+    const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
+    if (!by || (here && (await systemdStarts(spec, node)))) return [];
+
+    const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
+    const what = here
+      ? `${describeSpec(spec)}, which only ${provides}. ${neverMet}`
+      : `${describeSpec(spec)}, which ${provides}. If all nodes start at once, they wait for each other`;
+    const advice = `or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`;
+    return circle(name, needed && here !== undefined, what, advice);
+  };
+
+  const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
+  return collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required));
+}
+
+/**
+ * Builds the finding for a prerequisite that only the running cluster can meet. It is an error if the cluster cannot
+ * start without the prerequisite (`needed`), and otherwise a warning.
+ */
+function circle(name: string, needed: boolean, what: string, advice: string): Finding[] {
+  const message = `prerequisite ${name} waits for ${what}`;
+  const remedy = `remove ${name} from the file, ${advice}`;
+  return [{ code: 'circular', prerequisite: name, severity: needed ? 'error' : 'warning', message, remedy }];
+}
+
+/** Finds the resource whose address the prerequisite connects to, even through a host name or the source of a mount. */
+async function providerOfServer(
+  spec: ConditionSpec,
+  provided: readonly Provided[],
+  node: NodeFacts,
+): Promise<Provided | undefined> {
+  if (provided.every(({ addresses }) => addresses.length === 0)) return undefined;
+  const behind = await collect(await hostsOf(spec, node), host => node.addressesOf(host));
+  return provided.find(({ addresses }) => addresses.some(address => behind.includes(address)));
+}
+
+async function hostsOf(spec: ConditionSpec, { files }: NodeFacts): Promise<string[]> {
+  const { kind, settings } = spec;
+  if (kind === 'ping') return [settings.ping];
+  if (kind !== 'mount' && kind !== 'unit') return [serverOf(spec)?.host].filter(host => host !== undefined);
+
+  const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
+  if (!unit?.endsWith('.mount')) return [];
+  const lines = readFstab((await files.read(fstabPath)) ?? '').filter(line => line.unit === unit);
+  return lines.flatMap(serversOf).map(({ host }) => host);
+}
+
+function isProvidedHere(spec: ConditionSpec, provided: Provided): boolean {
+  const { kind, settings } = spec;
+  if (kind === 'address') return provided.addresses.includes(settings.address);
+  if (kind === 'link') return provided.links.includes(settings.link);
+  if (kind === 'unit') return settings.state !== 'inactive' && provided.units.includes(settings.unit);
+  return !(kind === 'path' && settings.absent) && isBelow(mainSetting(spec), provided);
+}
+
+/**
+ * True if another unit pulls in the unit or mount that this prerequisite waits for. systemd then starts it without the
+ * cluster, so the wait can end.
+ */
+async function systemdStarts({ kind, settings }: ConditionSpec, node: NodeFacts): Promise<boolean> {
+  const mount = kind === 'mount' ? mountUnitName(settings.mount) : undefined;
+  const unit = kind === 'unit' ? settings.unit : mount;
+  return unit !== undefined && startersOf(await node.unit(unit)).length > 0;
+}
+
+function serverOf({ kind, settings }: ConditionSpec): { readonly host: string; readonly port: number } | undefined {
+  if (kind === 'tcp') return settings.tcp;
+  const url = kind === 'http' && URL.parse(settings.http);
+  return url ? { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port) } : undefined;
+}
+
+/**
+ * Returns what a prerequisite waits for, such as `/srv` for `{ mount: /srv }`, or an empty string if that value is not
+ * text.
+ */
+function mainSetting({ kind, settings }: ConditionSpec): string {
+  const value: unknown = Object.entries(settings).find(([key]) => key === kind)?.[1];
+  return typeof value === 'string' ? value : '';
+}
+
+async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<boolean> {
+  if (!node.services.includes(pcsd) || !(await isOwnPcsd(spec, node))) return false;
+
+  // pcsd and pcsd-ruby pull each other in, so only a third unit counts as starting pcsd at boot.
+  const helper = 'pcsd-ruby.service';
+  const starters = startersOf(await node.unit(pcsd));
+  if (starters.includes(helper)) starters.push(...startersOf(await node.unit(helper)));
+  return starters.every(unit => unit === helper || node.services.includes(unit));
+}
+
+/**
+ * True if the prerequisite waits for the socket or port of this node's pcsd. `checkDeadlock` reports a wait for
+ * pcsd.service itself.
+ */
+async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
+  if (spec.kind === 'unix') return /^(\/var)?\/run\/pcsd\.socket$/.test(spec.settings.unix);
+
+  const server = serverOf(spec);
+  if (!server) return false;
+  const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
+  if (server.port !== Number(values.get('PCSD_PORT') ?? 2224)) return false;
+
+  const hostname = (await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '';
+  const own = nodeNamed(hostname, clusterNodes((await readCorosyncConf(files)) ?? ''));
+  const inConf = own ? [...own.names, ...own.addresses] : [];
+  return ['localhost', '127.0.0.1', '::1', hostname, ...inConf].includes(server.host);
+}
+
+/** Finds prerequisites that wait for a unit, such as sbd, that starts only together with a daemon of the cluster. */
+async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
+  const daemons = [...node.services, corosync, pacemaker];
+  const behind = behindTheGate(node.config);
+  const prerequisites = prerequisiteUnits(node.config);
+  if (prerequisites.length === 0) return [];
+
+  const names = prerequisites.map(({ unit }) => unit);
+  const [down, ...pulling] = await Promise.all([factsOfThoseDown(names, node), ...daemons.map(node.unit)]);
+  // A running unit that no cluster daemon wants or requires evidently starts without the cluster. muster skips it, to
+  // save requests to systemd.
+  const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
+  const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
+
+  return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative }) => {
+    if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
+    const starters = [...new Set(startersOf(await node.unit(unit)))];
+    if (starters[0] === undefined || !starters.every(each => daemons.includes(each))) return [];
+    const what = `${unit}, which starts only together with ${starters.join(' and ')}. ${neverMet}`;
+    const advice = `because systemd starts ${unit} when muster starts ${starters[0]}`;
+    return circle(name, required && !alternative, what, advice);
+  });
+}
+
+/** Finds units that are resources of the cluster, and that systemd starts at boot as well. */
+export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
+  return collect(clusterProvides(await readCib(node.files)), async ({ by, units: [unit = ''] }) => {
+    if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];
+    const effect = by.isCloned ? 'before the resources that it needs' : 'on two nodes at once';
+    const message = `${unit} is enabled, but the cluster resource ${by.id} (${by.agent}) starts it too. After a boot it may run ${effect}`;
+    const remedy = `leave its start to the cluster: systemctl disable ${shellQuote(unit)}`;
+    return [{ code: 'resource-enabled', severity: by.isCloned ? 'note' : 'warning', message, remedy }];
+  });
+}

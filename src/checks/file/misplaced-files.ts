@@ -1,0 +1,62 @@
+/** Finds files in /etc/muster that somebody has probably written for muster, but that muster does not read. */
+import { dirname } from 'node:path';
+import { defaultFile, dropInFolder, isDropIn } from '../../config/load-config.ts';
+import { printable } from '../../lib/terminal-text.ts';
+import { mostNamed } from '../../lib/text.ts';
+import type { Finding } from '../../messages/findings.ts';
+import type { Files } from '../../ports.ts';
+import { shellQuote } from '../../systemd/unit-name.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+/**
+ * Matches file names that muster ignores without a warning: backups of editors and package managers, notes, and names
+ * such as `x.disabled`.
+ */
+const leftover =
+  /^[.#]|~$|^readme|\.(bak|old|orig|save|swp|tmp|off|disabled|example|sample|md|txt|rpm\w+|(dpkg|ucf)-\w+)$|\.ya?ml[._-]/i;
+const likeTheFile = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
+const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
+
+interface Misplaced {
+  readonly path: string;
+  /**
+   * The path to which muster advises moving the ignored file. It is in muster's drop-in folder, so that the move does
+   * not replace muster.yaml.
+   */
+  readonly shouldBe: string;
+}
+
+export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
+  // With `--config FILE`, muster reads only that file, so stray files in /etc/muster do not matter.
+  if (config.sources[0] !== defaultFile) return [];
+  return (await misplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
+    code: 'file-ignored',
+    severity: 'warning',
+    message: `muster does not read ${printable(path)}, so it waits for nothing that is in there`,
+    remedy: `make it a drop-in: mkdir -p ${dropInFolder} && mv -n ${shellQuote(path)} ${shellQuote(shouldBe)}`,
+  }));
+}
+
+async function misplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
+  const namesIn = async (folder: string) => ((await files.list(folder).catch(() => undefined)) ?? []).toSorted();
+  const top = dirname(defaultFile);
+  const [beside, dropIns] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
+  const otherFolders = beside.filter(name => likeTheFolder.test(name)).map(name => `${top}/${name}`);
+  const inOthers = await Promise.all(
+    otherFolders.map(async folder => (await namesIn(folder)).map(name => ({ folder, name }))),
+  );
+
+  const found = [
+    ...beside
+      .filter(name => likeTheFile.test(name) && `${top}/${name}` !== defaultFile)
+      .map(name => ({ folder: top, name })),
+    ...dropIns.filter(name => !isDropIn(name)).map(name => ({ folder: dropInFolder, name })),
+    ...inOthers.flat(),
+  ];
+  return found
+    .filter(({ name }) => !leftover.test(name))
+    .map(({ folder, name }) => ({
+      path: `${folder}/${name}`,
+      shouldBe: `${dropInFolder}/${name.replace(/\.(ya?ml|conf|cfg)$/i, '')}.yaml`,
+    }));
+}

@@ -1,0 +1,47 @@
+/** Finds the prerequisites without which a daemon itself cannot start, so that muster does not offer to skip them. */
+import { sbdDisksOf } from '../../cluster/sbd.ts';
+import { clusterDaemons, sbds } from '../../cluster/units.ts';
+import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { leavesOf } from '../../kinds/spec.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { daemonSettings } from '../../systemd/environment-file.ts';
+import { isUp } from '../../systemd/systemd.ts';
+import { collect, type NodeFacts } from '../node-facts.ts';
+
+export async function checkNeededByDaemons(node: NodeFacts): Promise<Finding[]> {
+  const daemons = await Promise.all(clusterDaemons.filter(unit => node.services.includes(unit)).map(node.unit));
+  const needed = new Set(
+    daemons.flatMap(({ requires, requisite, bindsTo }) => [...requires, ...requisite, ...bindsTo]),
+  );
+  const ofSbd = sbds.some(unit => needed.has(unit)) ? await onlyDiskOfSbd(node) : [];
+  return [...(await requiredUnits(needed, node)), ...ofSbd];
+}
+
+function requiredUnits(needed: ReadonlySet<string>, node: NodeFacts): Promise<Finding[]> {
+  const awaited = prerequisiteUnits(node.config).filter(
+    one => needed.has(one.unit) && one.prerequisite.required && !one.alternative,
+  );
+  return collect(awaited, async ({ unit, prerequisite }) =>
+    isUp(await node.unit(unit)) ? [] : [neededBy(prerequisite.name, `a cluster daemon requires ${unit}`)],
+  );
+}
+
+/** Files from before the kind `sbd` name that disk as a `device` or `path`. */
+async function onlyDiskOfSbd({ config, files }: NodeFacts): Promise<Finding[]> {
+  const [disk, ...others] = sbdDisksOf((await daemonSettings('sbd', files)).values);
+  if (disk === undefined || others.length > 0 || (await files.type(disk)) !== undefined) return [];
+  return config.prerequisites
+    .filter(({ spec }) => leavesOf(spec).some(({ settings }) => Object.values(settings).includes(disk)))
+    .map(({ name }) => neededBy(name, `sbd needs ${disk}`));
+}
+
+function neededBy(prerequisite: string, reason: string): Finding {
+  const message = `${reason}, so the cluster cannot start without ${prerequisite}, even if you skip it`;
+  return {
+    code: 'needed-by-daemon',
+    severity: 'note',
+    message,
+    remedy: `if it does not come: muster check ${prerequisite}`,
+    prerequisite,
+  };
+}

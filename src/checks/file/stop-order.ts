@@ -1,0 +1,109 @@
+/** Works out which units systemd has to stop after pacemaker, and checks whether it does. */
+import { bootUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../gate/units.ts';
+import { pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { unitsUnderTheCluster } from '../../config/prerequisite-units.ts';
+import type { Ways } from '../../lib/graph.ts';
+import type { Finding } from '../../messages/findings.ts';
+import type { Files } from '../../ports.ts';
+import type { UnitState } from '../../systemd/systemd.ts';
+import { isUnitName } from '../../systemd/unit-name.ts';
+import { stopsAfter, waysFrom, type NodeFacts } from '../node-facts.ts';
+import { notLoaded, removeOrder, startedLater } from './units.ts';
+
+/**
+ * Returns the units that stop after pacemaker at shutdown, according to muster's drop-in for muster-stop-order.target.
+ * The list may be older than muster.yaml.
+ */
+export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
+  const text = await files.read(generatedDropIn(stopOrderTarget)).catch(() => undefined);
+  return text?.match(/(?<=^After=)\S+/gm) ?? [];
+}
+
+/**
+ * pacemaker's resource agent nfsserver stops these units along with nfs-server.service, so they must not be ordered to
+ * stop after pacemaker.
+ */
+const nfsHelpers = ['nfs-mountd', 'nfs-idmapd', 'nfsdcld', 'rpc-statd', 'rpc-gssd'].map(name => `${name}.service`);
+
+/** Finds storage and network units that systemd could stop while pacemaker still stops its resources. */
+export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
+  const units = unitsUnderTheCluster(node.config);
+  const manager = node.services.find(unit => unit === pacemaker || unit === pacemakerRemote);
+  if (units.length === 0 || manager === undefined) return [];
+
+  const safe = await stopsAfter(manager, units, node);
+  const isInForce = (await node.unit(stopOrderUnit)).unitFileState === 'enabled';
+  const written = isInForce ? await writtenStopOrder(node.files) : [];
+  const exposed = units.filter(unit => !safe.has(unit) && !written.includes(unit));
+  if (exposed.length === 0) return [];
+
+  const ordered = await unitsToStopLater(node);
+  const states = await node.states(exposed.filter(unit => ordered.includes(unit)));
+  // Report a unit only once if it is listed under two names, such as iscsi.service and open-iscsi.service on Debian.
+  const distinct = [...states.values()].filter(({ name, id }) => name === id || !states.has(id));
+  return distinct.filter(canRun).map(({ name: unit }) => ({
+    code: 'stop-order',
+    severity: 'warning',
+    message: `at shutdown, systemd may stop ${unit} while ${manager.replace('.service', '')} still needs it. A resource that then fails to stop gets this node fenced`,
+    remedy: 'make systemd stop it after the cluster: muster plan --fix',
+  }));
+}
+
+/** Finds units of `stopAfterPacemaker` for which the setting has no effect. */
+export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[]> {
+  const units = node.config.stopAfterPacemaker;
+  const [ways, ...facts] = await Promise.all([afterTheCluster(units, node), ...units.map(node.unit)]);
+  const role = 'which is in stopAfterPacemaker';
+
+  return facts.flatMap((unit): Finding[] => {
+    const load = canRun(unit) ? [] : notLoaded(unit, role, false);
+    const way = ways.get(unit.name);
+    if (load.length > 0 || way === undefined) return load;
+
+    const [fact, remedy] =
+      way.length > 1
+        ? [`starts only after ${way[0] ?? ''}`, `${removeOrder(way)}; then: muster plan --fix`]
+        : ['is a service or a resource of the cluster', 'remove it from stopAfterPacemaker'];
+    const message = `${unit.name}, ${role}, ${fact}, so systemd cannot stop it after pacemaker`;
+    return [{ code: 'stop-order', severity: 'warning', message, remedy }];
+  });
+}
+
+/**
+ * Returns the storage, network and other units that the cluster needs, and that systemd should therefore stop after
+ * pacemaker. It leaves out those for which that order would be a dependency cycle.
+ */
+export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
+  const units = unitsUnderTheCluster(node.config);
+  const later = await afterTheCluster(units, node);
+  return units.filter(unit => !later.has(unit));
+}
+
+/**
+ * Reports units that muster's drop-in stops after pacemaker, but that have since become cluster resources or start
+ * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
+ */
+export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
+  const wrong = await afterTheCluster(await writtenStopOrder(node.files), node);
+  return [...wrong.keys()].map(unit => ({
+    code: 'stop-order',
+    severity: 'warning',
+    message: `${unit} is in muster's stop order, but starts only with the cluster or after it. If muster cannot correct that when pacemaker stops, the two wait for each other`,
+    remedy: 'write the stop order again: muster plan --fix',
+  }));
+}
+
+/**
+ * Returns those `units` that start with the cluster or after it, and so cannot be ordered to stop after pacemaker. If a
+ * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
+ */
+async function afterTheCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
+  const resources = units.length === 0 ? [] : (await startedLater(node)).filter(isUnitName);
+  const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
+  return waysFrom([bootUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs], units, node);
+}
+
+/** True if systemd has loaded the unit, or if it is a mount, which can be active without a unit file. */
+function canRun({ name, loadState }: UnitState): boolean {
+  return loadState === 'loaded' || (loadState === 'not-found' && name.endsWith('.mount'));
+}

@@ -1,0 +1,169 @@
+/** Checks which units start the cluster at boot, and which could start it without muster. */
+import { earlierStartsTarget, isClusterDisabled } from '../../gate/enabled.ts';
+import { bootUnit, gateUnit } from '../../gate/units.ts';
+import { clusterDaemons, corosync, managerOf, pacemaker } from '../../cluster/units.ts';
+import { walk, type Ways } from '../../lib/graph.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { startersOf } from '../../systemd/systemd.ts';
+import { shellQuote } from '../../systemd/unit-name.ts';
+import { collect, waysFrom, type NodeFacts } from '../node-facts.ts';
+
+/**
+ * Matches the standard targets that a boot reaches (systemd.special(7)). A unit that one of them wants starts at boot.
+ */
+const reachedAtBoot =
+  /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|network|network-online|remote-fs|local-fs|boot-complete)\.target$/;
+const notReachedAtBoot = /^(rescue|emergency|initrd|system-update|runlevel\d)\.target$/;
+/**
+ * Matches units that may pull in a cluster daemon without bypassing muster: muster itself, and sbd, which starts and
+ * stops with corosync.
+ */
+const partOfTheCluster = /^(sbd|sbd_remote|muster)\.service$/;
+
+const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
+
+/** Reports the units that start the cluster without muster, and reports if nothing starts it. */
+export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
+  const [own, gate, ways] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), waysToDaemons(node)]);
+  const isInstalled = own.unitFileState === 'enabled';
+  if (isInstalled && gate.unitFileState === 'enabled')
+    return [...(await checkTriggers(ways, node)), ...(await checkRestarts(ways, node)), ...(await checkMuster(node))];
+
+  const atBoot = await collect([...ways], async ([unit, way]) => ((await startsAtBoot(unit, node)) ? [way] : []));
+  if (atBoot.length === 0) return checkMuster(node);
+
+  const daemons = atBoot.filter(way => way.length === 1);
+  return collect(daemons.length > 0 ? daemons : atBoot, async (way): Promise<Finding[]> => {
+    const started = way.length === 1 ? 'it' : (way[0] ?? '');
+    const message = `${await describeWay(way, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
+    // Before `muster install`, it is normal that systemd starts the cluster by itself, so that is only a warning.
+    const severity = isInstalled ? 'error' : 'warning';
+    return [{ code: 'autostart', severity, message, remedy: 'to let muster start it in order: muster install' }];
+  });
+}
+
+/**
+ * Finds each loaded unit that pulls in or triggers a cluster daemon, and maps it to the chain of units between the two.
+ */
+function waysToDaemons(node: NodeFacts): Promise<Ways> {
+  const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
+  const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, partOfTheCluster].some(names => names.test(unit));
+  const above = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
+  return walk(daemons, level => Promise.all(level.map(above)));
+}
+
+/**
+ * True if systemd starts the unit at boot. That includes a unit that is not enabled, but that a boot target pulls in by
+ * a drop-in or a link under /usr/lib.
+ */
+async function startsAtBoot(unit: string, node: NodeFacts): Promise<boolean> {
+  const { unitFileState, loadState, wantedBy, requiredBy, upheldBy } = await node.unit(unit);
+  if (unitFileState === 'enabled')
+    return !wantedBy.includes(pacemaker) && !(await isLinkedForEarlierMuster(unit, node));
+  const isPulledIn = [...requiredBy, ...wantedBy, ...upheldBy].some(other => reachedAtBoot.test(other));
+  return isPulledIn && loadState === 'loaded' && unitFileState !== 'enabled-runtime';
+}
+
+async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Promise<boolean> {
+  return (await files.list(`/etc/systemd/system/${earlierStartsTarget}.wants`))?.includes(unit) === true;
+}
+
+async function describeWay(way: readonly string[], node: NodeFacts): Promise<string> {
+  const [daemon = '', unit = ''] = [way[0], way.at(-1)];
+  const facts = await node.unit(unit);
+  const target = facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(one => reachedAtBoot.test(one));
+  const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
+  if (way.length === 1) return start;
+
+  const through = way.length > 2 ? ` (${way.toReversed().join(' > ')})` : '';
+  return `${start}${target ? ', and it' : ' and'} pulls in ${daemon}${through}`;
+}
+
+/**
+ * Returns the timer, path and socket units that start at boot and trigger a cluster daemon. Call `loadEnabled` first,
+ * because systemd reports only loaded units.
+ */
+export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
+  const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
+  return collect([...new Set(triggers)], async unit => ((await startsAtBoot(unit, node)) ? [unit] : []));
+}
+
+const whileWaiting = 'starts the cluster even while muster waits or holds this node';
+
+/**
+ * Reports timer, path and socket units that can start the cluster while muster still waits. muster cannot distinguish
+ * such a start from an administrator's.
+ */
+function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
+  const triggers = [...ways].filter(([unit]) => isTrigger(unit));
+  return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
+    if (!(await startsAtBoot(unit, node))) return [];
+    const message = `${await describeWay(way, node)}, so it ${whileWaiting}`;
+    if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+
+    const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
+    const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${unit}`;
+    return [
+      { code: 'autostart', severity: 'error', message, remedy: isEnabled ? 'disable it: muster install' : byLink },
+    ];
+  });
+}
+
+/**
+ * Reports services with Restart= that pull in a cluster daemon, because each restart would start the cluster while
+ * muster waits. A service that is ordered after a daemon is harmless, because it does not run during that wait.
+ */
+async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
+  const services = [...ways.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
+  const restarting = await collect(services, async unit => {
+    const { restart = 'no' } = (await node.settings(unit)) ?? {};
+    return ['', 'no'].includes(restart) || !(await startsAtBoot(unit, node)) ? [] : [unit];
+  });
+
+  const parked = await waysFrom(clusterDaemons, restarting, node);
+  const running = restarting.filter(unit => !parked.has(unit) && !node.services.includes(unit));
+
+  return collect(running, async (unit): Promise<Finding[]> => {
+    const way = ways.get(unit) ?? [];
+    const message = `${await describeWay(way, node)}, so each restart of it (Restart=) ${whileWaiting}`;
+    return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+  });
+}
+
+function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {
+  return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${shellQuote(unit)}`;
+}
+
+async function checkMuster(node: NodeFacts): Promise<Finding[]> {
+  const { unitFileState, loadState, loadError } = await node.unit(bootUnit);
+  const finding = (severity: Finding['severity'], message: string, remedy: string): Finding[] => [
+    { code: 'not-at-boot', severity, message, remedy },
+  ];
+  const isOfEarlierMuster = await isLinkedForEarlierMuster(managerOf(node.config), node);
+
+  if (unitFileState !== 'enabled') {
+    const state = loadState === 'not-found' ? 'not installed' : 'not enabled';
+    const message = `${bootUnit} is ${state}, so nothing starts the cluster at boot`;
+    const remedy = 'to start it at boot: muster install';
+    if (isOfEarlierMuster) return finding('error', `${message}, although its daemons are enabled`, remedy);
+    return finding('note', message, remedy);
+  }
+
+  if (loadState !== 'loaded') {
+    const message = `systemd cannot load ${bootUnit} (${loadError || loadState}), so muster does not run at boot`;
+    return finding(
+      'error',
+      message,
+      `find and correct the setting, which may be in a drop-in: systemctl cat ${bootUnit}`,
+    );
+  }
+
+  if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
+    const message = 'the cluster is disabled on this node, so nothing starts it at boot';
+    return finding('note', message, 'to start it at boot: systemctl enable pacemaker corosync');
+  }
+
+  if (!isOfEarlierMuster) return [];
+  const message = 'an earlier muster has set up this node, so nothing starts the cluster if muster cannot run';
+  return finding('warning', message, 'to move the node over: muster install');
+}

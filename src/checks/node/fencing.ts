@@ -1,0 +1,145 @@
+/** Checks the delays and time limits of pacemaker and sbd that may get this node fenced. */
+import { deadTimeOf, pacemakerTime, readCib, type Cib } from '../../cluster/cib.ts';
+import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../../cluster/sbd.ts';
+import { fencesLateNodes, safeDelay } from '../../cluster/startup-fencing.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { behindTheGate } from '../../config/behind-the-gate.ts';
+import type { Config } from '../../config/config.ts';
+import { planRun } from '../../config/plan.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { daemonSettings } from '../../systemd/environment-file.ts';
+import type { UnitFacts } from '../../systemd/systemd.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
+
+/**
+ * Checks whether this node may wait so long at boot that its peers fence it. After pacemaker's `dc-deadtime`, quorate
+ * nodes fence every node that they have not seen. Also checks that pacemaker's `readyTimeout` in muster.yaml is longer
+ * than `dc-deadtime`.
+ */
+export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
+  const { config } = node;
+  const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
+  if (readyTimeout === undefined) return [];
+  const [quorum, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
+  if (cib === undefined) return [];
+
+  const deadTime = deadTimeOf(cib);
+  const found: Finding[] = [];
+  if (readyTimeout <= deadTime) {
+    const message = `pacemaker has ${formatDuration(readyTimeout)} to become ready (readyTimeout), but the first node of a cluster needs ${formatDuration(deadTime)} (dc-deadtime) to join`;
+    const remedy = `set readyTimeout of pacemaker to more than ${formatDuration(deadTime)}`;
+    found.push({ code: 'timeouts', severity: 'warning', message, remedy });
+  }
+  return fencesLateNodes(quorum, cib) ? [...found, ...lateJoinFindings(config, cib)] : found;
+}
+
+function lateJoinFindings(config: Config, cib: Cib): Finding[] {
+  const deadTime = deadTimeOf(cib);
+  const behind = behindTheGate(config);
+  const awaited = config.prerequisites.filter(({ name, implicit }) => !implicit && !behind.has(name));
+  const isAnyRequired = awaited.some(({ required }) => required);
+  const { stagger, followPeers } = config.stack;
+
+  // Peers may fence a node that joins later than `dc-deadtime`, so muster warns about the unlimited wait for a required
+  // prerequisite. It assumes that an administrator who raised `dc-deadtime` to at least muster's deadline accepts that
+  // wait.
+  const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
+  const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
+  const planned = Math.max(0, ...limits.map(({ latest }) => latest));
+  const limited = followPeers && !isAnyRequired ? Math.min(planned, safeDelay(cib)) : planned;
+  const longest = (isWeighed || !isAnyRequired ? limited : Infinity) + stagger;
+  if (longest <= deadTime) return [];
+
+  const ownLimit = longest - stagger < config.deadline ? 'timeout' : 'deadline';
+  const parts = [awaited.length > 0 && ownLimit, stagger > 0 && 'stagger'].filter(part => part !== false);
+  const [reason, orShorter] = Number.isFinite(longest)
+    ? [`it may wait ${formatDuration(longest)} before it starts`, `; or set a shorter ${parts.join(' and ')}`]
+    : ['it waits for its prerequisites without a limit', ''];
+  const orFollow =
+    followPeers || isAnyRequired || awaited.length === 0 ? '' : '; or set `stack: { followPeers: true }`';
+
+  const message = `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`;
+  const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}${orFollow}`;
+  return [{ code: 'dc-deadtime', severity: 'warning', message, remedy }];
+}
+
+/**
+ * Checks sbd's start delay (SBD_DELAY_START), during which corosync already votes but pacemaker cannot start.
+ * `msgwaitOf` reads the length of the delay from sbd's disk; `muster up` omits it to avoid disk access.
+ */
+export async function checkSbd(
+  node: NodeFacts,
+  msgwaitOf?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
+): Promise<Finding[]> {
+  const isRemote = node.services.includes(pacemakerRemote);
+  const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
+  const sbd = await node.unit(unit);
+  if (!isEnabled(sbd)) return [];
+
+  const { file: place = '', values } = await daemonSettings('sbd', node.files);
+  const setting = startDelayOf(values);
+  if (setting === 0) return [];
+
+  const delay = setting === 'msgwait' ? await msgwaitOf?.(values) : setting;
+  const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
+  const time = delay === undefined ? 'for the msgwait of its disk' : formatDuration(delay);
+  const waits = `sbd waits ${time} before it starts (SBD_DELAY_START in ${place})`;
+  if (delay !== undefined && delay >= limit) {
+    const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
+    const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
+    return [{ code: 'timeouts', severity: 'error', message, remedy }];
+  }
+
+  // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
+  // corosync is ordered after sbd.
+  if (isRemote || sbd.before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return [];
+  return [sbdGap(waits, place, (await node.quorum()).waitForAll)];
+}
+
+/**
+ * Builds the finding that corosync already votes while sbd's start delay holds up pacemaker. `place` is the path of
+ * sbd's configuration file.
+ */
+function sbdGap(waits: string, place: string, waitForAll: boolean): Finding {
+  const danger = waitForAll ? '' : ', so this node may be fenced';
+  const andWait = waitForAll ? '' : `, and ${addWaitForAll}`;
+  const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
+  // muster advises keeping SBD_DELAY_START on a virtual machine, which may reboot before its peers know that it was
+  // fenced. crmsh also sets that option on virtual machines, and checks it.
+  const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
+  return { code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy };
+}
+
+/**
+ * Reports diskless sbd whose watchdog timeout is shorter than the `sync_timeout` of the quorum device. The node may
+ * then notice a lost quorum only after its peers consider it reset.
+ */
+export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
+  const { deviceTimeout } = await node.quorum();
+  const sbd = await node.unit('sbd.service');
+  if (deviceTimeout === undefined || !isEnabled(sbd)) return [];
+
+  const { file, values: settings } = await daemonSettings('sbd', node.files);
+  if (file === undefined || settings.has('SBD_DEVICE')) return [];
+  const watchdog = pacemakerTime(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultWatchdogTimeout;
+  if (deviceTimeout <= watchdog) return [];
+
+  const enough = Math.ceil(deviceTimeout / 1000) + 5;
+  // pacemaker exits permanently if its stonith-watchdog-timeout is shorter than sbd's watchdog timeout, so the advice
+  // raises that property first. An unset or negative value can stay.
+  const options = (await readCib(node.files))?.options;
+  const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
+  const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
+  const raiseFirst = isShort ? `first run: crm_attribute --name ${name} --update ${2 * enough}; then ` : '';
+
+  const message = `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`;
+  const remedy = `${raiseFirst}set SBD_WATCHDOG_TIMEOUT=${enough} in ${file} on all nodes`;
+  return [{ code: 'timeouts', severity: 'warning', message, remedy }];
+}
+
+function isEnabled({ loadState, unitFileState }: UnitFacts): boolean {
+  return loadState === 'loaded' && unitFileState === 'enabled';
+}

@@ -1,0 +1,80 @@
+/** Checks whether the other nodes have the same corosync.conf as this one. */
+import * as z from 'zod/mini';
+import { clusterNodes, differingKeys, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
+import { hasOnlyCrmsh } from '../../cluster/remedies.ts';
+import { shortList } from '../../lib/text.ts';
+import type { Finding } from '../../messages/findings.ts';
+import type { Commands } from '../../ports.ts';
+import { shellQuote } from '../../systemd/unit-name.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+/** This file holds the keys from `pcs host auth`, which let pcs ask other nodes. Only root can read it. */
+const knownHostsPath = '/var/lib/pcsd/known-hosts';
+const knownHostsFile = z.object({ known_hosts: z.record(z.string(), z.unknown()) });
+/** muster asks only this many peers in parallel, because each call of pcs costs half a second of CPU time. */
+const atOnce = 8;
+
+type Answer = { readonly peer: string; readonly conf: string } | { readonly problem: string };
+
+/**
+ * Fetches corosync.conf from each peer that pcs is authenticated to, and reports differences from the local file. pcs
+ * 0.11 and 0.12 have no such comparison.
+ */
+export async function checkPeers(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
+  const own = await node.files.read(usualConf);
+  if (own === undefined) return [];
+
+  const peers = await peersOf(own, node);
+  const queue = peers.entries();
+  const answers: Answer[] = [];
+  const worker = async () => {
+    for (const [i, peer] of queue) answers[i] = await ask(peer, commands, signal);
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
+
+  const received = answers.filter(answer => 'conf' in answer);
+  const differing = Map.groupBy(received, ({ conf }) => differingKeys(own, conf).join(', '));
+  differing.delete('');
+  const found = [...differing].map(([keys, alike]): Finding => {
+    const names = alike.map(({ peer }) => peer);
+    const message = `corosync.conf on ${shortList(names)} differs from the one here (${shortList(keys.split(', '))}). The nodes may not join, or count votes differently`;
+    const remedy = `compare: pcs cluster corosync ${shellQuote(names[0] ?? '')} | diff ${usualConf} -; on a node with the correct file: pcs cluster sync corosync && pcs cluster reload corosync`;
+    return { code: 'corosync-conf-differs', severity: 'warning', message, remedy };
+  });
+
+  const problems = answers.flatMap(answer => ('problem' in answer ? answer.problem : []));
+  if (problems.length === 0) return found;
+  const message = `not checked: whether the peers have the same corosync.conf (${shortList(problems, 5, '; ')})`;
+  const silent = peers.filter(peer => !received.some(answer => answer.peer === peer));
+  const remedy = `start pcsd on these nodes, or log in to them: pcs host auth ${silent.map(shellQuote).join(' ')}; then: muster plan`;
+  return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
+}
+
+async function peersOf(own: string, { files }: NodeFacts): Promise<string[]> {
+  const text = await files.read(knownHostsPath);
+  if (text === undefined || (await hasOnlyCrmsh(files))) return [];
+  const known = knownHosts(text);
+  const nodes = clusterNodes(own);
+  const itself = nodeNamed((await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '', nodes);
+  return nodes.filter(member => member !== itself && Object.hasOwn(known, member.name)).map(({ name }) => name);
+}
+
+function knownHosts(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return knownHostsFile.parse(JSON.parse(text)).known_hosts;
+  } catch {
+    throw new Error(`${knownHostsPath} has an unknown format`);
+  }
+}
+
+async function ask(peer: string, commands: Commands, signal: AbortSignal): Promise<Answer> {
+  // Without --request-timeout, pcs waits 60 s for a node that is down.
+  const argv = ['pcs', '--request-timeout=2', 'cluster', 'corosync', peer];
+  const { exitCode, stdout, stderr, spawnError, timedOut } = await commands.run(argv, { timeout: 10_000, signal });
+  if (exitCode === 0) return { peer, conf: stdout };
+  if (timedOut) return { problem: `no answer from ${peer}` };
+
+  // muster cuts pcs's error message at its first comma, because the rest is only advice.
+  const error = /^Error: (.*?)(, |\n|$)/m.exec(stderr)?.[1];
+  return { problem: error ?? `pcs failed for ${peer}: ${spawnError ?? `exit status ${exitCode ?? 'unknown'}`}` };
+}

@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import { runningNodeFor } from '../../../src/checks/boot/prerequisites.ts';
+import { millisecondsOf } from '../../../src/lib/iso-time.ts';
+import type { RunningNode } from '../../../src/outlook/outlook.ts';
+import type { Report } from '../../../src/report/report.ts';
+import { createVirtualHost } from '../../harnesses/simulation/host.ts';
+import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
+import { answerOf, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { goodBoot } from '../../report/support/runs.ts';
+import { reportOf } from '../../report/support/stream.ts';
+import { config as configOf, files } from '../support/node.ts';
+
+const template = reportOf(goodBoot());
+type Entry = Report['prerequisites'][number];
+
+/** Returns the node as the prerequisite `it` sees it. Every file on it has last changed at `changedAt`. */
+function nodeOf(prerequisites: string, lastBootRun: () => Promise<Report | undefined>, changedAt = 0): RunningNode {
+  const config = configOf(`prerequisites: { ${prerequisites} }`);
+  const host = createVirtualHost();
+  const systemd = createVirtualSystemd(host.clock);
+  const entry = { type: 'file', owner: 0, mode: 0o644, target: undefined, modifiedAt: changedAt, changedAt } as const;
+  const ports = { ...host, systemd, files: { ...files({}), entry: () => Promise.resolve(entry) } };
+  const { signal } = new AbortController();
+  const situation = { config, ports, signal, isThorough: true, isClusterUp: true, lastBootRun };
+  const nodeFor = runningNodeFor({ ...situation, unit: name => systemd.unit(name) });
+  return nodeFor(config.prerequisites.find(({ name }) => name === 'it'));
+}
+
+describe('the last boot', () => {
+  const data = 'it: { path: /srv/data }';
+  function bootWith(changes: Partial<Entry>): Report {
+    const met: Entry = { ...template.prerequisites[0]!, text: 'path /srv/data', state: 'met', waitedMs: 100 };
+    return {
+      ...template,
+      prerequisites: [
+        { ...met, text: 'path /srv/other' },
+        { ...met, ...changes },
+      ],
+    };
+  }
+
+  it.each<[string, string, Report | undefined]>([
+    ['left no report', 'never', undefined],
+    ['waited for something else under that name', 'never', bootWith({ text: 'path /srv/old' })],
+    ['skipped the prerequisite', 'missed', bootWith({ state: 'skipped' })],
+    ['waited two minutes for it', 'met', bootWith({ waitedMs: 120_000 })],
+    ['waited longer for it', 'late', bootWith({ waitedMs: 120_001 })],
+    [
+      'got it only in a later run',
+      'late',
+      { ...bootWith({}), attempt: { number: 2, triedMs: 600_000, last: 'gave up' } },
+    ],
+  ])('that %s counts as %s', async (_, fared, run) => {
+    expect(await nodeOf(data, () => Promise.resolve(run)).lastBoot([])).toBe(fared);
+  });
+
+  it.each([
+    [0, 'met'],
+    [1, 'changed'],
+  ])('with a file that changed %d ms after its start counts as %s', async (later, fared) => {
+    const node = nodeOf(data, () => Promise.resolve(bootWith({})), millisecondsOf(template.startedAt) + later);
+    expect(await node.lastBoot(['/etc/fstab'])).toBe(fared);
+  });
+
+  it('is read once, however often it is asked for', async () => {
+    let reads = 0;
+    const node = nodeOf(data, () => {
+      reads += 1;
+      return Promise.resolve(template);
+    });
+    await Promise.all([node.lastBoot([]), node.lastBoot([])]);
+    expect(reads).toBe(1);
+  });
+
+  it.each<[NonNullable<Setup['lastBoot']>, string]>([
+    ['late', 'it: the last boot waited for minutes, so somebody may have helped it'],
+    ['skipped', 'it: the last boot did not get it'],
+  ])('casts doubt on an enabled unit that was %s then', async (lastBoot, doubt) => {
+    const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });
+    expect(unknown).toContain(doubt);
+  });
+});
+
+it('knows which units muster starts and to which targets it logs in', () => {
+  const prerequisites = 'a: { unit: a, start: true }, b: { unit: b }, san: { iscsi: "iqn.2001-04.com.example:SAN" }';
+  const { startedByMuster, iscsiLogins } = nodeOf(prerequisites, () => Promise.resolve(undefined));
+  expect([startedByMuster, iscsiLogins]).toEqual([new Set(['a.service']), new Set(['iqn.2001-04.com.example:san'])]);
+});
+
+it('does not call a prerequisite lost that is unmet while the cluster is down', async () => {
+  expect(await answerOf({ it: 'path: /gone', isDown: true })).toBe('unknown');
+});
+
+it('runs no command below `not` for a quick answer', async () => {
+  const { outcome, calls } = await nextBootOf({
+    it: 'not: { all: [{ path: / }, { command: [probe] }] }',
+    isQuick: true,
+  });
+  expect([outcome, calls]).toEqual(['unknown', expect.not.arrayContaining(['probe'])]);
+});
+
+it('needs no command for a quick answer if an alternative is certain', async () => {
+  expect(await answerOf({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
+});

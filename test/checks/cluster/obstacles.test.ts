@@ -1,0 +1,284 @@
+/** READY says so if the cluster cannot do its work. */
+import { describe, expect, test } from 'vitest';
+import { cibPath } from '../../../src/cluster/cib.ts';
+import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
+import { findObstacles } from '../../../src/checks/cluster/obstacles.ts';
+import type { Obstacle } from '../../../src/messages/findings.ts';
+import type { Report } from '../../../src/report/report.ts';
+import type { StatusDocument } from '../../../src/status/for-programs.ts';
+import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
+import { node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
+import { service } from '../../support/cib-configuration.ts';
+import { cibOf, crmMonOf, failures, stopped } from './resources/support/cluster.ts';
+
+const active = { initially: 'active' } as const;
+const waiting = { quorate: false, waitForAll: true };
+const dangerous = /unblock|--confirm|cancel_wait_for_all|quorumtool -e/;
+
+type Peer = 'refused' | 'silent';
+
+function among(peers: readonly Peer[], cluster: NodeOptions['cluster'] = waiting): CliNode {
+  const one = node({
+    cluster: { ...cluster, joins: 0 },
+    daemons: { corosync: active, pacemaker: active, pcsd: active },
+  });
+  const { files, network } = one.world.host;
+  files.put('/etc/corosync/corosync.conf', { text: corosyncConf(peers.length + 1) });
+  peers.forEach((peer, index) => network.set(`10.77.0.${12 + index}:2224`, peer));
+  return one;
+}
+
+function pacemakerSays(one: CliNode, { options = '', nodes = '', more = '' }): void {
+  const summary = `<summary><current_dc present="true" name="n1"/><cluster_options stonith-enabled="true" ${options}/></summary>`;
+  const stdout = `<pacemaker-result>${summary}<nodes><node name="n1" id="1" online="true"/>${nodes}</nodes>${more}</pacemaker-result>`;
+  one.world.host.commands.answer(crmMonCommand, { stdout });
+}
+
+function fencing(
+  one: CliNode,
+  { targets = ['n2'], actions = ['off'], status = 'success', age = 0, nodes = '', agent = 'fence_ipmilan' },
+): void {
+  const at = (index: number) => new Date(one.world.host.clock.wallTime().getTime() - age + index).toISOString();
+  const events = targets.flatMap(target =>
+    actions.map(
+      (action, index) =>
+        `<fence_event action="${action}" target="${target}" status="${status}" completed="${at(index)}"/>`,
+    ),
+  );
+  const device = `<resources><resource id="fence" resource_agent="stonith:${agent}" role="Stopped"/></resources>`;
+  pacemakerSays(one, { nodes, more: `${device}<fence_history>${events.join('')}</fence_history>` });
+}
+
+async function status(one: CliNode): Promise<StatusDocument> {
+  return JSON.parse((await one.run('status', '--format', 'json')).out) as StatusDocument;
+}
+
+test.each([
+  ['refused', 'corosync does not see n2', 'UDP 5405'],
+  ['silent', 'this node waits for n2', 'start n2'],
+] as const)(
+  'a peer that is %s: the first line and the advice say it, and the outcome stays',
+  async (peer, effect, step) => {
+    const one = among([peer]);
+    const { code, out } = await one.run('up');
+    expect(code).toBe(0);
+    for (const text of [out, (await one.run('report')).out, (await one.run('status')).out]) {
+      expect(text.split('\n')[0]).toMatch(new RegExp(`^READY .*on n1, but ${effect}`));
+      expect(text).not.toMatch(dangerous);
+    }
+    const { outcome, advice } = JSON.parse((await one.run('report', '--format', 'json')).out) as Report;
+    expect([outcome, advice]).toEqual(['ready', expect.stringContaining(step)]);
+    Object.assign(one.world.cluster, { quorate: true, members: 2 });
+    expect((await status(one)).headline).toEqual({
+      word: 'READY',
+      message: 'every service works',
+      steps: [],
+      why: '',
+      remedy: '',
+    });
+  },
+);
+
+test('a peer that joins while muster looks for it is no obstacle', async () => {
+  const one = among(['silent']);
+  one.world.host.clock.schedule(500, () => Object.assign(one.world.cluster, { quorate: true, members: 2 }));
+  expect((await one.run('up')).out).toMatch(/^READY .*: every service works/);
+});
+
+describe('muster advises to continue without a peer', () => {
+  test.each<[string, Peer[], Parameters<typeof fencing>[1]]>([
+    ['still answers', ['refused'], {}],
+    ['was only rebooted', ['silent'], { actions: ['reboot'] }],
+    ['was switched on again', ['silent'], { actions: ['off', 'on'] }],
+    ['has only lost its storage', ['silent'], { agent: 'fence_scsi' }],
+    ['could not be fenced', ['silent'], { status: 'failed' }],
+    ['was fenced long ago', ['silent'], { age: 3_600_000 }],
+    ['was lost again since', ['silent'], { nodes: '<node name="n2" id="2" unclean="true"/>' }],
+    ['is not the only one', ['silent', 'silent'], {}],
+  ])('not if that %s', async (_, peers, event) => {
+    const one = among(peers);
+    fencing(one, event);
+    const { obstacles } = await status(one);
+    expect(obstacles).toHaveLength(1);
+    expect(obstacles[0]?.remedy).not.toMatch(dangerous);
+  });
+
+  test.each<[Peer[], number, string]>([
+    [['silent'], 1, ': pcs quorum unblock'],
+    [['silent', 'silent'], 2, ': pcs quorum unblock && corosync-quorumtool -e 1'],
+  ])('if all of %j were switched off', async (peers, quorum, steps) => {
+    const one = among(peers, { ...waiting, quorum });
+    fencing(one, { targets: ['n2', 'n3'] });
+    expect((await status(one)).obstacles[0]?.remedy).toContain(`${steps}; the next boot waits again`);
+  });
+});
+
+test.each<[string, Peer[], NodeOptions['cluster'], Parameters<typeof pacemakerSays>[1], string, string[]]>([
+  ['a majority without one node', ['refused', 'refused'], { members: 2, quorum: 2 }, {}, 'OK', []],
+  [
+    'a member that is to be fenced',
+    ['refused'],
+    { members: 2 },
+    { nodes: '<node name="n2" id="2" online="true" unclean="true"/>' },
+    'CRITICAL',
+    ['peer-unclean'],
+  ],
+  ['a survivor with quorum', ['silent'], { quorum: 2 }, {}, 'OK', []],
+  ['a node with quorum beside a living peer', ['refused'], { quorum: 2 }, {}, 'WARNING', ['peer-unseen']],
+  [
+    'a cluster that ignores quorum',
+    ['silent'],
+    waiting,
+    { options: 'no-quorum-policy="ignore"' },
+    'WARNING',
+    ['peer-silent'],
+  ],
+  [
+    'a survivor that cannot fence',
+    ['silent'],
+    { quorum: 2 },
+    { nodes: '<node name="n2" id="2" unclean="true"/>' },
+    'CRITICAL',
+    ['peer-unclean'],
+  ],
+])('%s', async (...[, peers, cluster, says, level, codes]) => {
+  const one = among(peers, cluster);
+  pacemakerSays(one, says);
+  const { health, obstacles } = await status(one);
+  expect([health, obstacles.map(({ code }) => code)]).toEqual([level, codes]);
+});
+
+test.each([
+  ['reboot', 'n1', 'WARNING', ', but the fencing of n1 is pending'],
+  ['off', 'n2', 'WARNING', ', but the fencing of n2 is pending'],
+  ['on', 'n1', 'OK', ': every service works'],
+  ['reboot', 'n3', 'OK', ': every service works'],
+])('a pending %s of %s while n1 and n2 are online is %s', async (...[action, target, level, words]) => {
+  const one = among(['refused'], { members: 2 });
+  const nodes = '<node name="n2" id="2" online="true"/><node name="n3" id="3"/>';
+  fencing(one, { targets: [target], actions: [action], status: 'pending', nodes });
+  const { code, out } = await one.run('up');
+  expect(out).toMatch(new RegExp(`^READY .*on n1${words}`));
+  expect([code, (await status(one)).health]).toEqual([0, level]);
+});
+
+test('the name of a peer leads to this node itself', async () => {
+  const one = among(['silent']);
+  const { files, network } = one.world.host;
+  files.put('/etc/corosync/corosync.conf', { text: corosyncConf(2).replace('10.77.0.12', 'n2') });
+  network.setName('n2', ['127.0.1.1']);
+  network.set('127.0.1.1:2224', 'refused');
+  expect((await status(one)).obstacles[0]?.message).toContain('the ring address of n2 is 127.0.1.1 here');
+});
+
+test('a corosync that dies while muster looks for the peer fails the run', async () => {
+  const one = among(['silent']);
+  one.world.host.clock.schedule(500, () => one.world.systemd.kill('corosync.service', { signal: 9 }));
+  expect((await one.run('up')).out).toMatch(/^FAILED /);
+});
+
+test.each(['up', 'status'])('%s runs crm_mon once on a healthy cluster', async verb => {
+  const one = among(['refused'], { members: 2 });
+  await one.run(verb);
+  expect(one.world.host.commands.calls.filter(call => call.startsWith('crm_mon'))).toHaveLength(1);
+});
+
+test.each([
+  ['refused', 'Its cluster is stopped, or it uses another port'],
+  ['silent', 'corosync gets no packets from there'],
+] as const)('a peer that answers, and whose ring port is %s', async (port, words) => {
+  const one = among(['refused']);
+  one.world.host.network.setUdp('10.77.0.12:5405', port);
+  expect((await status(one)).obstacles[0]?.message).toContain(words);
+});
+
+test('peers without IDs are no reason to lower the expected votes', async () => {
+  const one = among(['silent', 'silent'], { quorate: false, quorum: 2 });
+  one.world.host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(3).replaceAll(/nodeid: \d/g, '') });
+  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+});
+
+test('a missing peer is reported although crm_mon does not answer', async () => {
+  const one = among(['silent']);
+  one.world.host.commands.answer(crmMonCommand, { exitCode: 102 });
+  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+});
+
+function obstaclesOn({ world }: CliNode, daemon: string): Promise<Obstacle[]> {
+  const running = { units: [`${daemon}.service`], view: undefined };
+  return world.host.clock.run(findObstacles(running, world.ports, new AbortController().signal));
+}
+
+describe('the configuration of pacemaker', () => {
+  function withEpochs(log: string, saved: number | undefined, live: number): CliNode {
+    const one = among([], {});
+    const { files, commands } = one.world.host;
+    const cib = (epoch: number): string => `<cib admin_epoch="0" epoch="${epoch}" num_updates="0"/>`;
+    one.world.journal = log;
+    if (saved === undefined) void files.remove(cibPath);
+    else files.put(cibPath, { text: cib(saved) });
+    commands.answer(['cibadmin', '--query', '--xpath', '/cib', '--no-children'], { stdout: cib(live) });
+    return one;
+  }
+
+  const disabled = 'error: Disabling disk writes after write failure';
+
+  test.each([
+    ['an older file after a failed write', disabled, 9, 12],
+    ['an older file in the words of another version', 'error: Disabling CIB disk writes after failure', 11, 12],
+    ['no file after a failed write', disabled, undefined, 12],
+  ])('counts as unsaved with %s', async (_, log, saved, live) => {
+    expect(await obstaclesOn(withEpochs(log, saved, live), 'pacemaker')).toMatchObject([
+      { code: 'cib-unsaved', blocks: false, remedy: expect.stringContaining('pkill -PIPE -x pacemaker-based') },
+    ]);
+  });
+
+  test.each([
+    ['it was written again after the failure', disabled, 12, 'pacemaker'],
+    ['only its version was raised', '', 9, 'pacemaker'],
+    ['pacemaker does not run', disabled, 9, 'pcsd'],
+  ])('is no obstacle if %s', async (_, log, saved, daemon) => {
+    expect(await obstaclesOn(withEpochs(log, saved, 12), daemon)).toEqual([]);
+  });
+
+  test('is left out if its file system hangs', async () => {
+    const one = withEpochs(disabled, 9, 12);
+    Object.assign(one.world.ports.files, { space: () => new Promise(() => undefined) });
+    expect(await obstaclesOn(one, 'pacemaker')).toEqual([]);
+  });
+
+  test('is not reported beside the full disk that is its cause', async () => {
+    const one = withEpochs(disabled, 9, 12);
+    one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 30, hasInodes: true });
+    expect(await obstaclesOn(one, 'pacemaker')).toMatchObject([{ code: 'disk-full' }]);
+  });
+});
+
+describe('a resource that has failed everywhere', () => {
+  function withFailure(one: CliNode): CliNode {
+    const cluster = {
+      resources: service('app'),
+      shown: stopped('app'),
+      besides: failures('app_start_0', ['n1', 'n2']),
+    };
+    const { commands } = one.world.host;
+    commands.answer(crmMonCommand, { stdout: crmMonOf(cluster) });
+    commands.answer(['cibadmin', '--query'], { stdout: cibOf(cluster) });
+    commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'S_IDLE' });
+    return one;
+  }
+
+  test('gets the command of crmsh on a node without pcs', async () => {
+    const one = withFailure(among(['refused'], { members: 2 }));
+    await one.world.host.files.remove('/usr/sbin/pcs');
+    one.world.host.files.put('/usr/sbin/crm');
+    expect((await status(one)).obstacles).toMatchObject([
+      { command: 'crm resource cleanup app', remedy: expect.stringMatching(/: crm resource cleanup app$/) },
+    ]);
+  });
+
+  test('is not reported while the node has no quorum', async () => {
+    const { obstacles } = await status(withFailure(among(['silent'])));
+    expect(obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+  });
+});

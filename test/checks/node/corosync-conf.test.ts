@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import {
+  checkQuorumDevice,
+  checkQuorumProvider,
+  checkRequireQuorum,
+  checkRingLoopback,
+} from '../../../src/checks/node/corosync-conf.ts';
+import { factsWith } from '../support/looked.ts';
+
+function conf(address: string, quorum = ''): Record<string, string> {
+  return { [usualConf]: `nodelist {\nnode {\nname: n1\nring0_addr: ${address}\n}\n}\nquorum {\n${quorum}}\n` };
+}
+
+it('corosync without pacemaker needs no quorum provider', async () => {
+  expect(await checkQuorumProvider(factsWith({ file: 'services: [corosync]', files: conf('n1') }))).toEqual([]);
+});
+
+it('requireQuorum beside wait_for_all is an error if a failure is to stop the cluster', async () => {
+  const file = 'stack: { requireQuorum: true, onFailure: stop }';
+  const found = await checkRequireQuorum(factsWith({ file, files: conf('n1', 'wait_for_all: 1\n') }));
+  expect(found).toMatchObject([{ code: 'require-quorum', severity: 'error' }]);
+});
+
+it('a remote node is not blamed for a corosync.conf that it does not use', async () => {
+  const files = conf('127.0.0.1', 'device {\nmodel: net\n}\n');
+  const facts = factsWith({ file: 'services: [pacemaker_remote]', files });
+  expect([await checkQuorumDevice(facts), await checkRingLoopback(facts)]).toEqual([[], []]);
+});
+
+it.each([
+  ['127.10.20.30', 1],
+  ['::1', 1],
+  ['fd00::1', 0],
+  ['localhost-ring', 0],
+])('the ring address %s gives %d warnings of a loopback', async (address, count) => {
+  expect(await checkRingLoopback(factsWith({ files: conf(address) }))).toHaveLength(count);
+});
+
+it('the only node of a cluster may have a loopback address in /etc/hosts', async () => {
+  const files = { ...conf('n1'), '/etc/hosts': '127.0.1.1 n1\n' };
+  expect(await checkRingLoopback(factsWith({ files }))).toEqual([]);
+});

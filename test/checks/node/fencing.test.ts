@@ -1,0 +1,110 @@
+import { describe, expect, it } from 'vitest';
+import { cibPath } from '../../../src/cluster/cib.ts';
+import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { checkFencing, checkSbd, checkSbdQuorum } from '../../../src/checks/node/fencing.ts';
+import { look } from '../../../src/checks/node-facts.ts';
+import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
+import { plainService } from '../../support/unit-details.ts';
+import { cib } from '../support/cib.ts';
+import { fakeSystemd } from '../support/fake-systemd.ts';
+import { factsWith, type Changes } from '../support/looked.ts';
+import { config, files, node } from '../support/node.ts';
+
+const sbd = 'set SBD_WATCHDOG_TIMEOUT=35 in /etc/default/sbd on all nodes';
+
+it.each([
+  ['is too short for sbd', '10', `first run: crm_attribute --name stonith-watchdog-timeout --update 70; then ${sbd}`],
+  ['is long enough', '90s', sbd],
+  ['is just long enough', '70s', sbd],
+  ['follows that of sbd', '-1', sbd],
+  ['is off', '0', sbd],
+])('the time of the cluster %s', async (_, value, remedy) => {
+  const content = {
+    '/etc/default/sbd': 'SBD_WATCHDOG_TIMEOUT=5\n',
+    '/etc/corosync/corosync.conf': 'quorum {\n  device {\n    model: net\n  }\n}\n',
+    '/var/lib/pacemaker/cib/cib.xml': cib('', { 'stonith-watchdog-timeout': value }),
+  };
+  const facts = look(config(), { systemd: fakeSystemd(node()), files: files(content) });
+  expect(await checkSbdQuorum(facts)).toMatchObject([{ code: 'timeouts', remedy }]);
+});
+
+describe('a node that may join late', () => {
+  async function remediesOf(file: string, options: Record<string, string> = {}): Promise<string[]> {
+    const content = { [usualConf]: corosyncConf(3), [cibPath]: cib('', options) };
+    const found = await checkFencing(factsWith({ file, files: content }));
+    // Every remedy begins with the changes to the cluster, so only those to the file tell the cases apart.
+    return found.map(({ remedy }) => remedy.replace(/^.* --update TIME/, ''));
+  }
+  const nas = (fields: string): string => `prerequisites: { nas: { path: /srv/nas, ${fields} } }`;
+  const follow = '; or set `stack: { followPeers: true }`';
+
+  it.each([
+    [nas('required: true'), ''],
+    [nas('required: false, timeout: 1min'), `; or set a shorter timeout${follow}`],
+    [nas('required: false'), `; or set a shorter deadline${follow}`],
+    ['stack: { stagger: 30s }', '; or set a shorter stagger'],
+    [
+      `deadline: 1min\nstack: { stagger: 30s }\n${nas('required: false, timeout: 50s')}`,
+      `; or set a shorter timeout and stagger${follow}`,
+    ],
+    [
+      `stack: { stagger: 15s, followPeers: true }\n${nas('required: false, timeout: 1min')}`,
+      '; or set a shorter timeout and stagger',
+    ],
+  ])('is offered only the settings that would help: %j', async (file, advice) => {
+    expect(await remediesOf(file)).toEqual([advice]);
+  });
+
+  it.each([
+    ['89s', ['']],
+    ['90s', []],
+  ])('is accepted once dc-deadtime covers the deadline and the stagger: %s', async (deadTime, remedies) => {
+    const file = `deadline: 1min\nstack: { stagger: 30s }\n${nas('required: true')}`;
+    expect(await remediesOf(file, { 'dc-deadtime': deadTime })).toEqual(remedies);
+  });
+
+  it.each([
+    ['[corosync, { unit: pacemaker, readyTimeout: 20s }]', ['set readyTimeout of pacemaker to more than 20s']],
+    ['[{ unit: corosync, readyTimeout: 10s }, { unit: pacemaker, readyTimeout: 21s }]', []],
+  ])('needs more than dc-deadtime for pacemaker to become ready: %s', async (services, remedies) => {
+    expect(await remediesOf(`services: ${services}`)).toEqual(remedies);
+  });
+
+  it('is not warned if it starts no pacemaker', async () => {
+    expect(await remediesOf(`services: [corosync]\n${nas('required: true')}`)).toEqual([]);
+  });
+});
+
+describe('the start delay of sbd', () => {
+  const delayed = (delay: string): Record<string, string> => ({ '/etc/default/sbd': `SBD_DELAY_START=${delay}\n` });
+
+  it('that uses up the time limit of its unit needs a limit that is a fifth longer', async () => {
+    const units = { 'sbd.service': { service: plainService({ timeoutStartMs: 90_000 }) } };
+    expect(await checkSbd(factsWith({ units, files: delayed('90') }))).toMatchObject([
+      { severity: 'error', remedy: expect.stringMatching(/^set TimeoutStartSec=108s .* edit sbd\.service/) as string },
+    ]);
+  });
+
+  it('is reported at boot without a look at the disk', async () => {
+    const content = { '/etc/default/sbd': 'SBD_DEVICE=/dev/sdx\nSBD_DELAY_START=yes\n' };
+    expect(await checkSbd(factsWith({ files: content }))).toMatchObject([
+      { code: 'gap', message: expect.stringContaining('for the msgwait of its disk') as string },
+    ]);
+  });
+
+  it.each<[string, Changes]>([
+    ['sbd is disabled', { units: { 'sbd.service': { unitFileState: 'disabled' } } }],
+    ['systemd cannot load sbd', { units: { 'sbd.service': { loadState: 'error' } } }],
+    ['corosync starts after sbd', { units: { 'sbd.service': { before: ['corosync.service'] } } }],
+    [
+      'corosync, which is not loaded, starts after sbd',
+      { units: { 'corosync.service': { after: ['sbd.service'], forgotten: true } } },
+    ],
+    [
+      'a remote node has no vote',
+      { file: 'services: [pacemaker_remote]', units: { 'sbd_remote.service': { unitFileState: 'enabled' } } },
+    ],
+  ])('is harmless if %s', async (_, changes) => {
+    expect(await checkSbd(factsWith({ ...changes, files: delayed('30') }))).toEqual([]);
+  });
+});

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { usualConf } from '../../../src/cluster/corosync-conf.ts';
+import { checkPeers } from '../../../src/checks/node/peers.ts';
+import { corosyncConf } from '../../harnesses/lab/cluster-files.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { createVirtualCommands } from '../../harnesses/simulation/commands.ts';
+import { factsWith } from '../support/looked.ts';
+
+it('advises a comparison with the peer that differs, and a login only to the one that is silent', async () => {
+  const conf = corosyncConf(4);
+  const files = {
+    [usualConf]: conf,
+    '/proc/sys/kernel/hostname': 'n1\n',
+    '/var/lib/pcsd/known-hosts': JSON.stringify({ known_hosts: { n1: {}, n2: {}, n3: {}, n4: {} } }),
+  };
+  const commands = createVirtualCommands(createVirtualClock());
+  const ask = (peer: string): string[] => ['pcs', '--request-timeout=2', 'cluster', 'corosync', peer];
+  commands.answer(ask('n2'), { stdout: conf });
+  commands.answer(ask('n3'), { stdout: conf.replace('10.77.0.11', '10.77.0.21') });
+  commands.answer(ask('n4'), { exitCode: 1, stderr: 'Error: Unable to authenticate to n4' });
+
+  expect(await checkPeers(factsWith({ files }), commands, new AbortController().signal)).toMatchObject([
+    { remedy: expect.stringMatching(/^compare: pcs cluster corosync n3 \| diff /) as string },
+    {
+      message: expect.stringContaining('(Unable to authenticate to n4)') as string,
+      remedy: expect.stringContaining('pcs host auth n4;') as string,
+    },
+  ]);
+});

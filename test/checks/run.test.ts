@@ -1,0 +1,130 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { findings, findingsByHand, prerequisiteFindings, withReasons } from '../../src/checks/run.ts';
+import { look as lookAt } from '../../src/checks/node-facts.ts';
+import type { Finding } from '../../src/messages/findings.ts';
+import { createVirtualClock } from '../harnesses/simulation/clock.ts';
+import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
+import { sayVersions } from '../support/new-enough.ts';
+import type { Case } from './support/case.ts';
+import { combinationCases } from './support/combination-cases.ts';
+import { withFacts } from './support/facts.ts';
+import { fakeSystemd } from './support/fake-systemd.ts';
+import { cases, safe, store } from './support/finding-cases.ts';
+import { config, files, node, programs } from './support/node.ts';
+import { peerCases } from './support/peer-cases.ts';
+import { rareCases } from './support/rare-cases.ts';
+
+const look = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
+  const systemd = fakeSystemd(node(units));
+  const scripted = createVirtualCommands(createVirtualClock());
+  sayVersions(scripted);
+  for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
+  const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
+  const found = await findingsByHand(lookAt(config(file), ports), scripted, new AbortController().signal);
+  return { found, systemd, commands: scripted };
+};
+
+test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found: expected, ...one }) => {
+  const { found } = await look(one);
+  const lines = found.map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
+  expect(withFacts(lines, expected)).toEqual(expected);
+});
+
+/** The codes in the source of `muster plan`. Those of units that are down are in src/systemd/failures.ts. */
+function codesOfChecks(): string[] {
+  const folder = new URL('../../src/checks/', import.meta.url);
+  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter(path => path.endsWith('.ts'))
+    .map(path => readFileSync(new URL(path, folder), 'utf8'));
+  return sources.flatMap(source => [...source.matchAll(/\bcode: '([a-z-]+)'/g)].map(([, code = '']) => code));
+}
+
+test('every code has a case', () => {
+  const seen = new Set(cases.flatMap(({ found }) => found.map(line => line.split(' ')[0])));
+  const ofOwnTests = ['risky-guess', 'file-ignored', 'needed-by-daemon'];
+  expect(codesOfChecks().filter(code => !seen.has(code) && !ofOwnTests.includes(code))).toEqual([]);
+});
+
+test('each finding says what to do', async () => {
+  for (const one of cases) for (const { remedy } of (await look(one)).found) expect(remedy).not.toBe('');
+});
+
+test('none names pcs where only crmsh is installed', async () => {
+  const all = [...cases, ...combinationCases, ...rareCases];
+  const found = await Promise.all(
+    all.map(async one => (await look({ ...one, files: { ...one.files, '/usr/sbin/crm': '' } })).found),
+  );
+  const remedies = found.flat().map(({ remedy }) => remedy);
+  expect(remedies.filter(remedy => /\bpcs /.test(remedy))).toEqual([]);
+  expect(remedies).toContainEqual(expect.stringContaining('crm cluster init qdevice'));
+});
+
+test('without systemd there is one note and no exception', async () => {
+  const gone = () => Promise.reject(new Error('cannot connect to /run/dbus/system_bus_socket'));
+  const systemd = { unit: gone, settings: gone, order: gone, list: gone };
+  const found = await findings(lookAt(config(store), { systemd, files: files(programs) }));
+  expect(found.map(({ code }) => code)).toEqual(['not-visible']);
+  expect(found[0]?.message).toContain('deadlocks');
+});
+
+test('a run asks no other node', async () => {
+  const asked = peerCases.find(({ commands }) => commands !== undefined);
+  const ports = { systemd: fakeSystemd(node()), files: files({ ...programs, ...asked?.files }) };
+  const found = await findings(lookAt(config(''), ports));
+  expect(found).toEqual([]);
+});
+
+test('each unit is asked for once, however many checks look at it, and their states all at once', async () => {
+  const { systemd } = await look({ file: store, units: { 'store.service': safe } });
+  expect(systemd.calls).toHaveLength(new Set(systemd.calls).size);
+  // The prerequisites, and the targets on the way to them.
+  expect(systemd.calls.filter(call => call.startsWith('list'))).toEqual(['list 1', 'list 3']);
+});
+
+test.each([
+  ['in the stop order', ['resource-agents-deps.target']],
+  ['outside of the stop order', []],
+])('100 prerequisites that are up cost no more calls than 10: %s', async (_, before) => {
+  const callsWith = async (count: number) => {
+    const names = Array.from({ length: count }, (_, index) => `p${index}`);
+    const unit = { activeState: 'active', wantedBy: ['multi-user.target'], before } as const;
+    const { systemd } = await look({
+      file: `prerequisites:\n${names.map(name => `  ${name}: { unit: ${name}.service }\n`).join('')}`,
+      units: Object.fromEntries(names.map(name => [`${name}.service`, unit])),
+    });
+    return systemd.calls.length;
+  };
+  expect(await callsWith(100)).toBe(await callsWith(10));
+});
+
+test('a check of one prerequisite explains only why that one cannot be met', async () => {
+  const file = 'prerequisites: { a: { unit: pcsd }, b: { unit: corosync }, c: { path: "/srv/*" } }';
+  // The missing programs and the enabled daemon are findings too, but have nothing to do with a prerequisite.
+  const units = node({
+    'muster.service': { unitFileState: 'disabled' },
+    'corosync.service': { unitFileState: 'enabled' },
+  });
+  const found = await prerequisiteFindings(config(file), ['a', 'c'], { systemd: fakeSystemd(units), files: files({}) });
+  expect(found).toMatchObject([
+    { code: 'deadlock', prerequisite: 'a' },
+    { code: 'not-a-pattern', prerequisite: 'c', severity: 'error' },
+  ]);
+});
+
+test('a check of one prerequisite asks systemd nothing once it is cancelled', async () => {
+  const systemd = fakeSystemd(node());
+  await prerequisiteFindings(config(store), ['store'], { systemd, files: files({}) }, AbortSignal.abort());
+  expect(systemd.calls).toEqual([]);
+});
+
+test('the reasons against the next boot join the findings, the worst first and no code twice', () => {
+  const one = (code: Finding['code'], severity: Finding['severity']): Finding => ({
+    code,
+    severity,
+    message: '',
+    remedy: '',
+  });
+  const [note, circle, unmet] = [one('no-timeout', 'note'), one('circular', 'error'), one('unmet-now', 'warning')];
+  expect(withReasons([note, circle], [one('circular', 'warning'), unmet])).toEqual([circle, unmet, note]);
+});
