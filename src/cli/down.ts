@@ -1,4 +1,4 @@
-import { servicesToStop, stopNode, type StopResult } from '../control/stop-node.ts';
+import { refuseInBoot, servicesToStop, stopNode, type StopResult } from '../control/stop-node.ts';
 import { endInterrupted, stopSignal } from '../control/stop-services.ts';
 import { takeLock } from '../control/take-lock.ts';
 import { UserError } from '../messages/catalogue.ts';
@@ -16,6 +16,12 @@ export async function down(
     throw new UserError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
 
   const request = { services: await servicesToStop(call), dryRun, force, strict, mayStop };
+  const refusal =
+    strict && !force && (await call.withPorts(ports => refuseInBoot(call, ports, new AbortController().signal)));
+  if (refusal) {
+    call.print(downDocument(refusal, dryRun));
+    return refusal.exitCode;
+  }
   const lock = dryRun ? undefined : await takeLock(call, 'down');
 
   try {

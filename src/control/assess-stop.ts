@@ -42,27 +42,32 @@ export async function assessStop(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Assessment> {
-  // What takes long comes first, so that the check for harm to the cluster is still true at the stop.
   const nextBoot = running.length > 0 || strict ? await forecast(caller, ports, signal) : undefined;
   const objections = strict ? staysAway(nextBoot) : [];
   if (running.length === 0 || caller.bus === 'user') return { objections, nextBoot, losses: [] };
 
   const stopsResources = await reachesPacemaker(running, ports);
   if (strict && stopsResources && (await staysBusy(ports, signal))) objections.push(busy);
-  objections.push(...(await objectionsToStop(ports, signal)));
-  if (!stopsResources) return { objections, nextBoot, losses: [] };
-  if (objections.some(({ code }) => code === 'unseen')) return { objections, nextBoot, losses: undefined };
+  const harms = await objectionsToStop(ports, signal);
+  if (!stopsResources) return { objections: [...objections, ...harms], nextBoot, losses: [] };
+  if (harms.some(({ code }) => code === 'unseen'))
+    return { objections: [...objections, ...harms], nextBoot, losses: undefined };
 
-  const losesQuorum = objections.some(({ code }) => code === 'quorum');
+  const losesQuorum = harms.some(({ code }) => code === 'quorum');
   const timeout = strict ? schedulerLimits.strict : schedulerLimits.plain;
+  const askedAt = ports.clock.now();
   const answer = await withOwnTool(await askLosses({ losesQuorum, timeout }, ports, signal), ports);
-  if ('reason' in answer && !strict) return { objections, nextBoot, losses: undefined, doubt: answer.reason };
-  if ('reason' in answer)
-    return { objections: [...objections, unanswered(answer.reason)], nextBoot, losses: undefined };
+  // Another node may have left during a long simulation.
+  objections.push(...(ports.clock.now() - askedAt > 1000 ? await objectionsToStop(ports, signal) : harms));
+  const judged = judge(answer, { strict, mayStop });
+  return { ...judged, objections: [...objections, ...judged.objections], nextBoot };
+}
 
+function judge(answer: Losses, { strict, mayStop }: StopTerms): Omit<Assessment, 'nextBoot'> {
+  if ('reason' in answer && strict) return { objections: [unanswered(answer.reason)], losses: undefined };
+  if ('reason' in answer) return { objections: [], losses: undefined, doubt: answer.reason };
   const unwanted = unaccepted(answer.losses, mayStop);
-  if (strict && unwanted.length > 0) objections.push(asObjection(unwanted));
-  return { objections, nextBoot, losses: answer.losses };
+  return { objections: strict && unwanted.length > 0 ? [asObjection(unwanted)] : [], losses: answer.losses };
 }
 
 export function unaccepted(losses: readonly Loss[], mayStop: readonly string[]): Loss[] {

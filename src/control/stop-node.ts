@@ -125,6 +125,18 @@ async function refusalOf(
   return later.length > 0 ? refuse(caller, later) : undefined;
 }
 
+/** Taking the lock ends a boot that still waits. So `--strict` must refuse before that if the node would not return. */
+export async function refuseInBoot(
+  caller: Operator,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<StopResult | undefined> {
+  if (caller.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
+  const assessment = await assessStop(caller, { strict: true, mayStop: [], running: [] }, ports, signal);
+  if (assessment.objections.length === 0) return undefined;
+  return { ...assessment, objections: refuse(caller, assessment.objections), exitCode: exitStatus.failure };
+}
+
 function printLosses(caller: Operator, losses: readonly Loss[]): void {
   if (losses.length > 0) printObjections(caller, labelled('resources-would-stop'), [asObjection(losses)]);
 }

@@ -32,6 +32,8 @@ export interface StatusDocument {
   readonly cluster: ReportedCluster | null;
   /** Whether the node would start after a reboot. It is null unless the cluster runs on this node. */
   readonly nextBoot: NextBoot | null;
+  /** The coordinating node. Unlike `cluster`, this is known on a remote node too. */
+  readonly dc: string | null;
   /** The units that wait for the cluster. */
   readonly waiting: readonly WaitingUnit[];
   /** True if the cluster is down on this node because somebody has stopped or disabled it. */
@@ -64,6 +66,7 @@ export function statusDocument(view: StatusView): StatusDocument {
     daemons,
     cluster,
     nextBoot,
+    dc: view.dc ?? null,
     waiting,
     ...evidenceOf(view),
   };

@@ -42,6 +42,7 @@ export interface StatusView {
   readonly choices?: readonly Choice[];
   /** The evidence beside a problem. Both are empty on a node that is OK. */
   readonly failCounts?: readonly FailCount[];
+  readonly dc?: string | undefined;
   readonly failedUnits?: readonly FailedUnit[];
   /** The number of crashes since the last orderly stop, and the limit of the file. */
   readonly crashes?: { readonly count: number; readonly most: number | undefined };

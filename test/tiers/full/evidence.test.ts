@@ -68,6 +68,16 @@ test('starts the enabled daemons although the file lists only a unit that fails'
   expect(await node.waitForUnit('pacemaker.service', 'active', 150_000)).toMatchObject({ activeState: 'active' });
 });
 
+test('leaves a waiting boot alone if down --strict refuses', async () => {
+  await node.write(file, `${config}prerequisites: [ssh.service]\n`);
+  await node.poweroff();
+  await node.boot();
+  await eventually(async () => expect((await statusOf(node)).inProgress).toBe(true));
+  expect((await node.muster(['down', '--strict'])).stderr).toContain('no-return');
+  await node.systemctl('start', 'ssh');
+  await node.waitForUnit('muster.service', 'active', 150_000);
+});
+
 test('counts crashes in a row', async () => {
   for (const crashesInARow of [1, 2]) {
     await node.crash();

@@ -38,7 +38,7 @@ const faults: readonly Fault[] = [
   { title: 'standby', onDisk: 'echo PCMK_node_start_state=standby >/etc/default/pacemaker', repair: ': >/etc/default/pacemaker', says: /has come back in standby/ },
   { title: 'maintenance', onPeer: 'crm_attribute --node n1 --name maintenance --update on', says: /has come back in maintenance/ },
   { title: 'red health', onPeer: "crm_attribute --node n1 --name '#health-disk' --update red", says: /health of n1 is red/ },
-  { title: 'a prerequisite that stays away', onDisk: 'rmdir /srv', repair: 'mkdir /srv; systemctl start muster', says: /wait.*\/srv/ },
+  { title: 'a prerequisite that stays away', onDisk: 'rmdir /mnt', repair: 'mkdir /mnt; systemctl start muster', says: /wait.*\/mnt/ },
 ];
 
 const slow = { timeout: 900_000 };
@@ -55,6 +55,7 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
+  round += 1;
   await configure(n2, database);
   await sh(n2, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done; crm_resource --refresh');
   await awaitIdle(n2);
@@ -64,10 +65,10 @@ beforeEach(async () => {
 
 afterAll(() => lab.down());
 
-/** Rolls a new file out, and powers each node on again that the role has shut down. */
+/** Rolls the file of this test out, and powers each node on again that the role has shut down. */
 async function play(fault: Partial<Fault>, more: object = {}): Promise<Rollout & { rebooted: string[] }> {
   const { onDisk = '', onPeer = '' } = fault;
-  const prerequisites = { [`data${++round}`]: { path: '/srv' } };
+  const prerequisites = { [`data${round}`]: { path: '/mnt' } };
   const variables = {
     muster_package: packageFile(dpkg),
     muster_config: { version: 1, services: ['corosync', 'pacemaker'], prerequisites },

@@ -16,6 +16,8 @@ export interface Examined {
   readonly obstacles: Obstacle[];
   readonly choices: readonly Choice[];
   readonly failCounts: readonly FailCount[];
+  /** The node that coordinates the cluster that this one has joined. */
+  readonly dc?: string | undefined;
 }
 
 type ExaminePorts = Pick<Ports, 'commands' | 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
@@ -29,7 +31,12 @@ export async function examineResources(
 ): Promise<Examined> {
   const { view, node = '', quotesLogs } = question;
   const resources = wholeResources(view);
-  const shown = { obstacles: [], choices: shownChoices(view, resources, node), failCounts: view.failCounts };
+  const shown = {
+    obstacles: [],
+    choices: shownChoices(view, resources, node),
+    failCounts: view.failCounts,
+    dc: view.dc,
+  };
   if (view.dc === undefined) return shown;
 
   const missingUnits = await askMissingUnits(runningElsewhere(node, resources), ports);

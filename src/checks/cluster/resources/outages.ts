@@ -5,7 +5,7 @@ import type { Obstacle } from '../../../messages/findings.ts';
 import { staysUnpromoted } from './choices.ts';
 import { firstCauses, type FirstCause } from './first-causes.ts';
 import { notPromoted } from './reasons.ts';
-import { lacksPrimary, serviceNames, stuckOn, type WholeResource } from './resource-list.ts';
+import { hasPromoted, lacksPrimary, serviceNames, stuckOn, type WholeResource } from './resource-list.ts';
 import { factsOf, type Proof, type Reason, type Scene } from './scene.ts';
 
 /**
@@ -85,7 +85,9 @@ function servesAnything({ resources, cib, byName }: Scene): boolean {
   if (missing.length === 0) return running.length > 0;
 
   const earlier = missing.flatMap(one => factsOf(one, cib.startsAfter)).filter(({ role }) => role !== 'promoted');
-  const helpers = new Set(earlier.flatMap(({ on }) => byName.get(on) ?? []).filter(isCloned));
+  const helpers = new Set(
+    earlier.flatMap(({ on }) => byName.get(on) ?? []).filter(one => isCloned(one) && !hasPromoted(one)),
+  );
   return running.some(one => !isAddress(one) && !helpers.has(one));
 }
 

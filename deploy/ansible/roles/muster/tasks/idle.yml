@@ -6,6 +6,6 @@
   changed_when: false
   failed_when: false
   delay: 2
-  retries: '{{ (muster_share_timeout | int) // 2 + 1 }}'
+  retries: '{{ (muster_idle_timeout | int) // 2 + 1 }}'
   # A cluster that stays busy does not fail this task. `muster down --strict` on the next node refuses it.
-  until: "'S_IDLE' in muster_controller.stdout or muster_controller.attempts > (muster_share_timeout | int) // 2"
+  until: "'S_IDLE' in muster_controller.stdout or muster_controller.attempts > (muster_idle_timeout | int) // 2"

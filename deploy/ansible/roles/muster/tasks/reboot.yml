@@ -10,10 +10,14 @@
   register: muster_fallback
   changed_when: false
 
+- name: Ask whether the node was changed since its boot
+  ansible.builtin.stat:
+    path: '{{ muster_reboot_mark }}'
+  register: muster_mark
+
 - name: Reboot the node, and wait until it is ready
-  when: muster_began.stdout == '0' or muster_fallback.stdout == 'failed' or muster_changes | select('changed') | length > 0
+  when: muster_began.stdout == '0' or muster_fallback.stdout == 'failed' or muster_mark.stat.exists
   vars:
-    muster_changes: '{{ [muster_deb, muster_rpm, muster_named, muster_file, muster_installed] }}'
     muster_has_ended: "{{ muster_report.rc == 0 and (muster_report.stdout == '' or (muster_report.stdout | from_json).exitCode != 124) }}"
   block:
     - name: Ask whether the node would start its cluster after a reboot

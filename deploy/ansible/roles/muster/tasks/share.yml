@@ -1,8 +1,9 @@
 # A resource can only fail on this node once pacemaker has tried it here.
 - name: Let pacemaker try this node
   ansible.builtin.include_tasks: idle.yml
-  when: (muster_status_said.stdout | from_json).cluster.dc | default('', true) != ''
+  when: (muster_status_said.stdout | from_json).dc | default('', true) != ''
   vars:
+    muster_idle_timeout: '{{ muster_share_timeout }}'
     muster_asked: '{{ inventory_hostname }}'
 
 - name: Wait until this node has rejoined its peers and can do its share

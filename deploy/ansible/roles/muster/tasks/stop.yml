@@ -3,11 +3,12 @@
   ansible.builtin.command:
     argv: ['{{ muster_command }}', status, --format, json]
   delegate_to: '{{ item }}'
-  loop: '{{ ansible_play_hosts_all | reject("equalto", inventory_hostname) | list }}'
+  loop: '{{ muster_nodes | reject("equalto", inventory_hostname) | list }}'
   register: muster_others
   changed_when: false
   failed_when: false
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Require that one of them could take each resource
   ansible.builtin.assert:
@@ -32,6 +33,7 @@
   when: muster_peers | length > 0
   vars:
     muster_asked: '{{ muster_peers[0].host | default(inventory_hostname) }}'
+    muster_idle_timeout: '{{ muster_ready_timeout }}'
     muster_dropped: "{{ lookup('ansible.builtin.template', 'dropped.j2') | default('', true) | trim }}"
   block:
     - name: Let pacemaker move the resources
@@ -46,7 +48,7 @@
       # Some agents need a few monitor operations to choose the next primary.
       delay: 5
       retries: 7
-      until: "'no primary' not in muster_dropped or muster_taken.attempts >= 7"
+      until: "muster_dropped == '' or 'resource-not-promoted' not in muster_taken.stdout or muster_taken.attempts >= 7"
 
     - name: Start the cluster on this node again
       ansible.builtin.command:

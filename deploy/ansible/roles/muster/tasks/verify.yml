@@ -1,3 +1,11 @@
+- name: Note that the node was changed
+  ansible.builtin.file:
+    path: '{{ muster_reboot_mark }}'
+    state: touch
+    mode: '0644'
+  changed_when: false
+  when: "[muster_deb, muster_rpm, muster_named, muster_file, muster_installed] | select('changed') | list | length > 0"
+
 - name: Look for what is still wrong with the node
   ansible.builtin.command:
     argv: ['{{ muster_command }}', plan, --format, json]

@@ -10,16 +10,23 @@ muster_mended:
   - guard-missing
   - not-at-boot
   - stop-order
-# `muster_check` decides about a prerequisite that is not met now, and a held node is down on purpose. Both still prevent a reboot.
+# `muster_check` decides about a prerequisite that is not met now, and a held node or a peer may be down on purpose. All still prevent a reboot.
 muster_accepted:
   - unmet-now
   - would-be-held
+  - would-lack-quorum
 # These warnings mean that the node has not rejoined its peers or cannot take over, however old they are.
 muster_not_rejoined:
   - peer-unseen
   - peer-silent
+  - remote-unconnected
+  - not-visible
 muster_share_retries: '{{ (muster_share_timeout | int) // 5 + 1 }}'
 muster_in_the_way: "{{ lookup('ansible.builtin.template', 'in-the-way.j2') | default('', true) | trim }}"
 # `--extra-vars muster_may_stop=a,b` gives text.
 muster_stoppable: "{{ muster_may_stop.split(',') | select | list if muster_may_stop is string else muster_may_stop }}"
-muster_peers: "{{ lookup('ansible.builtin.template', 'peers.j2', convert_data=false) | from_json }}"
+muster_peers: "{{ lookup('ansible.builtin.template', 'peers.j2') | from_yaml }}"
+# The group of site.yml also has the nodes that `--limit` leaves out.
+muster_nodes: "{{ groups.cluster if 'cluster' in group_names else ansible_play_hosts_all }}"
+# It exists from a change until the next boot, so that a repeated rollout reboots the node at which the last one stopped.
+muster_reboot_mark: /run/muster-changed
