@@ -2,6 +2,7 @@
  * Reads and caches what muster's checks need to know about this node's units and files. Also works out which units
  * systemd starts or stops after which.
  */
+import { readCib, type Cib } from '../cluster/cib.ts';
 import { quorumOptions, readCorosyncConf, type QuorumOptions } from '../cluster/corosync-conf.ts';
 import { knownAddresses, resolvedAddresses } from '../cluster/host-names.ts';
 import type { Config } from '../config/config.ts';
@@ -22,6 +23,9 @@ export interface NodeFacts {
   readonly files: Ports['files'];
   /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
+  /** Caches the result of `ask` under `key`, so that all checks share one lookup. */
+  readonly once: <Answer>(key: string, ask: () => Promise<Answer>) => Promise<Answer>;
+  cib(): Promise<Cib | undefined>;
   quorum(): Promise<QuorumOptions>;
   /**
    * Returns the IP addresses of a host, or none if it is unknown. It reads /etc/hosts, and asks DNS only if the option
@@ -67,17 +71,13 @@ export function look(
   { systemd, files }: NodeFactsPorts,
   { signal, known, network }: LookOptions = {},
 ): NodeFacts {
-  const units = new Map(Array.from(known ?? [], ([unit, facts]) => [unit, Promise.resolve(facts)]));
-  const settings = new Map<string, Promise<ServiceSettings | undefined>>();
-  const orders = new Map<string, Promise<readonly string[]>>();
-  const lists = new Map<string, Promise<readonly UnitState[]>>();
-  const texts = new Map<string, Promise<string | undefined>>();
+  const answers = new Map<string, Promise<unknown>>();
+  for (const [unit, facts] of known ?? []) answers.set(`unit ${unit}`, Promise.resolve(facts));
 
-  const once = <Answer>(asked: Map<string, Promise<Answer>>, key: string, ask: () => Promise<Answer>) => {
+  const once = <Answer>(key: string, ask: () => Promise<Answer>) => {
     signal?.throwIfAborted();
-    const answer = asked.get(key) ?? ask();
-    asked.set(key, answer);
-    return answer;
+    if (!answers.has(key)) answers.set(key, ask());
+    return answers.get(key) as Promise<Answer>;
   };
   const read = async (path: string, limit?: number) => asMeant(path, await files.read(path, limit));
 
@@ -86,21 +86,23 @@ export function look(
     services: config.services.map(({ unit }) => unit),
     files: { ...files, read },
     saved: files,
+    once,
+    cib: () => once('CIB', () => readCib({ read })),
     quorum: async () => quorumOptions((await readCorosyncConf({ read })) ?? ''),
     async addressesOf(host) {
-      const hosts = (await once(texts, 'hosts', () => read('/etc/hosts'))) ?? '';
+      const hosts = (await once('hosts', () => read('/etc/hosts'))) ?? '';
       return network && signal ? resolvedAddresses(host, hosts, network, signal) : knownAddresses(host, hosts);
     },
-    unit: async unit => once(units, unit, () => systemd.unit(unit)),
-    settings: async unit => once(settings, unit, () => systemd.settings(unit)),
+    unit: async unit => once(`unit ${unit}`, () => systemd.unit(unit)),
+    settings: async unit => once(`settings ${unit}`, () => systemd.settings(unit)),
     order: async (unit, direction) =>
-      units.has(unit)
-        ? (await once(units, unit, () => systemd.unit(unit)))[direction]
-        : once(orders, `${direction} ${unit}`, () => systemd.order(unit, direction)),
+      answers.has(`unit ${unit}`)
+        ? (await once(`unit ${unit}`, () => systemd.unit(unit)))[direction]
+        : once(`${direction} ${unit}`, () => systemd.order(unit, direction)),
     async states(names) {
       if (names.length === 0) return new Map();
       const asked = [...new Set(names)].sort();
-      const listed = await once(lists, asked.join(' '), () => systemd.list(asked));
+      const listed = await once(`states ${asked.join(' ')}`, () => systemd.list(asked));
       return new Map(listed.map(state => [state.name, state]));
     },
   };

@@ -1,167 +1,120 @@
-/** Runs the checks that find problems of this node and its prerequisites file before the next boot. */
-import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
+/** Selects the checks that a verb can afford, and runs them. */
+import type { Running } from '../cluster/evidence.ts';
 import { inOwnTool } from '../cluster/remedies.ts';
-import { askMsgwait } from '../cluster/sbd.ts';
-import type { Config } from '../config/config.ts';
 import { messageOf } from '../lib/text.ts';
-import type { Finding } from '../messages/findings.ts';
+import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { checkAutostart } from './node/autostart.ts';
-import { checkCircular, checkResourceUnits } from './file/circular.ts';
-import { checkClusterMounts } from './node/cluster-mounts.ts';
-import * as cluster from './node/corosync-conf.ts';
-import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './file/delays.ts';
-import { checkFencing, checkSbd, checkSbdQuorum } from './node/fencing.ts';
-import { checkGuard, checkGuardWatches } from './node/guard.ts';
-import { checkGuesses } from './file/guesses.ts';
-import { checkMisplacedFiles } from './file/misplaced-files.ts';
-import { checkComments, checkSavedText, checkStars } from './file/misread-text.ts';
-import { checkNeededByDaemons } from './file/needed-by-daemons.ts';
-import { collect, look, type FindingCheck, type NodeFacts, type NodeFactsPorts } from './node-facts.ts';
-import { checkPeers } from './node/peers.ts';
-import { checkPrograms, checkVersions } from './node/programs.ts';
-import { checkResourcesMayStart } from './node/resources.ts';
-import { fullDisk } from './node/space.ts';
-import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './file/stop-order.ts';
-import * as units from './file/units.ts';
-import { checkUnlistedDaemons } from './file/unlisted-daemons.ts';
+import { nothing } from './cluster/obstacles.ts';
+import type { Examined } from './cluster/resources/examine.ts';
+import { checks, type Row, type Tools } from './list.ts';
+import type { NodeFacts } from './node-facts.ts';
+import { isFinding, withoutEffect, type Result } from './result.ts';
 
-/**
- * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
- * settings that are correct.
- */
-function ifConfParses(check: FindingCheck): FindingCheck {
-  return async node => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node) : []);
+export interface Checked {
+  readonly subject: string;
+  readonly results: readonly Result[];
+  /** Why the check has given no answer. */
+  readonly failure?: string;
 }
 
-/**
- * The checks that always run. Each has a short description, which muster prints as `not checked: DESCRIPTION` if the
- * check throws.
- */
-const checks: readonly (readonly [FindingCheck, string])[] = [
-  [units.checkKernelCommandLine, 'the kernel command line'],
-  [units.checkUnits, 'whether all units exist'],
-  [units.checkDeadlock, 'deadlocks in the start order'],
-  [checkCircular, 'prerequisites that only the cluster provides'],
-  [checkOptional, 'optional prerequisites without a timeout'],
-  [checkPrograms, 'missing programs'],
-  [checkAutostart, 'what starts the cluster at boot'],
-  [checkUnlistedDaemons, 'enabled daemons that services: leaves out'],
-  [checkResourceUnits, 'resources that are enabled at boot'],
-  [checkGap, 'services between corosync and pacemaker'],
-  [units.checkConflicts, 'units that conflict with a service'],
-  [checkRequires, 'requires: of services'],
-  [checkStopAfterPacemaker, 'stopAfterPacemaker:'],
-  [checkTimeouts, 'the time limit of muster.service'],
-  [ifConfParses(checkFencing), 'whether peers may fence this node at boot'],
-  [ifConfParses(cluster.checkQuorumProvider), 'the quorum provider'],
-  [ifConfParses(cluster.checkRingLoopback), 'the ring address'],
-  [ifConfParses(cluster.checkRequireQuorum), 'requireQuorum:'],
-  [ifConfParses(cluster.checkQuorumDevice), 'the quorum device'],
-  [checkIscsiLogin, 'the iSCSI login'],
-  [ifConfParses(checkSbdQuorum), 'whether sbd trusts the quorum device'],
-  [checkComments, 'comments of the prerequisites file'],
-  [checkMisplacedFiles, 'files that muster does not read'],
-  [checkSavedText, 'how the files of other programs were saved'],
-  [checkGuard, 'the rejoin guard'],
-  [checkSleeps, 'sleeps before the daemons'],
-];
-
-const starsAsErrors = [checkStars('error'), 'patterns'] as const;
-
-const sbdDelay = 'the delay of sbd';
-
-const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
-
-/**
- * Checks this node and its prerequisites file, and returns the problems, the worst first. A check that throws yields a
- * `not checked` note. The checks take a few round trips to systemd, however many prerequisites there are.
- */
+/** Runs the checks of a start. They take a few round trips to systemd, however many prerequisites there are. */
 export function findings(node: NodeFacts): Promise<Finding[]> {
-  return run(
-    [
-      ...checks,
-      [checkSbd, sbdDelay],
-      [checkStars('warning'), 'patterns'],
-      [checkNeededByDaemons, 'what the daemons require'],
-    ],
+  return findingsOf(
+    checks.filter(({ cost }) => cost === 'light'),
     node,
   );
 }
 
-/**
- * Runs the checks of `findings` plus slow ones that start programs or ask other nodes. It is for commands that an
- * administrator types, because each unreachable node would delay a boot by seconds.
- */
-export function findingsByHand(node: NodeFacts, commands: Ports['commands'], signal: AbortSignal): Promise<Finding[]> {
-  const byHand: typeof checks = [
-    starsAsErrors,
-    [checkClusterMounts, 'mounts that need the cluster'],
-    [checkGuesses, 'entries of an earlier muster init'],
-    // `muster up` skips the checks that storage and network units stop after pacemaker at shutdown, because it writes
-    // the drop-in for that order itself.
-    [checkStopOrder, 'the stop order'],
-    [checkWrittenOrder, 'the stop order that is installed'],
-    [({ services, files }) => fullDisk(services, files), 'free space'],
-    [() => checkSbd(node, settings => askMsgwait(settings, commands, signal)), sbdDelay],
-    // `muster up` reports the following problems by itself, as warnings in the first line of its report (`READY, but
-    // …`).
-    [checkResourcesMayStart, 'whether resources may start'],
-    [checkGuardWatches, 'whether the rejoin guard runs'],
-    [() => checkVersions(node, commands, signal), 'the versions of systemd, corosync and pacemaker'],
-    [ifConfParses(() => checkPeers(node, commands, signal)), 'whether the peers have the same corosync.conf'],
-  ];
-  return run([...checks, ...byHand], node);
+/** Runs all checks that need neither root nor a running cluster. */
+export function findingsByHand(node: NodeFacts, tools: Tools): Promise<Finding[]> {
+  return findingsOf(checks, node, tools);
 }
 
-/**
- * Runs only the checks that explain why the named prerequisites cannot be met at boot, such as a deadlock. Also reports
- * misplaced configuration files, whose prerequisites muster does not see.
- */
+/** Runs the checks that explain why the named prerequisites cannot be met at boot. */
 export async function prerequisiteFindings(
-  config: Config,
   names: readonly string[],
-  ports: NodeFactsPorts,
-  signal?: AbortSignal,
+  node: NodeFacts,
+  tools: Tools,
 ): Promise<Finding[]> {
-  const ofPrerequisites = checks.filter(([check]) =>
-    [units.checkDeadlock, checkCircular, checkMisplacedFiles].some(one => one === check),
+  const found = await findingsOf(
+    checks.filter(({ explains }) => explains),
+    node,
+    tools,
   );
-  const found = await run([...ofPrerequisites, starsAsErrors], look(config, ports, { signal }));
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
-async function run(wanted: typeof checks, node: NodeFacts): Promise<Finding[]> {
-  const reasons = new Map<string, string>();
-  const withOwnTool = async (one: Finding) => ({ ...one, remedy: await inOwnTool(one.remedy, node.files) });
-  const found = await collect(wanted, async ([check, subject]) => {
-    try {
-      return await Promise.all((await check(node)).map(withOwnTool));
-    } catch (error) {
-      reasons.set(subject, messageOf(error));
-      return [];
-    }
-  });
+async function findingsOf(rows: readonly Row[], node: NodeFacts, tools?: Tools): Promise<Finding[]> {
+  const checked = await Promise.all(rows.map(row => settle(row, ask(row, node, tools), node)));
+  return listFindings(
+    checked.flatMap(({ results }) => results),
+    checked,
+  );
+}
 
-  const unchecked = wanted.map(([, subject]) => subject).filter(subject => reasons.has(subject));
-  for (const [reason, subjects] of Map.groupBy(unchecked, subject => reasons.get(subject) ?? '')) {
-    const message = `not checked: ${subjects.join(', ')} (${reason})`;
-    const isDenied = /EACCES|EPERM|denied|permitted/i.test(reason);
-    const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
-    found.push({ code: 'not-visible', severity: 'note', message, remedy });
+export async function ask(row: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
+  if ('advises' in row) return row.advises(node, tools);
+  return 'decides' in row ? row.decides(node, tools) : [];
+}
+
+/** Never rejects. The remedies name the tool that this node has. */
+export async function settle(
+  { subject }: Row,
+  asking: Promise<readonly Result[]>,
+  { files }: NodeFacts,
+): Promise<Checked> {
+  const translate = async (one: Result) =>
+    isFinding(one) ? { ...one, remedy: await inOwnTool(one.remedy, files) } : one;
+  try {
+    return { subject, results: await Promise.all((await asking).map(translate)) };
+  } catch (error) {
+    return { subject, results: [], failure: messageOf(error) };
   }
-
-  return worstFirst(found);
 }
 
-/**
- * Merges two lists of problems: those from the configuration checks (`found`), and those predicted to keep the cluster
- * down after a reboot (`reasons`). If a code is in both, the entry in `found` wins, because it is often more severe.
- */
-export function withReasons(found: readonly Finding[], reasons: readonly Finding[]): Finding[] {
-  return worstFirst([...found, ...reasons.filter(({ code }) => !found.some(one => one.code === code))]);
+/** Returns one sentence for all checks that have failed for the same reason. */
+export function describeFailures(checked: readonly Checked[]): string[] {
+  const alike = Map.groupBy(checked, ({ failure }) => failure);
+  alike.delete(undefined);
+  return [...alike].map(
+    ([reason = '', rows]) => `not checked: ${rows.map(({ subject }) => subject).join(', ')} (${reason})`,
+  );
 }
 
-function worstFirst(found: readonly Finding[]): Finding[] {
-  return found.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
+
+/** Returns the findings, the worst first, and a note for the checks that have failed. */
+export function listFindings(results: readonly Result[], checked: readonly Checked[]): Finding[] {
+  const notes = describeFailures(checked).map((message): Finding => {
+    const isDenied = /EACCES|EPERM|denied|permitted/i.test(message);
+    const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
+    return { code: 'not-visible', severity: 'note', message, remedy };
+  });
+  const all = [...results.filter(isFinding).map(withoutEffect), ...notes];
+  return all.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+}
+
+export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
+  return (await examineRunningNode(running, ports, signal)).obstacles;
+}
+
+/** Runs the checks of a node whose daemons run. They have time limits. It never rejects, and omits what it cannot check. */
+export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  const rows = checks.filter(row => 'examines' in row);
+  const all = await Promise.all(rows.map(({ examines }) => examines(running, ports, signal).catch(() => nothing)));
+  return {
+    obstacles: await Promise.all(all.flatMap(({ obstacles }) => obstacles.map(one => withOwnTool(one, ports)))),
+    choices: all.flatMap(({ choices }) => choices),
+    failCounts: all.flatMap(({ failCounts }) => failCounts),
+    dc: all.find(({ dc }) => dc)?.dc,
+  };
+}
+
+async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
+  const { remedy, command } = obstacle;
+  return {
+    ...obstacle,
+    remedy: await inOwnTool(remedy, files),
+    ...(command !== undefined && { command: await inOwnTool(command, files) }),
+  };
 }

@@ -1,5 +1,6 @@
 import type { Prerequisite } from '../config/config.ts';
 import { loadOrExplain } from '../control/load.ts';
+import { look } from '../checks/node-facts.ts';
 import { prerequisiteFindings } from '../checks/run.ts';
 import { withHint } from '../kinds/condition.ts';
 import { conditionOf, describeSpec } from '../kinds/spec.ts';
@@ -21,7 +22,7 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
       const checks = Promise.all(chosen.map(one => checkOnce(one, ports, signal)));
-      return Promise.all([checks, prerequisiteFindings(config, names, ports, signal)]);
+      return Promise.all([checks, prerequisiteFindings(names, look(config, ports, { signal }), { ...ports, signal })]);
     }, reading);
 
     const met = prerequisites.every(({ required, status }) => !required || status === 'met');

@@ -14,6 +14,7 @@ import { clean } from '../report/text/layout.ts';
 import { wrapSteps } from '../report/text/steps.ts';
 import { cut, wrap } from '../report/text/wrap.ts';
 import { outcomeMeaning } from '../report/phrases/outcome.ts';
+import type { NodeState } from '../status/node-state.ts';
 import type { Call, CallStyle } from './context.ts';
 import { unknownNames } from './did-you-mean.ts';
 
@@ -22,8 +23,10 @@ export function explain(call: Call, asked: readonly string[]): number {
   const groups = codeGroups();
   const all = groups.flatMap(group => group.entries);
 
-  // Accept codes in any case, because users copy outcomes such as READY from reports.
-  const codes = asked.map(code => code.toLowerCase()).map(code => codesOfSystemdResults.get(code) ?? code);
+  // Accept codes in any case, because users copy words such as READY or NO RUN.
+  const asState = asked.join('-').toLowerCase().replaceAll(' ', '-');
+  const words = Object.hasOwn(nodeStates, asState) ? [asState] : asked;
+  const codes = words.map(code => code.toLowerCase()).map(code => codesOfSystemdResults.get(code) ?? code);
   const known = all.map(({ code }) => code);
   const unknown = codes.filter(code => !known.includes(code));
   if (unknown.length > 0) throw unknownNames('code', unknown, known, 'muster explain lists all');
@@ -95,7 +98,10 @@ export function codeGroups(): readonly CodeGroup[] {
     },
     {
       ...headings.nodeStates,
-      entries: entriesOf(nodeStates, () => 'state of a node'),
+      entries: entriesOf(
+        nodeStates satisfies Record<Exclude<NodeState, Outcome>, Explanation>,
+        () => 'state of a node',
+      ),
     },
     {
       ...headings.findings,

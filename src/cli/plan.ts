@@ -1,13 +1,12 @@
 import { planRun } from '../config/plan.ts';
 import { loadOrExplain } from '../control/load.ts';
 import { unitTimeouts } from '../checks/file/delays.ts';
-import { findingsByHand, withReasons } from '../checks/run.ts';
 import { look } from '../checks/node-facts.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import { planDot } from '../report/plan-dot.ts';
 import { planDocument, renderPlan } from '../report/plan.ts';
 import { fixStopOrder } from '../setup/install.ts';
-import { askNextBoot } from '../status/next-boot.ts';
+import { checkEverything } from '../status/next-boot.ts';
 import { inPastTense } from './change-log.ts';
 import type { Call } from './context.ts';
 import { expectRoot, installContext, throwInWords } from './setup.ts';
@@ -25,15 +24,16 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
   return call.withPortsToLook(async ports => {
     if (fix) await fixStopOrder(config, installContext(call, ports, inPastTense(call.say))).catch(throwInWords);
     return call.interruptible(async signal => {
-      const node = look(config, ports, { signal, network: ports.network });
-      const [found, timeouts, nextBoot] = await Promise.all([
-        findingsByHand(node, ports.commands, signal),
-        unitTimeouts(node).catch(() => undefined),
-        askNextBoot(call, config, { ports, signal, isThorough: true }),
+      const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
+        checkEverything(call, config, { ports, signal }),
+        unitTimeouts(look(config, ports, { signal })).catch(() => undefined),
       ]);
       signal.throwIfAborted();
 
-      const all = withReasons(found, nextBoot?.reasons ?? []);
+      // The verdict shows its own reasons. An error stands below as well, because it decides the exit status.
+      const found = all.filter(
+        one => one.severity === 'error' || !nextBoot?.reasons.some(({ message }) => message === one.message),
+      );
       const ok = all.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
       call.print(planRun(config, timeouts), {
         text: (planned, style) => renderPlan(planned, found, style, nextBoot),

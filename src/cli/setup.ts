@@ -23,6 +23,7 @@ import { configPath, isStarterFile, layoutOf } from '../setup/layout.ts';
 import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
+import { noteGoodStart } from '../checks/boot/good-start.ts';
 import { askNextBoot } from '../status/next-boot.ts';
 import { load } from '../status/node-files.ts';
 import { ChangeLog, inPastTense } from './change-log.ts';
@@ -86,6 +87,7 @@ export function install(call: InstallCall): Promise<number> {
     if (call.options.dryRun) return { exitCode: exitStatus.success };
 
     await keepFile(call);
+    await noteGoodStart(config, ports);
     const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
     // Succeed even if the node would not start after a reboot, because a system image is built without its storage.
     return { exitCode: exitStatus.success, nextBoot };

@@ -10,20 +10,20 @@ import { alertConsole, keepRecords, leaveToAdministrator } from '../control/afte
 import { attemptAfter, lastStopBy } from '../control/attempts.ts';
 import { announceRefusal, endIfDisabled, giveLastSign, signsOfLife } from '../control/boot-run.ts';
 import { FileFollower } from '../control/follow-file.ts';
-import { loadToRun, type FileToRun } from '../control/load.ts';
+import { diskLimit, loadToRun, type FileToRun } from '../control/load.ts';
 import { recover, type Recovered } from '../control/recover.ts';
 import { followSkips, skipPath, whoAsks } from '../control/skip.ts';
 import { holdHalfWay } from '../control/suspend.ts';
 import { letBootEnd, takeLockToStart } from '../control/take-lock.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findEvidence } from '../checks/cluster/node-evidence.ts';
-import { findObstacles } from '../checks/cluster/obstacles.ts';
+import { noteGoodStart } from '../checks/boot/good-start.ts';
 import type { Orders } from '../engine/context.ts';
 import { endsWell, exitCodeOf } from '../engine/ending.ts';
 import type { Finding } from '../engine/event.ts';
 import { run, type RunResult } from '../engine/run.ts';
 import { unitTimeouts } from '../checks/file/delays.ts';
-import { findings } from '../checks/run.ts';
+import { findings, findObstacles } from '../checks/run.ts';
 import { look } from '../checks/node-facts.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
@@ -163,6 +163,7 @@ async function concludeRun(call: UpCall, ports: Ports, { result, outputs, file, 
   if (!dryRun) {
     await keepRecords(call, report, call.usesBootFile ? (follower.taken ?? file.toKeep) : undefined);
     if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshAfterRun(call, ports);
+    if (call.usesBootFile && endsWell(result)) await call.within(diskLimit, noteGoodStart(file.config, ports));
     await leaveToAdministrator(call, result.outcome, report, ports);
   }
 

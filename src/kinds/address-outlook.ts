@@ -23,14 +23,18 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
   return (await contradiction(address, node)) ?? notKnown(`${address} is on no interface`);
 }
 
-function isSaved(address: string, link: Link, { addresses, dynamicFamilies }: SavedSettings): boolean | undefined {
+function isSaved(
+  address: string,
+  link: Link,
+  { addresses, dynamicFamilies, hasLease }: SavedSettings,
+): boolean | undefined {
   if (addresses.includes(address) || address.startsWith('fe80:')) return true;
   const family = familyOf(address);
   if (!dynamicFamilies.includes(family)) return false;
   const leased = link.addresses.filter(({ local, dynamic }) => dynamic && familyOf(local) === family);
   // The interface uses DHCP, but none of its IPv4 addresses expires. A DHCP lease may be endless, as on Azure, so
   // muster cannot tell whether the address came from DHCP and returns after a reboot.
-  if (leased.length === 0 && family === 4) return undefined;
+  if (leased.length === 0 && family === 4 && hasLease) return undefined;
   return leased.some(({ local }) => local === address);
 }
 

@@ -14,7 +14,7 @@ import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
-import { lastChangeOf } from '../outlook/changes.ts';
+import { lastChangeOf, wallTimeOf } from '../outlook/changes.ts';
 import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { met, polledKind, unmet, type Observation, type PartSpec } from './condition.ts';
@@ -171,7 +171,7 @@ async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
 /** True if corosync runs, and none of these paths has changed since its start. */
 async function runsWithThese(paths: readonly string[], { ports, ...node }: RunningNode): Promise<boolean> {
   const unit = await node.unit(corosync);
-  const startedAt = ports.clock.wallTime().getTime() - (ports.clock.now() - unit.inactiveExitAt);
+  const startedAt = wallTimeOf(unit.inactiveExitAt, ports.clock);
   const changes = await Promise.all(paths.map(path => lastChangeOf(path, ports.files)));
   return isUp(unit) && Math.max(...changes) <= startedAt;
 }

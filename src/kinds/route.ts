@@ -133,9 +133,10 @@ async function routeOutlook({ route, via, dev, table }: RouteSettings, node: Run
     return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
 
   const isLearnt = protocol === 'dhcp' || protocol === 'ra';
-  function isIn({ routes, dynamicFamilies }: SavedSettings): boolean | undefined {
+  function isIn({ routes, dynamicFamilies, hasOtherRoutes }: SavedSettings): boolean | undefined {
     if (isLearnt) return dynamicFamilies.includes(familyOf(route));
     const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
+    if (!isSaved && hasOtherRoutes) return undefined;
     // When muster reads the routes configured in NetworkManager or networkd, it does not learn which routing table they
     // go into. So it cannot predict whether a route in a table other than `main` returns after a reboot.
     return isSaved && table !== 'main' ? undefined : isSaved;

@@ -12,7 +12,7 @@ import { mountOutlook } from '../outlook/mounts.ts';
 import { idleUnitOutlook, unitOutlook } from '../outlook/units.ts';
 import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { completeUnitName, isUnitName, pathOfUnit, shellQuote, unitType } from '../systemd/unit-name.ts';
-import { stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
+import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   askForReason,
   asUnknown,
@@ -201,7 +201,7 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
 
       // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
-      if (yetToStart && loadState === 'loaded' && isDown(details))
+      if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isDown(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters.join(' and '));
     },
@@ -307,7 +307,8 @@ function explainDown(details: UnitDetails, starters: string): Observation {
   return unmet(`${name} is inactive`, howToStart(details));
 }
 
-function howToStart({ name, unitFileState }: UnitDetails): string {
+function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): string {
+  if (refuseManualStart) return toPullIn(name);
   const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
     return `it is enabled, so it was stopped or its target was not reached; to start it: ${start}`;

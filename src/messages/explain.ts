@@ -16,7 +16,7 @@ export const headings = {
   },
   nodeStates: {
     title: 'States of a node',
-    intro: 'The first word of `muster status` if only corosync or only pacemaker runs.',
+    intro: 'The first word of `muster status` if it is not the outcome of the last run.',
   },
   findings: {
     title: 'Findings',

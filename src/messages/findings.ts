@@ -1,14 +1,23 @@
 /** Defines and explains the findings: problems of the node or of muster.yaml that `muster plan` and runs report. */
 import type { Explanation } from './entry.ts';
 
-/** A problem of this node or its file that an administrator should know. Its code is stable, and explained below. */
-export interface Finding {
-  readonly code: FindingCode;
-  /**
-   * An `error` keeps muster from starting the cluster properly. A `warning` may delay the start or sometimes prevent
-   * it. A `note` only informs.
-   */
-  readonly severity: 'error' | 'warning' | 'note';
+/**
+ * An `error` keeps muster from starting the cluster properly. A `warning` may delay the start or sometimes prevent it. A
+ * `note` only informs.
+ */
+type Severity = 'error' | 'warning' | 'note';
+
+/** The codes whose entry below lists this severity. */
+type CodeWith<Wanted extends Severity> = {
+  [Code in FindingCode]: Wanted extends (typeof findings)[Code]['severities'][number] ? Code : never;
+}[FindingCode];
+
+export type WarningCode = CodeWith<'warning'>;
+
+/** A problem of this node or its file. Its code is stable, and its severity is one that the entry below lists. */
+export type Finding = Words & { [One in Severity]: { readonly code: CodeWith<One>; readonly severity: One } }[Severity];
+
+interface Words {
   readonly message: string;
   readonly remedy: string;
   /** The prerequisite that this problem makes impossible to meet at boot, even if it is met now. */
@@ -21,7 +30,7 @@ export type FindingCode = keyof typeof findings;
  * A problem that keeps a running cluster from doing its work. `muster status` and reports name it in their first line,
  * after `READY, but`.
  */
-export interface Obstacle extends Finding {
+export type Obstacle = Finding & {
   /** The words that follow `READY, but` in the first line of `muster status` or of a report. */
   readonly effect: string;
   /** True if this problem keeps pacemaker's resources from starting. */
@@ -37,23 +46,29 @@ export interface Obstacle extends Finding {
   readonly unserved?: readonly (readonly string[])[];
   /** The main command of the remedy, for the one-line output of monitoring, which has no room for all steps. */
   readonly command?: string;
+};
+
+interface Entry<Allowed extends Severity> extends Explanation {
+  /** The usual severity comes first. */
+  readonly severities: readonly Allowed[];
+  /** The severities as `muster explain` shows them. */
+  readonly severity: string;
 }
 
-interface Entry extends Explanation {
-  /**
-   * The severity as `muster explain` shows it: `error`, `warning` or `note`, optionally followed by the cases in which
-   * it differs.
-   */
-  readonly severity: `${'error' | 'warning' | 'note'}${string}`;
+/** `cases` says when each severity applies, and is empty for the usual one. */
+function finding<Allowed extends Severity>(
+  cases: Record<Allowed, string>,
+  cause: string,
+  remedy: string,
+): Entry<Allowed> {
+  const severities = Object.keys(cases) as Allowed[];
+  const severity = severities.map(one => `${one} ${cases[one]}`.trim()).join(', or ');
+  return { severities, severity, cause, remedy };
 }
 
-function finding(severity: Entry['severity'], cause: string, remedy: string): Entry {
-  return { severity, cause, remedy };
-}
-
-const error = (cause: string, remedy: string): Entry => finding('error', cause, remedy);
-const warning = (cause: string, remedy: string): Entry => finding('warning', cause, remedy);
-const note = (cause: string, remedy: string): Entry => finding('note', cause, remedy);
+const error = (cause: string, remedy: string): Entry<'error'> => finding({ error: '' }, cause, remedy);
+const warning = (cause: string, remedy: string): Entry<'warning'> => finding({ warning: '' }, cause, remedy);
+const note = (cause: string, remedy: string): Entry<'note'> => finding({ note: '' }, cause, remedy);
 
 /**
  * Explains every problem that `muster plan` or a run can find on the node, by code. A new finding needs an entry here,
@@ -61,12 +76,12 @@ const note = (cause: string, remedy: string): Entry => finding('note', cause, re
  */
 export const findings = {
   autostart: finding(
-    'error, or a warning before `muster install` and for a unit that only pulls the cluster in',
+    { error: '', warning: 'before `muster install` and for a unit that only pulls the cluster in' },
     'systemd can start corosync or pacemaker before the prerequisites are met. Either muster is not in front of them, or a timer or a restarting service pulls them in. muster cannot tell such a start from that of an administrator.',
     'Run `muster install`, which also disables a timer that only starts a daemon. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   circular: finding(
-    'error, or a warning if the prerequisite is optional or may be met without this node',
+    { error: '', warning: 'if the prerequisite is optional or may be met without this node' },
     'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
     'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
   ),
@@ -87,27 +102,26 @@ export const findings = {
     'Set `wait_for_all: 1` under `quorum` in corosync.conf on all nodes (`two_node` implies it). Or set a longer `dc-deadtime`, which also delays a node that boots alone. If all prerequisites are optional, `stack: { followPeers: true }` is enough.',
   ),
   deadlock: finding(
-    'error, or a warning if the prerequisite is optional or an alternative',
+    { error: '', warning: 'if the prerequisite is optional or an alternative' },
     'A prerequisite waits for a unit that systemd starts only after muster.service, or that cannot run without the cluster. At boot each would wait for the other until the deadline.',
     'Remove the ordering (`After=`, or `Before=` of the other unit), or the prerequisite. `muster install` refuses a file with which the node would never start.',
   ),
   gap: finding(
-    'warning, or a note for sbd with `wait_for_all`',
+    { warning: '', note: 'for sbd with `wait_for_all`' },
     'Something delays pacemaker after corosync has started: a service between them in `services:`, a program in its `ExecStartPre=`, or a sleep of sbd (`SBD_DELAY_START`). Meanwhile this node votes but cannot act, and its peers may fence it.',
     'List the service after pacemaker, unless it is corosync-qdevice, or make its task a prerequisite. Replace a test in `ExecStartPre=` with a `command` prerequisite. A virtual machine may be back before its peers know that it was fenced: there keep `SBD_DELAY_START`, with `wait_for_all: 1` in corosync.conf. On slower hardware set it to `no`.',
   ),
   'guard-failed': finding(
-    'warning, or an error with `afterUncleanShutdown: hold`',
+    { warning: '', error: 'with `afterUncleanShutdown: hold`' },
     'The rejoin guard could not read or write its record, because `/var` is full, read-only or broken. The cluster runs, but the next start would not know about a crash. With `hold`, muster may not start the cluster at all.',
     'Check `df /var/lib/muster/guard` and `findmnt -T /var/lib/muster/guard`. Then run `systemctl restart muster-guard.service`, or `muster up` if the cluster is down.',
   ),
   'guard-missing': finding(
-    'warning, or an error with `afterUncleanShutdown: hold`',
+    { warning: '', error: 'with `afterUncleanShutdown: hold`' },
     'The file has `rejoin:`, but muster-guard.service is not installed, not enabled or not started yet. Nothing would notice a crash of this node.',
     'Run `muster install`. The guard starts with corosync, or now with `systemctl start muster-guard`.',
   ),
-  'iscsi-login': finding(
-    'note',
+  'iscsi-login': note(
     'A prerequisite waits for the login unit of open-iscsi. On Debian and Ubuntu, that unit tries a dead path for two minutes, even if the LUN is there through another one. On RHEL and SLES it stays active after a failed login, so nothing logs in again. Neither scans for a LUN that the array maps later.',
     'Replace the entry with `{ iscsi: any }`, and wait for the LUN with `device`.',
   ),
@@ -144,12 +158,12 @@ export const findings = {
     'Reboot without the parameter. In a container, the arguments of process 1 count.',
   ),
   'not-a-pattern': finding(
-    'error, or a warning in a run',
+    { error: '', warning: 'in a run' },
     'A name in the file has a `*`, which is a pattern only in `device` and `path` together with `count`. muster looks for exactly that name, and never finds it.',
     'Add `count`, or write the full name. A boot that waits for it continues after `muster skip NAME`.',
   ),
   'not-at-boot': finding(
-    'note, a warning for the set-up of an earlier muster, or an error if muster.service should run and cannot',
+    { note: '', warning: 'for the set-up of an earlier muster', error: 'if muster.service should run and cannot' },
     'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand. On a node that an earlier muster has set up, nothing steps in if muster cannot run.',
     'Run `muster install`. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
   ),
@@ -157,12 +171,13 @@ export const findings = {
     'With `publish: true`, muster could not write the node attributes within 5s. attrd_updater is missing, or pacemaker does not accept them. Location rules and the other nodes see old values or none.',
     'Test with `attrd_updater -n muster-outcome -Q`. Then run `muster up`, which publishes again and leaves running services alone.',
   ),
-  'not-visible': note(
+  'not-visible': finding(
+    { note: '', warning: 'if the resources of a running node are not visible' },
     'muster could not check something, for the reason in the message. Findings about it may be missing.',
     'Run the command as root. If systemd did not answer, see `systemctl status dbus.service`.',
   ),
   'nothing-starts': finding(
-    'warning, or a note if the prerequisite is optional',
+    { warning: '', note: 'if the prerequisite is optional' },
     'A prerequisite waits for a unit that is not running and that no other unit starts. At boot it may never start, unless D-Bus or udev starts it.',
     'Run `systemctl enable UNIT`, or add `start: true` to the prerequisite, or remove it.',
   ),
@@ -183,13 +198,14 @@ export const findings = {
     'Nothing. To start such a unit without the cluster: `systemctl start --job-mode=ignore-requirements UNIT`.',
   ),
   'program-missing': finding(
-    'error, or a warning for the program of a `command:` prerequisite',
+    { error: '', warning: 'for the program of a `command:` prerequisite' },
     'muster needs a program that is not installed. The message says what for.',
     'Install the package in the finding. The program of a `command:` prerequisite may be on a disk that is mounted later, and then nothing is wrong.',
   ),
-  'quorum-device': warning(
-    'corosync.conf has a quorum device, but `services:` lacks corosync-qdevice, so nobody casts its vote. Or corosync-qdevice is listed and there is no device, so it exits and the run ends as `degraded`.',
-    'List corosync-qdevice between corosync and pacemaker, or remove it. Without `services:`, muster does this by itself.',
+  'quorum-device': finding(
+    { warning: '', error: 'beside `two_node`' },
+    'corosync.conf has a quorum device, but `services:` lacks corosync-qdevice, so nobody casts its vote. Or corosync-qdevice is listed and there is no device, so it exits and the run ends as `degraded`. corosync refuses a device beside `two_node`.',
+    'List corosync-qdevice between corosync and pacemaker, or remove it. Without `services:`, muster does this by itself. With a device, remove `two_node` on all nodes.',
   ),
   'quorum-provider': error(
     'corosync.conf has no `provider: corosync_votequorum` under `quorum`. corosync starts, but pacemaker never joins and restarts its controller every 30s.',
@@ -200,17 +216,17 @@ export const findings = {
     'Find out why this was needed. Look at the journal of the daemons and of the kernel from that time.',
   ),
   'require-quorum': finding(
-    'warning, or an error with `attempts:` or `onFailure: stop`',
+    { warning: '', error: 'with `attempts:` or `onFailure: stop`' },
     '`requireQuorum: true` contradicts `wait_for_all` or `two_node` in corosync.conf. There, the first node has no quorum until it has seen all others once, so its run would fail although nothing is wrong.',
     'Remove `requireQuorum:`. A node that waits for its peer then ends as `ready`, and the report says so.',
   ),
   requires: finding(
-    'note, or a warning for pacemaker and services before it',
+    { note: '', warning: 'for pacemaker and services before it' },
     'A service has `requires:`. After pacemaker, that service and all services behind it wait while the cluster already runs. For pacemaker and services before it, corosync waits instead, because a node must not stay between the two.',
     'List services that need not wait first. What the cluster itself needs belongs in `requires:` of corosync, or in none.',
   ),
   'resource-enabled': finding(
-    'warning, or a note for a clone',
+    { warning: '', note: 'for a clone' },
     'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
     'Disable the unit on all nodes with the command in the finding. This does not stop it.',
   ),
@@ -219,7 +235,7 @@ export const findings = {
     'Add `required: true` to the entries that you want required, and make the others optional. Or replace the file with `muster init --force`, which drops your own entries.',
   ),
   'saved-text': finding(
-    'error for corosync.conf, else a warning',
+    { warning: '', error: 'for corosync.conf' },
     'A file looks right in an editor, but its own program misreads it. It may be UTF-16, begin with a byte order mark, or have no-break spaces from a web page. In /etc/default and /etc/sysconfig, a comment behind a value becomes part of the value. corosync does not start with such a file, and systemd ignores settings or mounts.',
     'Run the command in the finding, then `muster plan` again.',
   ),
@@ -244,27 +260,27 @@ export const findings = {
     'See `systemctl status` of the target in the message.',
   ),
   timeouts: finding(
-    'warning, or an error if sbd could never start',
+    { warning: '', error: 'if sbd could never start' },
     'A time limit is shorter than the wait inside it. systemd would end muster, a daemon or sbd too early. Or muster would give up on pacemaker before a lone node can join (`dc-deadtime`). Or sbd resets a node sooner than a quorum device decides.',
     'Set the value in the finding, or shorten the times in the file.',
   ),
   'too-old': finding(
-    'error, or a warning for corosync',
+    { error: '', warning: 'for corosync' },
     'muster needs systemd 244 (239-61 on RHEL 8; the .deb asks for 247, that of Debian 11), corosync 2.4.5 and pacemaker 2.0.3, or newer. An older systemd refuses muster.service, and an older pacemaker cannot tell muster whether this node has joined.',
     'Upgrade the program in the message. Until then, do not run `muster install`.',
   ),
   'unit-bad': finding(
-    'error, or a warning if the prerequisite is optional',
+    { error: '', warning: 'if the prerequisite is optional' },
     'systemd cannot load a service, or the unit or mount of a prerequisite. The message has its reason.',
     'Run `systemd-analyze verify UNIT`.',
   ),
   'unit-masked': finding(
-    'error, or a warning if the prerequisite is optional',
+    { error: '', warning: 'if the prerequisite is optional' },
     'The unit is masked, so systemd refuses to start it. If it is required, `muster up` ends as `broken`.',
     'Find out who masked it and why, then run `systemctl unmask UNIT`.',
   ),
   'unit-missing': finding(
-    'error, or a warning if the prerequisite is optional',
+    { error: '', warning: 'if the prerequisite is optional' },
     'systemd has no unit file with this name.',
     'Correct the name, or install the package that has the unit. After adding a file, run `systemctl daemon-reload`.',
   ),
@@ -285,6 +301,34 @@ export const findings = {
   'login-not-at-boot': warning(
     'A required disk comes over iSCSI, and nothing logs in to its target at boot. The record of the target is manual, or the login unit is not enabled.',
     'Run the command in the finding. With the prerequisite `{ iscsi: any }`, muster logs in to all automatic targets by itself.',
+  ),
+  'would-not-start': warning(
+    'A unit that this node needs would fail at the next boot. systemd refuses its job, or a program, library, file or user is missing.',
+    'Correct what the finding names. `systemctl cat UNIT` shows the unit with its drop-ins.',
+  ),
+  'would-not-join': warning(
+    'The running corosync works with its peers. The saved key, settings or names differ, so a new corosync would stay alone.',
+    'Undo the change. Or make it on all nodes, and then reload or restart corosync on all of them together.',
+  ),
+  'would-lack-quorum': warning(
+    'The nodes that are up would not give this node quorum at a start. With `wait_for_all`, which `two_node` implies, it must see every node once.',
+    'Bring the missing nodes back before you reboot this one.',
+  ),
+  'would-be-standby': warning(
+    'Somebody has set `PCMK_node_start_state=standby` since pacemaker started. After a reboot this node would run no resources.',
+    'Remove that line. If you want it, the next start of pacemaker ends this warning.',
+  ),
+  'firewall-not-saved': warning(
+    'The running firewall lets the packets of corosync pass, but the one that the boot loads does not.',
+    'Open the port in the saved rules. With firewalld, run `firewall-cmd --permanent --add-service=high-availability`.',
+  ),
+  'resource-not-installed': warning(
+    'The agent of a resource is missing on this node, or says that its software is. Pacemaker notices that only at its next probe.',
+    'Install it. If the resource is never meant to run here, say so with a location constraint.',
+  ),
+  'boot-takes-storage': warning(
+    'The boot would mount, activate or import storage of a resource while another node uses it. Pacemaker then stops it on both nodes, and data may be lost.',
+    'Leave that storage to the cluster, as the finding says.',
   ),
   'made-by-hand': warning(
     'A reboot removes a required file, socket or loop device, and muster knows of nothing that makes it again. No kept boot has had it.',
@@ -337,8 +381,7 @@ export const findings = {
     'A node is online while its fencing is still running. Most often it has crashed and booted faster than the fence device works. It may be reset at any moment.',
     'Let the fencing finish. If it hangs, see `stonith_admin --history "*"` and repair the fence device. With `rejoin: { pause: 60s }`, a crashed node waits before it joins again.',
   ),
-  'lockspace-abandoned': finding(
-    'error',
+  'lockspace-abandoned': error(
     'dlm_controld has ended while GFS2 or lvmlockd used it, as it does when corosync ends under it. The kernel keeps those lockspaces. The next start of dlm would find them and reset this node, so `muster up` and `muster release` refuse.',
     'Stop what else runs on this node. Then reboot it with `systemctl reboot --force --force`, because a shutdown would hang at its cluster file systems.',
   ),

@@ -52,8 +52,40 @@ export const outcomes = {
   },
 } satisfies Record<string, OutcomeEntry>;
 
-/** The states of a node on which only one of corosync and pacemaker runs. */
+/** The words that `muster status` begins with if the outcome of the last run no longer describes the node. */
 export const nodeStates = {
+  'in-progress': {
+    cause: 'muster waits for a prerequisite or starts the services.',
+    remedy: 'Follow it with `muster status --watch`.',
+  },
+  working: {
+    cause: 'Every service works, although the last run did not end well.',
+    remedy: '`muster report` shows what went wrong, and `muster plan` whether it would again.',
+  },
+  'no-run': {
+    cause: 'muster has not run in this boot.',
+    remedy: 'Start the cluster with `muster up`. `muster plan` says what starts it at boot.',
+  },
+  'ended-without-a-report': {
+    cause: 'A run was killed before it had an outcome.',
+    remedy: 'See why with `journalctl -b -u muster`. Then run `muster up`.',
+  },
+  down: {
+    cause: 'corosync and pacemaker have both stopped since the last run.',
+    remedy: 'Start them with `muster up`.',
+  },
+  'not-working': {
+    cause: 'A service has stopped or failed since the last run, or does not answer.',
+    remedy: 'Follow the advice of `muster status`.',
+  },
+  'in-between': {
+    cause: 'corosync runs, and a run is about to start pacemaker.',
+    remedy: 'Wait for that run: `muster status --watch`.',
+  },
+  unknown: {
+    cause: 'muster cannot read the last run, or cannot ask systemd or the daemons.',
+    remedy: 'Run `muster status` again as root.',
+  },
   stranded: {
     cause: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced.',
     remedy: 'Start pacemaker with `muster up`, or stop corosync with `muster down`.',

@@ -1,5 +1,5 @@
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Files } from '../ports.ts';
+import type { Clock, Files } from '../ports.ts';
 
 /**
  * The search for changed configuration files descends at most this many folder levels. That is enough for the deepest
@@ -21,4 +21,9 @@ export async function lastChangeOf(
   const names = (await files.list(path)) ?? [];
   const below = await Promise.all(names.map(name => lastChangeOf(`${path}/${name}`, files, depth + 1)));
   return Math.max(entry.changedAt, ...below);
+}
+
+/** Converts a time since the boot to the wall clock, which the times of files follow. */
+export function wallTimeOf(sinceBoot: Milliseconds, clock: Clock): Milliseconds {
+  return clock.wallTime().getTime() - (clock.now() - sinceBoot);
 }

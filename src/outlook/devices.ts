@@ -49,7 +49,8 @@ async function kernelDeviceOutlook(name: string, path: string, node: RunningNode
     return loginOutlook(sessions.find(({ id }) => id === session)?.target ?? '', node);
   }
 
-  if (place !== '' && !place.includes('/virtual/')) return returns;
+  // A Ceph disk lies under /sys/devices/rbd, although a program maps it.
+  if (place !== '' && !/\/(virtual|rbd)\//.test(place)) return returns;
   if (name.startsWith('loop')) {
     const loss = lost(
       'made-by-hand',

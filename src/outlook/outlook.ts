@@ -2,7 +2,7 @@
  * An outlook is the prediction of whether a prerequisite is met again at the next boot. The modules in this folder make
  * it for units, mounts, devices, paths and the network.
  */
-import type { FindingCode } from '../messages/findings.ts';
+import type { WarningCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
 
@@ -28,14 +28,14 @@ interface Unknown extends NotLost {
 
 export interface Lost {
   readonly is: 'lost';
-  readonly code: FindingCode;
+  readonly code: WarningCode;
   readonly reason: string;
   readonly remedy: string;
 }
 
 export const returns: Outlook = { is: 'returns' };
 export const notKnown = (reason: string): Outlook => ({ is: 'unknown', reason });
-export const lost = (code: FindingCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
+export const lost = (code: WarningCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
 
 export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
   return outlook.is === 'lost' ? outlook : { ...outlook, ifUnmetNow };

@@ -4,7 +4,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { shellQuote, unitType } from '../systemd/unit-name.ts';
-import { unmetConditions, whyNotLoaded } from '../systemd/failures.ts';
+import { toPullIn, unmetConditions, whyNotLoaded } from '../systemd/failures.ts';
 import {
   byLastBoot,
   lost,
@@ -38,6 +38,8 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
   if (unusable) return unusable;
 
   if (sbds.includes(unit.id)) return byLastBoot(node, `${name} starts only together with the cluster`, [unitFolder]);
+  if (unit.refuseManualStart && !isUp(unit) && pullersOf(unit).length === 0)
+    return lost('unit-not-at-boot', `no unit pulls ${name} in, and systemd refuses any other start`, toPullIn(name));
   if (node.startedByMuster.has(name) || (await startsAtBoot(unit.id, node))) {
     // The next boot will start this unit. So muster does not warn if it is merely stopped now, as long as it has not
     // failed or been skipped by a `Condition…=` line.
@@ -203,4 +205,10 @@ async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
     // A oneshot service may never become active, so its start then lasts until it has ended.
     return [{ name, from, until: active >= from ? active : Math.max(from, ended) }];
   });
+}
+
+/** True if the boot starts the unit, and it is neither masked nor missing. */
+export async function runsAtBoot(name: string, node: RunningNode): Promise<boolean> {
+  const { id, loadState } = await node.unit(name);
+  return loadState === 'loaded' && (await startsAtBoot(id, node));
 }

@@ -8,6 +8,7 @@ import { readParked } from '../gate/parked-list.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
 import { gateUnit } from '../gate/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { goodStartPath } from '../checks/boot/good-start.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
 import type { Files } from '../ports.ts';
@@ -164,6 +165,7 @@ async function unitsToGiveBack(
 async function forgetRuns(files: Files): Promise<void> {
   for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
   await files.remove(lastValidPath);
+  await files.remove(goodStartPath);
 }
 
 async function forget(record: InstallRecord, files: Files): Promise<void> {

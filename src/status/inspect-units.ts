@@ -5,7 +5,7 @@ import { askLastWords } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
-import { examineRunningNode } from '../checks/cluster/obstacles.ts';
+import { examineRunningNode } from '../checks/run.ts';
 import { enabledButUnlisted } from '../checks/file/unlisted-daemons.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
@@ -20,7 +20,7 @@ import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 
 type UnitsView = Pick<
   StatusView,
-  'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts'
+  'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts' | 'dc'
 >;
 
 interface DaemonCheck {

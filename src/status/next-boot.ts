@@ -1,27 +1,45 @@
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
-import { cannotTell, forecastNextBoot, type NextBootQuestion } from '../checks/verdict.ts';
+import type { BootQuestion } from '../checks/boot/boot-node.ts';
+import { forecast, type Forecast } from '../checks/forecast.ts';
+import { look } from '../checks/node-facts.ts';
+import { findingsByHand } from '../checks/run.ts';
+import { cannotTell } from '../checks/verdict.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { readLastBootRun } from '../report/history.ts';
 import type { Observer } from './observer.ts';
+
+type How = Pick<BootQuestion, 'ports' | 'signal' | 'isThorough'>;
 
 /**
  * Predicts whether the node would start its cluster after a reboot. Returns undefined with `--user`, because muster
  * then talks to a user's own systemd manager.
  */
-export async function askNextBoot(
-  caller: Observer,
-  config: Config,
-  how: Pick<NextBootQuestion, 'ports' | 'signal' | 'isThorough'>,
-): Promise<NextBoot | undefined> {
+export async function askNextBoot(caller: Observer, config: Config, how: How): Promise<NextBoot | undefined> {
   if (caller.bus === 'user') return undefined;
   // Only root gets a prediction, because other users may lack the rights to see a prerequisite and would take it for
   // missing.
   if (!caller.isPrivileged) return cannotTell('only root can check what comes back');
+  return (await forecast(questionOf(caller, config, how), 'verdict')).nextBoot;
+}
 
+/** Runs every check that this caller may run. */
+export async function checkEverything(
+  caller: Observer,
+  config: Config,
+  { ports, signal }: Omit<How, 'isThorough'>,
+): Promise<Pick<Forecast, 'findings'> & { readonly nextBoot: NextBoot | undefined }> {
+  const how = { ports, signal, isThorough: true };
+  if (caller.bus === 'system' && caller.isPrivileged) return forecast(questionOf(caller, config, how), 'everything');
+
+  const findings = await findingsByHand(look(config, ports, { signal, network: ports.network }), { ...ports, signal });
+  return { findings, nextBoot: await askNextBoot(caller, config, how) };
+}
+
+function questionOf(caller: Observer, config: Config, how: How): BootQuestion {
   // Use a made-up boot id, so that the prediction ignores a `muster release --once`, which is valid only in the current
   // boot.
   const guard = createRejoinGuard({ ...caller.host, bootId: 'the next one', rejoin: config.rejoin });
   const lastBootRun = () => readLastBootRun({ ...caller.history, notice: () => undefined });
-  return forecastNextBoot({ ...how, config, guard, lastBootRun });
+  return { ...how, config, guard, lastBootRun };
 }

@@ -27,7 +27,7 @@ export async function daemonSettings(name: string, files: Pick<Files, 'read'>): 
 const assignment =
   /^[ \t]*(?![#;])([^=\s]+)[ \t]*=[ \t]*((?:(?:"(?:\\[^]|[^"\\])*"|'[^']*')[ \t]*)*)((?:\\[^]|[^\r\n\\])*)/gm;
 
-function variables(text: string): ReadonlyMap<string, string> {
+export function variables(text: string): ReadonlyMap<string, string> {
   const found = [...text.replaceAll('\r', '\n').matchAll(assignment)];
   const all = found.map(([, name = '', quoted = '', rest = '']) => [name, valueOf(quoted, rest)] as const);
   return new Map(all.filter(([, value]) => value !== ''));

@@ -395,3 +395,9 @@ export function jobInTheWay({ error, message }: Refusal): JobInTheWay | undefine
   const { unit, type } = /\((?<unit>\S+) has '(?<type>[\w-]+)' job queued, but '/.exec(message)?.groups ?? {};
   return unit === undefined || type === undefined ? undefined : { unit, type };
 }
+
+/** The advice for a unit with RefuseManualStart=, which neither muster nor an administrator can start. */
+export function toPullIn(name: string): string {
+  if (name === 'time-sync.target') return 'replace it with this prerequisite: { clock: synchronised }';
+  return `only another unit can start ${name}, so wait for the service that does the work instead`;
+}

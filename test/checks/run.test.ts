@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { findings, findingsByHand, prerequisiteFindings, withReasons } from '../../src/checks/run.ts';
+import { findings, findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
 import { look as lookAt } from '../../src/checks/node-facts.ts';
-import type { Finding } from '../../src/messages/findings.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';
@@ -15,13 +14,15 @@ import { config, files, node, programs } from './support/node.ts';
 import { peerCases } from './support/peer-cases.ts';
 import { rareCases } from './support/rare-cases.ts';
 
+const tools = { commands: createVirtualCommands(createVirtualClock()), signal: new AbortController().signal };
+
 const look = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
   const systemd = fakeSystemd(node(units));
   const scripted = createVirtualCommands(createVirtualClock());
   sayVersions(scripted);
   for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
   const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
-  const found = await findingsByHand(lookAt(config(file), ports), scripted, new AbortController().signal);
+  const found = await findingsByHand(lookAt(config(file), ports), { ...tools, commands: scripted });
   return { found, systemd, commands: scripted };
 };
 
@@ -35,7 +36,7 @@ test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found
 function codesOfChecks(): string[] {
   const folder = new URL('../../src/checks/', import.meta.url);
   const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter(path => path.endsWith('.ts'))
+    .filter(path => /^(file|node)\/.*\.ts$/.test(path))
     .map(path => readFileSync(new URL(path, folder), 'utf8'));
   return sources.flatMap(source => [...source.matchAll(/\bcode: '([a-z-]+)'/g)].map(([, code = '']) => code));
 }
@@ -105,7 +106,11 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
     'muster.service': { unitFileState: 'disabled' },
     'corosync.service': { unitFileState: 'enabled' },
   });
-  const found = await prerequisiteFindings(config(file), ['a', 'c'], { systemd: fakeSystemd(units), files: files({}) });
+  const found = await prerequisiteFindings(
+    ['a', 'c'],
+    lookAt(config(file), { systemd: fakeSystemd(units), files: files({}) }),
+    tools,
+  );
   expect(found).toMatchObject([
     { code: 'deadlock', prerequisite: 'a' },
     { code: 'not-a-pattern', prerequisite: 'c', severity: 'error' },
@@ -114,17 +119,10 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
 
 test('a check of one prerequisite asks systemd nothing once it is cancelled', async () => {
   const systemd = fakeSystemd(node());
-  await prerequisiteFindings(config(store), ['store'], { systemd, files: files({}) }, AbortSignal.abort());
+  await prerequisiteFindings(
+    ['store'],
+    lookAt(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
+    tools,
+  );
   expect(systemd.calls).toEqual([]);
-});
-
-test('the reasons against the next boot join the findings, the worst first and no code twice', () => {
-  const one = (code: Finding['code'], severity: Finding['severity']): Finding => ({
-    code,
-    severity,
-    message: '',
-    remedy: '',
-  });
-  const [note, circle, unmet] = [one('no-timeout', 'note'), one('circular', 'error'), one('unmet-now', 'warning')];
-  expect(withReasons([note, circle], [one('circular', 'warning'), unmet])).toEqual([circle, unmet, note]);
 });

@@ -25,9 +25,9 @@ describe('muster explain', () => {
   test('shows all that a code stands for, and several codes in the order asked', async () => {
     const { out } = await node().run('explain', 'unit-masked', 'gap', 'unit-masked');
     expect(out.match(/^[a-z-]+ \(.*\)$/gm)).toEqual([
-      'unit-masked (finding, error, or a warning if the prerequisite is optional)',
+      'unit-masked (finding, error, or warning if the prerequisite is optional)',
       'unit-masked (cause of a failure)',
-      'gap (finding, warning, or a note for sbd with `wait_for_all`)',
+      'gap (finding, warning, or note for sbd with `wait_for_all`)',
     ]);
   });
 
@@ -102,3 +102,10 @@ describe('muster explain', () => {
     expect(codes).toEqual([...new Set(codes)]);
   });
 });
+
+test.each([[['DOWN']], [['NOT', 'WORKING']], [['NO RUN']], [['in-progress']]])(
+  'knows %j as muster status writes it',
+  async words => {
+    expect((await node().run('explain', ...words)).out).toContain('(state of a node)');
+  },
+);

@@ -117,9 +117,17 @@ describe('by hand at a shut gate', () => {
     expect(one.signs).toEqual([]);
   });
 
-  test('muster up with a file that starts no cluster leaves the cluster parked', async () => {
+  test('muster up starts the enabled daemons that the file of the boot leaves out', async () => {
     const one = await waiting('version: 1\nservices: [pcsd]\n');
     expect((await one.run('up')).code).toBe(0);
+    await one.pass(5000);
+    expect(one.started()).toContain('pacemaker.service');
+  });
+
+  test('muster up with another file that starts no cluster leaves the cluster parked', async () => {
+    const one = await waiting();
+    one.world.host.files.put('/root/other.yaml', { text: 'version: 1\nservices: [pcsd]\n' });
+    expect((await one.run('up', '--config', '/root/other.yaml')).code).toBe(0);
     await one.pass(5000);
     expect(one.started()).toEqual([pcsd, multiUser]);
     expect(await one.parked()).toContain(`${needs.name} needs`);

@@ -21,7 +21,7 @@ test.each<[string, boolean, Partial<StatusView>, Partial<UnitDetails>]>([
 ])('takes %s for a choice: %s', async (_, expected, view, unit) => {
   const { world, system } = node();
   const details = async (name: string): Promise<UnitDetails> => ({ ...(await world.systemd.details(name)), ...unit });
-  const systemd = { ...(await system.connect('system', 1000)), details };
+  const systemd = { ...world.systemd, details };
   const facts = { ...workingNode, daemons: [notRunning('corosync'), notRunning('pacemaker')], ...view };
   expect(await world.host.clock.run(isStoppedOnPurpose(facts, { systemd, files: system.host.files }))).toBe(expected);
 });

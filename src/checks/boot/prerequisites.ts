@@ -2,74 +2,72 @@
  * Predicts whether each prerequisite will be met at the next boot. Each type of prerequisite (mount, unit and so on)
  * predicts from the node's configuration, and muster then checks whether it is met now.
  */
+import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
-import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { PartSpec } from '../../kinds/condition.ts';
-import { conditionOf, describeSpec, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
-import { millisecondsOf } from '../../lib/iso-time.ts';
-import { lastChangeOf } from '../../outlook/changes.ts';
+import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { timedOut, within } from '../../lib/async.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { messageOf } from '../../lib/text.ts';
 import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../../outlook/outlook.ts';
-import type { Report } from '../../report/report.ts';
+import { collect, type FindingCheck, type NodeFacts } from '../node-facts.ts';
+import { alarm, waitsForPrerequisite, type Judged, type Result } from '../result.ts';
+import { seenBy, type BootNode } from './boot-node.ts';
 
-export interface Situation extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough' | 'isClusterUp' | 'unit'> {
-  readonly config: Config;
-  /** Reads the last stored report of muster.service. */
-  readonly lastBootRun: () => Promise<Report | undefined>;
+/** Returns the prerequisites that can keep the cluster down. Those that only later services need cannot. */
+export function vitalPrerequisites(config: Config): Prerequisite[] {
+  const behind = behindTheGate(config);
+  return config.prerequisites.filter(({ name, required }) => required && !behind.has(name));
 }
 
-/**
- * If the last boot waited longer than this for a prerequisite, an administrator may have fixed it by hand. That boot
- * then does not prove that the next one will work.
- */
-const unattended: Milliseconds = 120_000;
+export function isOfCorosync({ spec }: Prerequisite): boolean {
+  return spec.kind === 'corosync-config';
+}
 
-/**
- * Returns a function that gathers the facts for predicting whether a prerequisite is met after a reboot, such as its
- * result at the last boot. All prerequisites share one cache of lookups.
- */
-export function runningNodeFor({ config, lastBootRun, ...situation }: Situation): (of?: Prerequisite) => RunningNode {
-  const answers = new Map<string, Promise<unknown>>();
-  function once<Answer>(key: string, ask: () => Promise<Answer>): Promise<Answer> {
-    if (!answers.has(key)) answers.set(key, ask());
-    return answers.get(key) as Promise<Answer>;
-  }
+export function checkPrerequisites(node: BootNode): Promise<Result[]> {
+  return collect(
+    vitalPrerequisites(node.config).filter(one => !isOfCorosync(one)),
+    one => predict(one, node),
+  );
+}
 
-  async function lastBoot(
-    of: Prerequisite | undefined,
-    dependsOn: readonly string[],
-  ): ReturnType<RunningNode['lastBoot']> {
-    const run = await once('last boot', lastBootRun);
-    const text = of && describeSpec(of.spec);
-    const then = run?.prerequisites.find(one => one.text === text);
+export function checkCorosyncConfig(node: BootNode): Promise<Result[]> {
+  return collect(vitalPrerequisites(node.config).filter(isOfCorosync), one =>
+    predict(one, { ...node, isThorough: true }),
+  );
+}
 
-    if (run === undefined || then === undefined) return 'never';
-    if (then.state !== 'met') return 'missed';
-    if (run.attempt !== null || then.waitedMs > unattended) return 'late';
-    const changes = dependsOn.map(path => once(`change of ${path}`, () => lastChangeOf(path, situation.ports.files)));
-    return Math.max(0, ...(await Promise.all(changes))) > millisecondsOf(run.startedAt) ? 'changed' : 'met';
-  }
-
-  const started = prerequisiteUnits(config).filter(one => one.started);
-  const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
-  const shared = {
-    ...situation,
-    once,
-    startedByMuster: new Set(started.map(({ unit }) => unit)),
-    iscsiLogins: new Set(
-      leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
-    ),
+/** Gives the findings of a check about prerequisites their effect. Only an error of a `certain` check is an alarm. */
+export function ofPrerequisites(
+  check: FindingCheck,
+  proof: 'certain' | 'likely',
+): (node: NodeFacts) => Promise<Judged[]> {
+  return async node => {
+    const vital = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
+    return (await check(node)).map(finding => {
+      const { prerequisite = '', severity } = finding;
+      if (!vital.has(prerequisite)) return finding;
+      const isAlarm = severity === 'error' && proof === 'certain';
+      return { ...finding, nextBoot: isAlarm ? waitsForPrerequisite(prerequisite) : { is: 'unknown' } };
+    });
   };
-
-  return of => ({
-    ...shared,
-    name: of?.name ?? '',
-    toRemove: of?.implicit === false ? `remove ${of.name} from the prerequisites` : '',
-    lastBoot: dependsOn => lastBoot(of, dependsOn),
-  });
 }
 
-export async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Promise<Outlook> {
+async function predict(prerequisite: Prerequisite, node: BootNode): Promise<Result[]> {
+  const { name, implicit } = prerequisite;
+  const asking = outlookOf(prerequisite, seenBy(prerequisite, node)).catch((error: unknown) =>
+    notKnown(messageOf(error)),
+  );
+  const outlook = await within(asking, node.patience, node.ports.clock, node.signal);
+  if (outlook === timedOut) return [{ doubt: `no answer within ${formatDuration(node.patience)}`, prerequisite: name }];
+  if (outlook.is === 'returns') return [];
+  if (outlook.is === 'unknown') return [{ doubt: outlook.reason, prerequisite: name }];
+
+  const effect = { is: 'waits', names: [name], waiter: implicit ? 'corosync' : 'muster' } as const;
+  return [{ ...alarm(outlook.code, `${name}: ${outlook.reason}`, outlook.remedy, effect), prerequisite: name }];
+}
+
+async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Promise<Outlook> {
   async function ofPart(part: PartSpec): Promise<Outlook> {
     const own = part as ConditionSpec;
     const isCombined = partsOf(own).length > 0 && own.kind !== 'not';

@@ -6,7 +6,7 @@ import { probe } from '../../kinds/peers.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import { count, joinNames } from '../../lib/text.ts';
-import type { Obstacle } from '../../messages/findings.ts';
+import type { Obstacle, WarningCode } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 import { quorumLook, waitsForAll } from '../../services/corosync.ts';
 import { quorumAfterLeaving, type QuorumAfter } from '../../services/quorum-after.ts';
@@ -182,7 +182,7 @@ function describeHarm({ votes, waits }: Scene, blocks: boolean): string {
   return blocks ? `${lacking}, so it starts no resources` : lacking;
 }
 
-type Found = Pick<Obstacle, 'code' | 'effect' | 'message' | 'remedy'>;
+type Found = Pick<Obstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
 
 function withoutEnoughVotes(scene: Scene): Found {
   return tooManyExpected(scene) ?? fenced(scene) ?? silent(scene);

@@ -2,7 +2,6 @@
 import { cibPath } from '../../cluster/cib.ts';
 import { askCrmMon, askNodeName, type CrmView } from '../../cluster/crm-mon.ts';
 import type { Running } from '../../cluster/evidence.ts';
-import { inOwnTool } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { fullDisk, saveCib } from '../node/space.ts';
 import { timedOut, within } from '../../lib/async.ts';
@@ -16,37 +15,19 @@ import { examineResources, type Examined } from './resources/examine.ts';
 
 const timeout: Milliseconds = 2000;
 
-export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
-  return (await examineRunningNode(running, ports, signal)).obstacles;
-}
+export const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
 
-/**
- * Finds problems of a node whose daemons all run, such as missing peers, stopped resources or a full disk. It has a
- * time limit, never rejects, and leaves out what it cannot check.
- */
-export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
-  const { units } = running;
-  const ofDisk = async () => {
+export async function examineDisk({ units }: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  const ask = async () => {
     const full = await fullDisk(units, ports.files);
-    if (!units.includes(pacemaker)) return full;
-    return full.length > 0 ? full : [await unsavedCib(ports, signal)];
+    return full.length > 0 || !units.includes(pacemaker) ? full : [await unsavedCib(ports, signal)];
   };
-
-  const [cluster, disk] = await Promise.all([
-    units.includes(corosync)
-      ? ofCluster(running, ports, signal)
-      : ofRemoteNode(running, ports, signal).catch(() => nothing),
-    within(ofDisk(), 2 * timeout, ports.clock, signal).catch(() => []),
-  ]);
-
-  const found = [...cluster.obstacles, ...(disk === timedOut ? [] : disk)].filter(one => one !== undefined);
-  return { ...cluster, obstacles: await Promise.all(found.map(one => withOwnTool(one, ports))) };
+  const found = await within(ask(), 2 * timeout, ports.clock, signal);
+  return found === timedOut ? nothing : { ...nothing, obstacles: found.filter(one => one !== undefined) };
 }
 
-const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
-
-async function ofRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
-  if (!running.units.includes(pacemakerRemote)) return nothing;
+export async function examineRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  if (running.units.includes(corosync) || !running.units.includes(pacemakerRemote)) return nothing;
   const unconnected = await unconnectedRemote(ports);
   if (unconnected) return { ...nothing, obstacles: [unconnected] };
   if (!(await isRemoteConnected(ports.files))) return nothing;
@@ -59,7 +40,8 @@ async function ofRemoteNode(running: Running, ports: Ports, signal: AbortSignal)
  * Looks for missing peers, and then for stopped resources. It skips the resources without quorum or during a fencing,
  * because they are then stopped only as a consequence.
  */
-async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+export async function examineCluster(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+  if (!running.units.includes(corosync)) return nothing;
   let { view } = running;
   const askView = async (): Promise<CrmView | undefined> => {
     const answer = running.units.includes(pacemaker) ? await askCrmMon(ports, signal, 3000) : undefined;
@@ -73,15 +55,6 @@ async function ofCluster(running: Running, ports: Ports, signal: AbortSignal): P
   const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(() => undefined));
   const examined = await examineResources({ ...running, view, node }, ports, signal).catch(() => nothing);
   return { ...examined, obstacles: [...ofPeers, ...examined.obstacles] };
-}
-
-async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
-  const { remedy, command } = obstacle;
-  return {
-    ...obstacle,
-    remedy: await inOwnTool(remedy, files),
-    ...(command !== undefined && { command: await inOwnTool(command, files) }),
-  };
 }
 
 /**

@@ -2,7 +2,6 @@
  * Finds prerequisites that can be met only after the cluster has started, and so would block its start. Also finds
  * units that both pacemaker and systemd start.
  */
-import { readCib } from '../../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { fstabPath, readFstab, serversOf } from '../../cluster/fstab.ts';
 import { corosync, pacemaker, pcsd } from '../../cluster/units.ts';
@@ -18,13 +17,9 @@ import { collect, factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 
-/** Finds prerequisites that need the running cluster: a resource in the CIB, or a unit that starts with a daemon. */
-export async function checkCircular(node: NodeFacts): Promise<Finding[]> {
-  return (await Promise.all([checkStartedWithDaemons(node), checkResourceCircles(node)])).flat();
-}
-
+/** Finds prerequisites that need a resource of the running cluster. */
 export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> {
-  const cib = await readCib(node.files);
+  const cib = await node.cib();
   const drbd = cib?.resources.some(({ agent }) => agent.endsWith(':drbd')) ? await readDrbd(node.files) : [];
   const provided = clusterProvides(cib, drbd);
   const behind = behindTheGate(node.config);
@@ -152,7 +147,7 @@ async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boo
 }
 
 /** Finds prerequisites that wait for a unit, such as sbd, that starts only together with a daemon of the cluster. */
-async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
+export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
   const daemons = [...node.services, corosync, pacemaker];
   const behind = behindTheGate(node.config);
   const prerequisites = prerequisiteUnits(node.config);
@@ -177,7 +172,7 @@ async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[]> {
 
 /** Finds units that are resources of the cluster, and that systemd starts at boot as well. */
 export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
-  return collect(clusterProvides(await readCib(node.files)), async ({ by, units: [unit = ''] }) => {
+  return collect(clusterProvides(await node.cib()), async ({ by, units: [unit = ''] }) => {
     if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];
     const effect = by.isCloned ? 'before the resources that it needs' : 'on two nodes at once';
     const message = `${unit} is enabled, but the cluster resource ${by.id} (${by.agent}) starts it too. After a boot it may run ${effect}`;

@@ -38,7 +38,7 @@ export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
  * Returns a check that reports a `*` in a name in muster.yaml, where muster does not expand wildcards. It is no
  * validation error, because a boot must not refuse a file that worked before.
  */
-export function checkStars(severity: Finding['severity']): FindingCheck {
+export function checkStars(severity: 'error' | 'warning'): FindingCheck {
   return async ({ config, files }) => {
     const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
       collect(leavesOf(spec), async leaf => {

@@ -8,9 +8,10 @@ import { walk } from '../../lib/graph.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { startersOf, type UnitFacts } from '../../systemd/systemd.ts';
 import { shellQuote } from '../../systemd/unit-name.ts';
-import { unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../../systemd/failures.ts';
+import { toPullIn, unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../../systemd/failures.ts';
 import { clusterProvides } from '../cluster-provides.ts';
 import { collect, factsOfThoseDown, waysFrom, type NodeFacts } from '../node-facts.ts';
+import type { Judged } from '../result.ts';
 
 /** Finds services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
 export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
@@ -33,7 +34,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 
     // Do not warn that nothing starts the unit if muster or the cluster may start it. The cluster may start any unit
     // that only services after pacemaker require.
-    const isStarted = wanted.started || behind.has(name) || later.includes(unit);
+    const isStarted = (wanted.started && !facts.refuseManualStart) || behind.has(name) || later.includes(unit);
     return load.length > 0 || isStarted ? load : nothingStarts(facts, role, needed);
   });
   return [...services, ...found];
@@ -41,7 +42,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
 
 /**
  * Returns the systemd units that pacemaker starts as cluster resources. An unreadable CIB gives an empty list, because
- * `checkCircular` reports that error.
+ * `checkResourceCircles` reports that error.
  */
 export async function startedLater({ files }: NodeFacts): Promise<string[]> {
   return clusterProvides(await readCib(files).catch(() => undefined)).flatMap(({ units }) => units);
@@ -70,7 +71,9 @@ function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding
   if (startersOf(facts).length > 0 || activeState !== 'inactive' || job || comesByItself) return [];
 
   const message = `${name}, ${role}, is not running, and no other unit starts it, so it may be missing at boot`;
-  const byMuster = 'let muster start it: add `start: true` to its prerequisite';
+  const byMuster = facts.refuseManualStart
+    ? toPullIn(name)
+    : 'let muster start it: add `start: true` to its prerequisite';
   // A unit without an [Install] section cannot be enabled.
   const remedy =
     unitFileState === 'disabled' ? `start it at boot: systemctl enable ${shellQuote(name)}; or ${byMuster}` : byMuster;
@@ -181,25 +184,35 @@ export function removeOrder(way: readonly string[]): string {
 }
 
 /** Finds units that systemd starts at boot and that stop a service by `Conflicts=`. */
-export function checkConflicts(node: NodeFacts): Promise<Finding[]> {
+export function checkConflicts(node: NodeFacts): Promise<Judged[]> {
   return collect(node.services, async service =>
-    collect((await node.unit(service)).conflictedBy, async other => {
+    collect((await node.unit(service)).conflictedBy, async (other): Promise<Judged[]> => {
       const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
       // Ignore a conflicting unit that systemd skipped at this boot because of a `Condition…=` line, since it does not
       // run on this node.
       if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return [];
       const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
       const remedy = `disable it: systemctl disable --now ${shellQuote(unit)}`;
-      return [{ code: 'conflict', severity: 'warning', message, remedy }];
+      return [{ code: 'conflict', severity: 'warning', message, remedy, nextBoot: { is: 'unknown' } }];
     }),
   );
 }
 
 /** Reports `nocluster` on the kernel command line, which keeps this node out of the cluster for this boot. */
-export function checkKernelCommandLine(node: NodeFacts): Promise<Finding[]> {
-  return collect(node.services, async unit => {
+export function checkKernelCommandLine(node: NodeFacts): Promise<Judged[]> {
+  return collect(node.services, async (unit): Promise<Judged[]> => {
     const condition = await unmetKernelCondition(await node.unit(unit), node.files);
     const hold = condition && whyKeptByKernel(condition);
-    return hold ? [{ code: 'nocluster', severity: 'error', message: `${unit} ${hold.fact}`, remedy: hold.remedy }] : [];
+    if (!hold) return [];
+    // The parameter may have been typed for this boot alone.
+    return [
+      {
+        code: 'nocluster',
+        severity: 'error',
+        message: `${unit} ${hold.fact}`,
+        remedy: hold.remedy,
+        nextBoot: { is: 'unknown' },
+      },
+    ];
   });
 }

@@ -29,7 +29,7 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
   if (isInstalled && gate.unitFileState === 'enabled')
     return [...(await checkTriggers(ways, node)), ...(await checkRestarts(ways, node)), ...(await checkMuster(node))];
 
-  const atBoot = await collect([...ways], async ([unit, way]) => ((await startsAtBoot(unit, node)) ? [way] : []));
+  const atBoot = await collect([...ways], async ([unit, way]) => ((await isWantedByBoot(unit, node)) ? [way] : []));
   if (atBoot.length === 0) return checkMuster(node);
 
   const daemons = atBoot.filter(way => way.length === 1);
@@ -53,10 +53,10 @@ function waysToDaemons(node: NodeFacts): Promise<Ways> {
 }
 
 /**
- * True if systemd starts the unit at boot. That includes a unit that is not enabled, but that a boot target pulls in by
+ * True if a target of the boot wants the unit itself. That includes a unit that is not enabled, but that a boot target pulls in by
  * a drop-in or a link under /usr/lib.
  */
-async function startsAtBoot(unit: string, node: NodeFacts): Promise<boolean> {
+async function isWantedByBoot(unit: string, node: NodeFacts): Promise<boolean> {
   const { unitFileState, loadState, wantedBy, requiredBy, upheldBy } = await node.unit(unit);
   if (unitFileState === 'enabled')
     return !wantedBy.includes(pacemaker) && !(await isLinkedForEarlierMuster(unit, node));
@@ -85,7 +85,7 @@ async function describeWay(way: readonly string[], node: NodeFacts): Promise<str
  */
 export async function daemonTriggers(node: NodeFacts): Promise<string[]> {
   const triggers = await collect(clusterDaemons, async daemon => (await node.unit(daemon)).triggeredBy);
-  return collect([...new Set(triggers)], async unit => ((await startsAtBoot(unit, node)) ? [unit] : []));
+  return collect([...new Set(triggers)], async unit => ((await isWantedByBoot(unit, node)) ? [unit] : []));
 }
 
 const whileWaiting = 'starts the cluster even while muster waits or holds this node';
@@ -97,7 +97,7 @@ const whileWaiting = 'starts the cluster even while muster waits or holds this n
 function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const triggers = [...ways].filter(([unit]) => isTrigger(unit));
   return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
-    if (!(await startsAtBoot(unit, node))) return [];
+    if (!(await isWantedByBoot(unit, node))) return [];
     const message = `${await describeWay(way, node)}, so it ${whileWaiting}`;
     if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
 
@@ -117,7 +117,7 @@ async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const services = [...ways.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
   const restarting = await collect(services, async unit => {
     const { restart = 'no' } = (await node.settings(unit)) ?? {};
-    return ['', 'no'].includes(restart) || !(await startsAtBoot(unit, node)) ? [] : [unit];
+    return ['', 'no'].includes(restart) || !(await isWantedByBoot(unit, node)) ? [] : [unit];
   });
 
   const parked = await waysFrom(clusterDaemons, restarting, node);

@@ -3,15 +3,17 @@ import { clusterNodes, quorumOptions, readCorosyncConf, usualConf } from '../../
 import { addressesInHosts } from '../../cluster/host-names.ts';
 import { addQuorumDevice, addQuorumProvider, correctHosts } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, qdevice } from '../../cluster/units.ts';
+import { isLoopback } from '../../lib/ip-address.ts';
 import { shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { NodeFacts } from '../node-facts.ts';
+import { down, type Judged } from '../result.ts';
 
 /**
  * Reports a corosync.conf without a valid quorum provider. corosync starts if the provider is missing, but pacemaker's
  * controller then exits again and again.
  */
-export async function checkQuorumProvider({ services, files }: NodeFacts): Promise<Finding[]> {
+export async function checkQuorumProvider({ services, files }: NodeFacts): Promise<Judged[]> {
   if (!services.includes(corosync) || !services.includes(pacemaker)) return [];
   const conf = await readCorosyncConf(files);
   if (conf === undefined) return [];
@@ -22,7 +24,7 @@ export async function checkQuorumProvider({ services, files }: NodeFacts): Promi
     ? `corosync.conf names the quorum provider ${provider}, which corosync does not have, so corosync does not start`
     : 'corosync.conf has no quorum provider. corosync starts without one, but pacemaker does not join such a cluster';
   const remedy = `${addQuorumProvider}; with two nodes, also add \`two_node: 1\``;
-  return [{ code: 'quorum-provider', severity: 'error', message, remedy }];
+  return [{ code: 'quorum-provider', severity: 'error', message, remedy, nextBoot: down }];
 }
 
 /**
@@ -43,13 +45,13 @@ export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
 }
 
 /** Checks that `services:` in muster.yaml lists corosync-qdevice if, and only if, corosync.conf has a quorum device. */
-export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
+export async function checkQuorumDevice(node: NodeFacts): Promise<Judged[]> {
   if (!node.services.includes(corosync)) return [];
   const { hasDevice, hasTwoNode } = await node.quorum();
   if (hasDevice && hasTwoNode) {
     const message = 'corosync.conf has both two_node and a quorum device. corosync refuses that, and does not start';
     const remedy = `remove two_node from the quorum section of ${usualConf} on all nodes`;
-    return [{ code: 'quorum-device', severity: 'error', message, remedy }];
+    return [{ code: 'quorum-device', severity: 'error', message, remedy, nextBoot: down }];
   }
 
   if (hasDevice === node.services.includes(qdevice)) return [];
@@ -65,13 +67,14 @@ export async function checkQuorumDevice(node: NodeFacts): Promise<Finding[]> {
 /**
  * Reports loopback ring addresses, which no other node can reach. The sample corosync.conf of Debian's package has one.
  */
-export async function checkRingLoopback({ services, files }: NodeFacts): Promise<Finding[]> {
+export async function checkRingLoopback({ services, files }: NodeFacts): Promise<Judged[]> {
   if (!services.includes(corosync)) return [];
 
-  const isLoopback = (address: string) => /^(127\.\d+\.\d+\.\d+|::1|localhost)$/i.test(address);
   const nodes = clusterNodes((await readCorosyncConf(files)) ?? '');
   const addresses = nodes.flatMap(member =>
-    member.addresses.filter(isLoopback).map(each => `${each} (${member.name})`),
+    member.addresses
+      .filter(each => isLoopback(each) || each.toLowerCase() === 'localhost')
+      .map(each => `${each} (${member.name})`),
   );
   if (addresses.length > 0) {
     const message = `corosync.conf has the ring address ${shortList(addresses)}, which no other node can reach. This looks like the sample file of the package`;
@@ -88,6 +91,6 @@ export async function checkRingLoopback({ services, files }: NodeFacts): Promise
     const address = addressesInHosts(name, hosts).find(isLoopback);
     if (address === undefined) return [];
     const message = `/etc/hosts gives the ring name ${name} the address ${address}, which no other node can reach`;
-    return [{ code: 'ring-loopback', severity: 'warning', message, remedy: correctHosts }];
+    return [{ code: 'ring-loopback', severity: 'warning', message, remedy: correctHosts, nextBoot: { is: 'unknown' } }];
   });
 }

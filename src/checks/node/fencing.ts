@@ -1,5 +1,5 @@
 /** Checks the delays and time limits of pacemaker and sbd that may get this node fenced. */
-import { deadTimeOf, pacemakerTime, readCib, type Cib } from '../../cluster/cib.ts';
+import { deadTimeOf, pacemakerTime, type Cib } from '../../cluster/cib.ts';
 import { defaultWatchdogTimeout, startDelayOf, type SbdSettings } from '../../cluster/sbd.ts';
 import { fencesLateNodes, safeDelay } from '../../cluster/startup-fencing.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
@@ -11,6 +11,7 @@ import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
 import type { UnitFacts } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
+import { down, type Judged } from '../result.ts';
 
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
@@ -23,7 +24,7 @@ export async function checkFencing(node: NodeFacts): Promise<Finding[]> {
   const { config } = node;
   const readyTimeout = config.services.find(({ unit }) => unit === pacemaker)?.readyTimeout;
   if (readyTimeout === undefined) return [];
-  const [quorum, cib] = await Promise.all([node.quorum(), readCib(node.files)]);
+  const [quorum, cib] = await Promise.all([node.quorum(), node.cib()]);
   if (cib === undefined) return [];
 
   const deadTime = deadTimeOf(cib);
@@ -73,7 +74,7 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
 export async function checkSbd(
   node: NodeFacts,
   msgwaitOf?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
-): Promise<Finding[]> {
+): Promise<Judged[]> {
   const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const sbd = await node.unit(unit);
@@ -90,7 +91,7 @@ export async function checkSbd(
   if (delay !== undefined && delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
-    return [{ code: 'timeouts', severity: 'error', message, remedy }];
+    return [{ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down }];
   }
 
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
@@ -130,7 +131,7 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   const enough = Math.ceil(deviceTimeout / 1000) + 5;
   // pacemaker exits permanently if its stonith-watchdog-timeout is shorter than sbd's watchdog timeout, so the advice
   // raises that property first. An unset or negative value can stay.
-  const options = (await readCib(node.files))?.options;
+  const options = (await node.cib())?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
   const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
   const raiseFirst = isShort ? `first run: crm_attribute --name ${name} --update ${2 * enough}; then ` : '';

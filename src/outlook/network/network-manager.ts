@@ -1,73 +1,133 @@
-/** Reads the settings of NetworkManager for an interface, from the profile that is active on it. */
-import { isUp } from '../../systemd/systemd.ts';
+/** Finds the connection that NetworkManager would activate on an interface at the next boot. */
+import { shellQuote } from '../../systemd/unit-name.ts';
+import { sectionsOf, valuesOf } from '../../systemd/unit-text.ts';
 import type { RunningNode } from '../outlook.ts';
-import { addressIn, routeOf, type SavedSettings } from './saved-settings.ts';
+import { askOwner, firstLineOf } from '../owners.ts';
+import { runsAtBoot } from '../units.ts';
+import { hasMac, hasName, identityOf, type Identity } from './identity.ts';
+import { netplanFolder } from './netplan.ts';
+import {
+  ifcfgFolder,
+  loadedProfiles,
+  networkManager,
+  nmcli,
+  savedProfiles,
+  type Loaded,
+  type Profile,
+} from './profiles.ts';
+import { noAddressing, notStarted, type NetworkObstacle, type SavedSettings } from './saved-settings.ts';
 
-const manager = 'NetworkManager.service';
-const folders = ['/etc/NetworkManager/system-connections', '/etc/sysconfig/network-scripts'];
+const folders = ['/etc/NetworkManager', ifcfgFolder, netplanFolder];
 
-/** Returns the saved settings of an interface, or undefined if NetworkManager does not manage it. */
+/** Returns undefined if NetworkManager does not manage the interface now, and does not run at boot. */
 export async function networkManagerSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
-  const active = await node.once('active profiles', () => activeProfiles(node));
-  const profile = active.find(({ device }) => device === link);
-  if (profile === undefined) return undefined;
+  const [loaded, isStarted] = await Promise.all([loadedProfiles(node), runsAtBoot(networkManager, node)]);
+  const active = loaded.find(({ device }) => device === link);
+  if (active === undefined && !isStarted) return undefined;
 
-  const { uuid, file } = profile;
-  const lines = await nmcli(['--fields', 'connection,ipv4,ipv6', 'connection', 'show', 'uuid', uuid], node);
-  const value = (key: string) => lines.find(line => line.startsWith(`${key}:`))?.slice(key.length + 1) ?? '';
-  const ofBoth = (key: string) => ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(','));
-  const isAutomatic = value('connection.autoconnect') === 'yes';
-  const isSaved = file !== '' && !/^(\/var)?\/run\//.test(file);
-  // For an interface that another tool has set up, NetworkManager makes only an in-memory profile without autoconnect.
-  // muster treats such an interface as unmanaged.
-  if (!isSaved && !isAutomatic) return undefined;
+  const [profiles, identity] = await Promise.all([savedProfiles(node), identityOf(link, node)]);
+  const own = profiles.filter(profile => isSame(profile, active));
+  // A connection that lies only in /run mirrors the work of another tool, or is the automatic one for DHCP.
+  const isCurrent = active !== undefined && (own.length > 0 || !/^(\/var)?\/run\/(?!.*netplan-)|^$/.test(active.file));
+  const hasLease = isCurrent && (await nmcli(['--fields', 'DHCP4', 'device', 'show', link], node)).length > 0;
+  const known = { ...noAddressing, place: 'the connections of NetworkManager', folders, isCurrent, hasLease };
 
-  const place = `the connection "${value('connection.id')}" of NetworkManager`;
-  const addresses = ofBoth('addresses').flatMap(addressIn);
-  const gateways = ofBoth('gateway').flatMap(gateway => routeOf('', gateway));
-  // A route is `10.89.0.0/24 10.88.0.1 100`, with a gateway and a metric that may be missing.
-  const routes = ofBoth('routes').flatMap(route => routeOf(route, route.trim().split(' ')[1] ?? ''));
-  const isOnDisk = isSaved && agrees(await node.ports.files.read(file), addresses, isAutomatic);
+  const obstacle = isStarted ? await whyUnmanaged(identity, node) : notStarted(networkManager, link);
+  if (obstacle) return { ...known, obstacle };
+  const winner = winnerOf(profiles, identity, loaded);
+  return { ...known, ...(winner ? await settingsOf(winner, node) : { obstacle: whyNone(link, own[0]) }) };
+}
 
+function isSame({ file, value }: Profile, loaded: Loaded | undefined): boolean {
+  return loaded?.file === file || loaded?.uuid === value('connection.uuid');
+}
+
+const placeOf = ({ value }: Profile): string => `the connection "${value('connection.id')}" of NetworkManager`;
+
+/** The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts. */
+function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: readonly Loaded[]): Profile | undefined {
+  const [link] = identity.names;
+  const deviceOf = (profile: Profile) => loaded.find(one => one.device !== '' && isSame(profile, one))?.device;
+  const fits = (profile: Profile) => {
+    const [name, mac, patterns] = [
+      'connection.interface-name',
+      '802-3-ethernet.mac-address',
+      'match.interface-name',
+    ].map(profile.value);
+    if (mac && !hasMac(identity, [mac])) return false;
+    if (name) return name === link;
+    if (deviceOf(profile) !== undefined) return deviceOf(profile) === link;
+    if (patterns && !hasName(identity, patterns.split(/[,;]/))) return false;
+    return identity.isGiven && profile.value('connection.type').endsWith('ethernet');
+  };
+
+  const byAge = profiles
+    .filter(({ isRefused }) => !isRefused)
+    .toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0));
+  const distinct = [...new Map(byAge.map(one => [one.value('connection.uuid') || one.file, one])).values()];
+  const rankOf = (one: Profile) =>
+    2 * Number(one.value('connection.autoconnect-priority')) + Number(deviceOf(one) === link);
+  return distinct.filter(one => one.isAutomatic && fits(one)).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+}
+
+async function settingsOf(profile: Profile, node: RunningNode): Promise<Partial<SavedSettings>> {
+  const { addresses, routes, dynamicFamilies, hasOtherRoutes = false, isStale, value } = profile;
+  const place = placeOf(profile);
+  const doubt = isStale ? `${place} is not saved on disk as it is now` : undefined;
+  const obstacle = await whyInvalid(profile, node);
   return {
-    manager,
-    place,
-    folders,
-    doubt: isOnDisk ? undefined : `${place} is not saved on disk as it is now`,
-    isAutomatic,
-    toMakeAutomatic: `let it connect by itself: nmcli connection modify ${uuid} connection.autoconnect yes`,
-    dynamicFamilies: ([4, 6] as const).filter(family => /^(auto|dhcp)$/.test(value(`ipv${family}.method`))),
     addresses,
-    routes: [...gateways, ...routes],
+    routes,
+    dynamicFamilies,
+    hasOtherRoutes,
+    place,
+    doubt,
+    obstacle,
+    zone: value('connection.zone') || undefined,
   };
 }
 
-/**
- * True if a connection's file (keyfile or ifcfg) still has the addresses and autoconnect setting that NetworkManager
- * reports. They can differ, because NetworkManager notices an edited or deleted file only at a reload.
- */
-function agrees(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
-  if (text === undefined) return false;
-  if (isAutomatic && /^(autoconnect\s*=\s*false|ONBOOT=["']?(no|false))/im.test(text)) return false;
-  const written: readonly string[] = text.replaceAll(/^\s*#.*/gm, '').match(/\d+(?:\.\d+){3}/g) ?? [];
-  // muster looks only for IPv4 addresses in the connection's file, because an IPv6 address has too many spellings for a
-  // text comparison.
-  return addresses.every(address => address.includes(':') || written.includes(address));
+/** nmcli can judge a keyfile since version 1.40. An older one rejects the option. */
+async function whyInvalid({ file }: Profile, node: RunningNode): Promise<NetworkObstacle | undefined> {
+  if (!file.startsWith('/etc/NetworkManager/')) return undefined;
+  const result = await askOwner(['sh', '-c', 'nmcli --offline connection modify <"$1" >/dev/null', 'sh', file], node);
+  if (result.exitCode === 0 || result.stderr.includes("'--offline'")) return undefined;
+  return { reason: `NetworkManager refuses ${file}: ${firstLineOf(result)}`, remedy: 'correct that file' };
 }
 
-async function activeProfiles(node: RunningNode): Promise<Readonly<Record<'uuid' | 'device' | 'file', string>>[]> {
-  // muster runs nmcli only if NetworkManager is active, because the D-Bus call of nmcli would otherwise start it.
-  if (!isUp((await node.ports.systemd.list([manager]))[0])) return [];
-  const lines = await nmcli(['--fields', 'UUID,DEVICE,FILENAME', 'connection', 'show', '--active'], node);
-  return lines
-    .map(line => line.split(':'))
-    .map(([uuid = '', device = '', ...rest]) => ({ uuid, device, file: rest.join(':') }));
+function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
+  if (own === undefined)
+    return {
+      reason: `NetworkManager has no saved connection for ${link}`,
+      remedy: 'restore the file of its connection',
+    };
+  const file = shellQuote(own.file);
+  if (own.isRefused)
+    return {
+      reason: `NetworkManager ignores ${own.file}, because other users have access to it`,
+      remedy: `correct that: chown root ${file} && chmod 600 ${file}`,
+    };
+  if (own.isAutomatic)
+    return {
+      reason: `${placeOf(own)} no longer matches ${link}`,
+      remedy: `correct the name or hardware address in ${own.file}`,
+    };
+  return {
+    reason: `${placeOf(own)} does not bring ${link} up at boot`,
+    remedy: `let it connect by itself: nmcli connection modify ${shellQuote(own.value('connection.id'))} connection.autoconnect yes`,
+  };
 }
 
-/** Runs nmcli and returns its lines. Throws if nmcli fails. */
-async function nmcli(args: readonly string[], { ports, signal }: RunningNode): Promise<string[]> {
-  const argv = ['nmcli', '--terse', '--escape', 'no', ...args];
-  const { exitCode, stdout, stderr, spawnError } = await ports.commands.run(argv, { timeout: 10_000, signal });
-  if (exitCode !== 0) throw new Error(`nmcli: ${spawnError ?? (stderr.trim().split('\n')[0] || 'no answer')}`);
-  return stdout.split('\n').filter(Boolean);
+async function whyUnmanaged(identity: Identity, node: RunningNode): Promise<NetworkObstacle | undefined> {
+  const remedy = 'correct its configuration in /etc/NetworkManager';
+  const result = await node.once('NetworkManager.conf', () => askOwner(['NetworkManager', '--print-config'], node));
+  if (result.exitCode !== 0) return { reason: `NetworkManager would not start: ${firstLineOf(result)}`, remedy };
+
+  const specs = valuesOf(sectionsOf(result.stdout), 'keyfile', 'unmanaged-devices').flatMap(list =>
+    list.split(/[,;]\s*/),
+  );
+  const values = specs.map(spec => spec.replace(/^(interface-name:[=~]?|mac:)/, ''));
+  const isNamed = hasName(identity, values) || hasMac(identity, values);
+  if (!isNamed || specs.some(spec => spec.startsWith('except:'))) return undefined;
+  return { reason: `unmanaged-devices of NetworkManager includes ${identity.names[0] ?? ''}`, remedy };
 }

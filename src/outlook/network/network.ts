@@ -1,5 +1,6 @@
 /** Predicts whether an interface, an address or a route is there again after a boot. */
 import { usualConf } from '../../cluster/corosync-conf.ts';
+import { ifupdownSettings } from './ifupdown.ts';
 import { networkdSettings } from './networkd.ts';
 import { networkManagerSettings } from './network-manager.ts';
 import {
@@ -9,12 +10,10 @@ import {
   orRemove,
   returns,
   unitFolder,
-  type Lost,
   type Outlook,
   type RunningNode,
 } from '../outlook.ts';
 import type { SavedSettings } from './saved-settings.ts';
-import { startsAtBoot } from '../units.ts';
 
 /**
  * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
@@ -30,16 +29,26 @@ export interface NetworkThing {
   readonly name: string;
   readonly link: string;
   /**
-   * True if the saved settings of NetworkManager or networkd set up this interface, address or route. Returns undefined
+   * True if the saved settings set up this interface, address or route. Returns undefined
    * if muster cannot tell from them.
    */
   isIn(saved: SavedSettings): boolean | undefined;
 }
 
-/** Returns the saved settings of an interface, or undefined if neither NetworkManager nor networkd manages it. */
+/** Asks every manager, because another one may take the interface over at the boot. Returns undefined if none has it. */
 export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
   return node.once(`settings of ${link}`, async () => {
-    return (await networkdSettings(link, node)) ?? networkManagerSettings(link, node);
+    const answers = await Promise.all(
+      [networkdSettings, networkManagerSettings, ifupdownSettings].map(ask => ask(link, node)),
+    );
+    const all = answers.filter(one => one !== undefined).toSorted((a, b) => Number(b.isCurrent) - Number(a.isCurrent));
+    const working = all.filter(({ obstacle }) => obstacle === undefined);
+    const current = all.find(({ isCurrent }) => isCurrent);
+    if (current && working.includes(current)) return current;
+    const successor = working.find(
+      one => one.addresses.length > 0 || (current?.hasLease && one.dynamicFamilies.includes(4)),
+    );
+    return successor ?? current;
   });
 }
 
@@ -51,34 +60,28 @@ export async function networkOutlook(thing: NetworkThing, node: RunningNode): Pr
   if (saved === undefined)
     return byLastBoot(
       node,
-      `neither NetworkManager nor networkd manages ${link}, so muster cannot tell what sets up ${name}`,
+      `muster knows no network manager of ${link}, so it cannot tell what sets up ${name}`,
       allSettings,
     );
-  if (saved.doubt !== undefined) return byLastBoot(node, saved.doubt, allSettings);
 
-  const { manager, place, folders } = saved;
-  if (!(await startsAtBoot(manager, node)))
-    return byLastBoot(node, `${manager} manages ${link}, but no unit of the boot starts it`, allSettings);
+  const { obstacle, doubt, place, folders } = saved;
+  if (obstacle)
+    return lostUnlessUnchanged(node, lost('network-not-saved', obstacle.reason, obstacle.remedy), [
+      ...folders,
+      unitFolder,
+    ]);
+  if (doubt !== undefined) return byLastBoot(node, doubt, allSettings);
 
   const isSaved = thing.isIn(saved);
-  if (saved.isAutomatic && isSaved) return returns;
-  if (saved.isAutomatic && isSaved === undefined)
+  if (isSaved) return returns;
+  if (isSaved === undefined)
     return byLastBoot(node, `muster cannot tell whether ${place} sets up ${name}`, allSettings);
 
-  const loss = lossOf(thing, saved, node);
-  const outlook = await lostUnlessUnchanged(node, loss, folders);
-  return outlook.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : outlook;
-}
-
-/**
- * Says why the saved network settings would not restore an interface, address or route after a reboot, and how to
- * correct them.
- */
-function lossOf({ name, link }: NetworkThing, saved: SavedSettings, node: RunningNode): Lost {
-  const { place } = saved;
-  if (!saved.isAutomatic)
-    return lost('network-not-saved', `${place} does not bring ${link} up at boot`, saved.toMakeAutomatic);
-
   const reason = `${name} is on ${link} now, but it is not in ${place}`;
-  return lost('network-not-saved', reason, orRemove(`add it to ${place}`, node));
+  const outlook = await lostUnlessUnchanged(
+    node,
+    lost('network-not-saved', reason, orRemove(`add it to ${place}`, node)),
+    folders,
+  );
+  return outlook.is === 'returns' ? byLastBoot(node, reason, [usualConf]) : outlook;
 }

@@ -1,111 +1,201 @@
 /**
- * Reads the settings of systemd-networkd for an interface, from its files as they are on disk now: systemd.network(5).
+ * Finds the file that systemd-networkd would choose for an interface at the next boot: systemd.network(5). networkd
+ * cannot be asked, because it applies whatever it reads.
  */
 import { basename } from 'node:path';
-import type { Files } from '../../ports.ts';
+import {
+  dropInsIn,
+  foldersOf,
+  pathsIn,
+  readSections,
+  sectionsOf,
+  settingsIn,
+  valuesOf,
+  type Section,
+} from '../../systemd/unit-text.ts';
+import { wallTimeOf } from '../changes.ts';
 import type { RunningNode } from '../outlook.ts';
-import { addressIn, routeOf, type SavedRoute, type SavedSettings } from './saved-settings.ts';
+import { outputOf } from '../owners.ts';
+import { runsAtBoot } from '../units.ts';
+import { hasMac, hasName, identityOf, type Identity } from './identity.ts';
+import { askNetplan, netplanFolder } from './netplan.ts';
+import {
+  noAddressing,
+  notStarted,
+  routeOf,
+  staticAddressing,
+  type Addressing,
+  type NetworkObstacle,
+  type SavedSettings,
+} from './saved-settings.ts';
 
+const manager = 'systemd-networkd.service';
 const ownFolder = '/etc/systemd/network';
-/**
- * If two of these folders have a file of the same name, the first one counts. /run is left out, because a reboot
- * empties it.
- */
-const folders = [ownFolder, '/usr/local/lib/systemd/network', '/usr/lib/systemd/network', '/lib/systemd/network'];
 
-interface Section {
-  readonly name: string;
-  readonly settings: (readonly [key: string, value: string])[];
+interface NetworkFile {
+  readonly path: string;
+  readonly sections: readonly Section[];
 }
 
-/** Returns the saved settings of an interface, or undefined if networkd does not manage it. */
-export async function networkdSettings(
-  link: string,
-  { ports: { files } }: RunningNode,
-): Promise<SavedSettings | undefined> {
-  const index = (await files.read(`/sys/class/net/${link}/ifindex`))?.trim();
-  const state = index && (await files.read(`/run/systemd/netif/links/${index}`));
-  const inUse = state && /^NETWORK_FILE=(.+)$/m.exec(state)?.[1];
-  if (!inUse) return undefined;
+/** Returns undefined if networkd does not manage the interface now, and does not run at boot. */
+export async function networkdSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
+  const { files } = node.ports;
+  const index = (await files.read(`/sys/class/net/${link}/ifindex`))?.trim() ?? '0';
+  const inUse = /^NETWORK_FILE=(.+)$/m.exec((await files.read(`/run/systemd/netif/links/${index}`)) ?? '')?.[1];
+  const isStarted = await starts(node);
+  if (inUse === undefined && !isStarted) return undefined;
 
-  const texts = await readWithDropIns(basename(inUse), files);
-  const sections = texts.flatMap(sectionsOf);
-  const values = (section: string, key: string) =>
-    valuesOf(
-      sections.filter(({ name }) => name === section),
-      key,
-    );
-  const routes = sections.filter(({ name }) => name === 'Route').flatMap(routeIn);
-  const dhcp = values('Network', 'DHCP').at(-1) ?? '';
-
-  return {
-    manager: 'systemd-networkd.service',
-    place: inUse,
-    folders: [ownFolder],
-    doubt: await doubtAbout(link, { inUse, isGone: texts.length === 0 }, files),
-    isAutomatic: !/^(manual|down|always-down)$/.test(values('Link', 'ActivationPolicy').at(-1) ?? ''),
-    toMakeAutomatic: `remove ActivationPolicy= from ${inUse}`,
-    // IPv6 always counts as dynamically configured, because networkd accepts router advertisements by default.
-    dynamicFamilies: /^(yes|true|on|1|both|ipv4|v4)$/i.test(dhcp) ? [4, 6] : [6],
-    addresses: [...values('Network', 'Address'), ...values('Address', 'Address')].flatMap(addressIn),
-    routes: [...values('Network', 'Gateway').flatMap(gateway => routeOf('', gateway)), ...routes],
+  const hasLease = (await files.type(`/run/systemd/netif/leases/${index}`)) !== undefined;
+  const known = {
+    ...noAddressing,
+    place: ownFolder,
+    folders: [ownFolder, netplanFolder],
+    isCurrent: inUse !== undefined,
+    hasLease,
   };
+  const chosen = { ...known, ...(await choose(link, inUse ?? '', node)) };
+  return isStarted ? chosen : { ...chosen, obstacle: chosen.obstacle ?? notStarted(manager, link) };
 }
 
-async function doubtAbout(
-  link: string,
-  { inUse, isGone }: { inUse: string; isGone: boolean },
-  files: Files,
-): Promise<string | undefined> {
-  if (inUse.startsWith('/run/'))
-    return `a program such as netplan writes the settings of ${link} again at each boot (${inUse})`;
-  if (isGone) return `${inUse} is gone, and muster cannot tell which file will set up ${link}`;
-  if ((await files.type(`/sys/class/net/${link}/device`)) !== undefined) return undefined;
-
-  // A virtual interface usually needs a .netdev file. muster does not look for one if the .network file ships with
-  // systemd, as for a container's own interface.
-  if (!inUse.startsWith(ownFolder)) return undefined;
-
-  const netdevs = ((await files.list(ownFolder)) ?? []).filter(name => name.endsWith('.netdev'));
-  const sections = (await Promise.all(netdevs.map(name => readWithDropIns(name, files)))).flat().flatMap(sectionsOf);
-  return valuesOf(sections, 'Name').includes(link)
-    ? undefined
-    : `no file in ${ownFolder} creates the interface ${link}`;
+/** netplan starts networkd whenever it has a file for it. */
+async function starts(node: RunningNode): Promise<boolean> {
+  if ((await node.unit(manager)).loadState !== 'loaded') return false;
+  return (
+    [...(await askNetplan(node)).texts.keys()].some(path => path.endsWith('.network')) || runsAtBoot(manager, node)
+  );
 }
 
-/** Returns the texts of a file and its drop-ins. The list is empty if the file itself is gone. */
-async function readWithDropIns(name: string, files: Files): Promise<string[]> {
-  const first = async (relative: string) => {
-    const texts = await Promise.all(folders.map(folder => files.read(`${folder}/${relative}`)));
-    return texts.find(text => text !== undefined);
-  };
+async function choose(link: string, inUse: string, node: RunningNode): Promise<Partial<SavedSettings>> {
+  if (inUse.startsWith('/run/') && !isOfNetplan(inUse))
+    return { doubt: `a program writes the settings of ${link} again at each boot (${inUse})` };
 
-  const main = await first(name);
-  if (main === undefined) return [];
-
-  const listed = await Promise.all(folders.map(folder => files.list(`${folder}/${name}.d`)));
-  const dropIns = [...new Set(listed.flatMap(names => names ?? []))].filter(each => each.endsWith('.conf')).sort();
-  return [main, ...(await Promise.all(dropIns.map(async each => (await first(`${name}.d/${each}`)) ?? '')))];
-}
-
-function sectionsOf(text: string): Section[] {
-  const sections: Section[] = [];
-  for (const line of text.split('\n').map(each => each.trim())) {
-    const name = /^\[(\w+)\]$/.exec(line)?.[1];
-    const [, key, value = ''] = /^(\w+)\s*=\s*(.*)$/.exec(line) ?? [];
-    if (name !== undefined) sections.push({ name, settings: [] });
-    else if (key !== undefined) sections.at(-1)?.settings.push([key, value]);
+  const [all, identity] = await Promise.all([
+    node.once('network files', () => readFiles(node)),
+    identityOf(link, node),
+  ]);
+  const possible: NetworkFile[] = [];
+  for (const file of all.filter(({ path }) => path.endsWith('.network'))) {
+    const fits = matches(file, identity) ?? (await matchedAtStart(file, inUse, node));
+    if (fits === false) continue;
+    if (fits && possible.length === 0) return { ...settingsOf(file, link), doubt: doubtAbout(file, identity, all) };
+    possible.push(file);
+    if (fits) break;
   }
-  return sections;
+
+  const [first] = possible.filter(({ path }) => !isOfVendor(path));
+  if (first) return { doubt: `muster cannot tell whether ${placeOf(first.path)} will set up ${link}` };
+  return { obstacle: await whyNoFile(link, inUse, node) };
 }
 
-/** Returns all values of a key. An empty value clears the earlier ones. */
-function valuesOf(sections: readonly Section[], key: string): string[] {
-  const all = sections.flatMap(({ settings }) => settings.filter(([name]) => name === key).map(([, value]) => value));
-  return all.slice(all.lastIndexOf('') + 1);
+async function whyNoFile(link: string, inUse: string, node: RunningNode): Promise<NetworkObstacle> {
+  const { refusal } = await askNetplan(node);
+  if (refusal && isOfNetplan(inUse)) return refusal;
+  if (inUse.startsWith(ownFolder) && !(await isReadable(inUse, node)))
+    return {
+      reason: `networkd cannot read ${inUse}, because it does not run as root`,
+      remedy: 'give that file the mode 644',
+    };
+  return { reason: `no saved settings match ${link} any more`, remedy: `restore or correct ${placeOf(inUse)}` };
 }
 
-function routeIn(section: Section): SavedRoute[] {
-  const [destination = '', gateway = ''] = ['Destination', 'Gateway'].map(key => valuesOf([section], key).at(-1));
-  return routeOf(destination, gateway);
+const isOfNetplan = (path: string): boolean => path.startsWith('/run/systemd/network/10-netplan-');
+const isOfVendor = (path: string): boolean => /^(\/usr)?\/lib\//.test(path);
+const placeOf = (path: string): string => (isOfNetplan(path) ? netplanFolder : path);
+
+/** Returns the files that networkd can read, in the order in which it tries them. */
+async function readFiles(node: RunningNode): Promise<NetworkFile[]> {
+  const { files } = node.ports;
+  const folders = foldersOf('network');
+  const [paths, { texts }] = await Promise.all([pathsIn(folders, files), askNetplan(node)]);
+  for (const path of texts.keys()) if (!paths.has(basename(path))) paths.set(basename(path), path);
+
+  const found: NetworkFile[] = [];
+  for (const name of [...paths.keys()].filter(one => /\.net(work|dev)$/.test(one)).sort()) {
+    const path = paths.get(name) ?? '';
+    if (!texts.has(path) && !(await isReadable(path, node))) continue;
+    const dropIns = paths.has(`${name}.d`)
+      ? await dropInsIn(
+          folders.map(folder => `${folder}/${name}.d`),
+          files,
+        )
+      : [];
+    const main = sectionsOf(texts.get(path) ?? (await files.read(path)) ?? '');
+    found.push({ path, sections: [...main, ...(await readSections(dropIns, files))] });
+  }
+  return found;
+}
+
+async function isReadable(path: string, node: RunningNode): Promise<boolean> {
+  const entry = await node.ports.files.entry(path);
+  if (entry === undefined || (entry.mode & 0o004) !== 0) return true;
+  const [user, group] = (await outputOf(['stat', '--format=%U %G', path], node)).trim().split(' ');
+  return user === 'systemd-network' || (group === 'systemd-network' && (entry.mode & 0o040) !== 0);
+}
+
+/** Returns undefined if that depends on more than names and hardware addresses. */
+function matches({ sections }: NetworkFile, identity: Identity): boolean | undefined {
+  const keys = new Set(settingsIn(sections, 'Match').map(([key]) => key));
+  const results = [...keys].map(key => {
+    const value = valuesOf(sections, 'Match', key).join(' ');
+    const words = value.replace(/^!/, '').split(/\s+/);
+    if (key === 'Name') return hasName(identity, words) !== value.startsWith('!');
+    return key.endsWith('MACAddress') ? hasMac(identity, words) : undefined;
+  });
+  if (results.length === 0 || results.includes(false)) return false;
+  return results.includes(undefined) ? undefined : true;
+}
+
+/** networkd has chosen the file in use, and so has passed over each earlier one that was there at its start. */
+async function matchedAtStart({ path }: NetworkFile, inUse: string, node: RunningNode): Promise<boolean | undefined> {
+  if (path === inUse) return true;
+  if (basename(path) > basename(inUse)) return undefined;
+  const [entry, { inactiveExitAt }] = await Promise.all([node.ports.files.entry(path), node.unit(manager)]);
+  const wasThere =
+    entry !== undefined &&
+    (!path.startsWith(ownFolder) || entry.changedAt <= wallTimeOf(inactiveExitAt, node.ports.clock));
+  return wasThere ? false : undefined;
+}
+
+function doubtAbout(
+  { path }: NetworkFile,
+  { isGiven, names: [link = ''] }: Identity,
+  all: readonly NetworkFile[],
+): string | undefined {
+  const isMade = all.some(({ sections }) =>
+    ['NetDev', 'Peer'].some(section => valuesOf(sections, section, 'Name').includes(link)),
+  );
+  return isGiven || isMade || isOfVendor(path) ? undefined : `no file of networkd creates the interface ${link}`;
+}
+
+function settingsOf({ path, sections }: NetworkFile, link: string): Partial<SavedSettings> {
+  const place = placeOf(path);
+  const last = (key: string) => valuesOf(sections, 'Link', key).at(-1) ?? '';
+  const staysDown =
+    /^(manual|down|always-down)$/.test(last('ActivationPolicy')) || /^(yes|true|on|1)$/i.test(last('Unmanaged'));
+  const obstacle = {
+    reason: `${place} does not bring ${link} up at boot`,
+    remedy: `remove the setting that keeps it down or unmanaged from ${place}`,
+  };
+  return { ...addressingOf(sections), place, ...(staysDown && { obstacle }) };
+}
+
+function addressingOf(sections: readonly Section[]): Addressing {
+  const written = ['Network', 'Address'].flatMap(section => valuesOf(sections, section, 'Address'));
+  const gateways = valuesOf(sections, 'Network', 'Gateway').flatMap(gateway => routeOf('', gateway));
+  const routes = sections.flatMap(section => {
+    const [destination = '', gateway = ''] = ['Destination', 'Gateway'].map(key =>
+      valuesOf([section], 'Route', key).at(-1),
+    );
+    return routeOf(destination, gateway);
+  });
+  const keys = sections.flatMap(({ settings }) => settings.map(([key]) => key));
+  const derives = keys.some(key => /^(NextHop|MultiPathRoute|IPv4LLRoute|DefaultRouteOnDevice|Peer)$/.test(key));
+  return {
+    ...staticAddressing(written, [...gateways, ...routes]),
+    // IPv6 always counts as dynamically configured, because networkd accepts router advertisements by default.
+    dynamicFamilies: /^(yes|true|on|1|both|ipv4|v4)$/i.test(valuesOf(sections, 'Network', 'DHCP').at(-1) ?? '')
+      ? [4, 6]
+      : [6],
+    hasOtherRoutes: derives || written.some(address => !address.includes('/')),
+  };
 }

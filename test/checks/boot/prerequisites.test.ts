@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { runningNodeFor } from '../../../src/checks/boot/prerequisites.ts';
+import { bootNodeOf, seenBy } from '../../../src/checks/boot/boot-node.ts';
+import { createRejoinGuard } from '../../../src/engine/guard.ts';
 import { millisecondsOf } from '../../../src/lib/iso-time.ts';
 import type { RunningNode } from '../../../src/outlook/outlook.ts';
 import type { Report } from '../../../src/report/report.ts';
@@ -14,16 +15,20 @@ const template = reportOf(goodBoot());
 type Entry = Report['prerequisites'][number];
 
 /** Returns the node as the prerequisite `it` sees it. Every file on it has last changed at `changedAt`. */
-function nodeOf(prerequisites: string, lastBootRun: () => Promise<Report | undefined>, changedAt = 0): RunningNode {
+async function nodeOf(
+  prerequisites: string,
+  lastBootRun: () => Promise<Report | undefined>,
+  changedAt = 0,
+): Promise<RunningNode> {
   const config = configOf(`prerequisites: { ${prerequisites} }`);
   const host = createVirtualHost();
   const systemd = createVirtualSystemd(host.clock);
   const entry = { type: 'file', owner: 0, mode: 0o644, target: undefined, modifiedAt: changedAt, changedAt } as const;
   const ports = { ...host, systemd, files: { ...files({}), entry: () => Promise.resolve(entry) } };
   const { signal } = new AbortController();
-  const situation = { config, ports, signal, isThorough: true, isClusterUp: true, lastBootRun };
-  const nodeFor = runningNodeFor({ ...situation, unit: name => systemd.unit(name) });
-  return nodeFor(config.prerequisites.find(({ name }) => name === 'it'));
+  const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
+  const node = await host.clock.run(bootNodeOf({ config, ports, signal, isThorough: true, lastBootRun, guard }));
+  return seenBy(config.prerequisites[0]!, node);
 }
 
 describe('the last boot', () => {
@@ -51,20 +56,20 @@ describe('the last boot', () => {
       { ...bootWith({}), attempt: { number: 2, triedMs: 600_000, last: 'gave up' } },
     ],
   ])('that %s counts as %s', async (_, fared, run) => {
-    expect(await nodeOf(data, () => Promise.resolve(run)).lastBoot([])).toBe(fared);
+    expect(await (await nodeOf(data, () => Promise.resolve(run))).lastBoot([])).toBe(fared);
   });
 
   it.each([
     [0, 'met'],
     [1, 'changed'],
   ])('with a file that changed %d ms after its start counts as %s', async (later, fared) => {
-    const node = nodeOf(data, () => Promise.resolve(bootWith({})), millisecondsOf(template.startedAt) + later);
+    const node = await nodeOf(data, () => Promise.resolve(bootWith({})), millisecondsOf(template.startedAt) + later);
     expect(await node.lastBoot(['/etc/fstab'])).toBe(fared);
   });
 
   it('is read once, however often it is asked for', async () => {
     let reads = 0;
-    const node = nodeOf(data, () => {
+    const node = await nodeOf(data, () => {
       reads += 1;
       return Promise.resolve(template);
     });
@@ -81,9 +86,9 @@ describe('the last boot', () => {
   });
 });
 
-it('knows which units muster starts and to which targets it logs in', () => {
+it('knows which units muster starts and to which targets it logs in', async () => {
   const prerequisites = 'a: { unit: a, start: true }, b: { unit: b }, san: { iscsi: "iqn.2001-04.com.example:SAN" }';
-  const { startedByMuster, iscsiLogins } = nodeOf(prerequisites, () => Promise.resolve(undefined));
+  const { startedByMuster, iscsiLogins } = await nodeOf(prerequisites, () => Promise.resolve(undefined));
   expect([startedByMuster, iscsiLogins]).toEqual([new Set(['a.service']), new Set(['iqn.2001-04.com.example:san'])]);
 });
 

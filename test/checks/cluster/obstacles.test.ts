@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
-import { findObstacles } from '../../../src/checks/cluster/obstacles.ts';
+import { findObstacles } from '../../../src/checks/run.ts';
 import type { Obstacle } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
 import type { StatusDocument } from '../../../src/status/for-programs.ts';

@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { checkCircular } from '../../../src/checks/file/circular.ts';
+import { checkResourceCircles, checkStartedWithDaemons } from '../../../src/checks/file/circular.ts';
 import { cib, primitive } from '../support/cib.ts';
 import { factsWith, type Changes } from '../support/looked.ts';
 
 async function severitiesOf(fields: string, changes: Changes): Promise<string[]> {
   const file = `prerequisites: { it: { ${fields} } }\n${changes.file ?? ''}`;
-  return (await checkCircular(factsWith({ ...changes, file }))).map(({ severity }) => severity);
+  const node = factsWith({ ...changes, file });
+  return [...(await checkStartedWithDaemons(node)), ...(await checkResourceCircles(node))].map(
+    ({ severity }) => severity,
+  );
 }
 
 describe('a wait for what a resource provides', () => {

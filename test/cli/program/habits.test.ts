@@ -1,6 +1,5 @@
 /** What people type from habit, and what they expect to read. */
 import { expect, test } from 'vitest';
-import { resource } from '../../engine/support/crm-elements.ts';
 import { node } from '../support/node.ts';
 
 test.each([

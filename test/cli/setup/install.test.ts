@@ -71,7 +71,7 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
 }
 
 const fromTheNextBoot = expect.stringMatching(
-  /^from the next boot on, muster starts the cluster; after that boot, see: muster report\nAfter a reboot this node starts/,
+  /^from the next boot on, muster starts the cluster; after that boot, see: muster report\nAfter a reboot this node may start/,
 ) as string;
 
 test('install and uninstall say in a few lines on stdout what they have done, under a lock', async () => {

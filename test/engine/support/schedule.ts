@@ -5,7 +5,7 @@ import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
 import { defaultService } from '../../../src/config/read-entries.ts';
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/checks/cluster/obstacles.ts';
+import { findObstacles } from '../../../src/checks/run.ts';
 import type { Finding, RunEvent, Trigger } from '../../../src/engine/event.ts';
 import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';

@@ -1,7 +1,7 @@
 /** A rehearsal in which the real kinds and checks read forged files and outputs. */
 import type { Config } from '../../../src/config/config.ts';
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/checks/cluster/obstacles.ts';
+import { findObstacles } from '../../../src/checks/run.ts';
 import type { Scenario } from '../../../src/rehearsal/scenario.ts';
 import { playCourses, whileActive, type FakePorts, type VirtualNode } from '../../../src/rehearsal/virtual-node.ts';
 import { withControls } from './clock.ts';

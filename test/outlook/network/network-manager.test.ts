@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { answerOf, type Setup } from '../support/running-node.ts';
 
 const uuid = '368cc32b-1c8b-45ce-a1ff-7fcc027bcb47';
-const keyfile = '/etc/NetworkManager/system-connections/lan: one.nmconnection';
+const ifcfg = '/etc/sysconfig/network-scripts/ifcfg-lan: one';
 const nmcli = 'nmcli --terse --escape no --fields';
 
 /** In the form that NetworkManager 1.42 prints. */
@@ -18,9 +18,9 @@ const profile = {
   'ipv6.gateway': '',
   'ipv6.routes': '',
 };
-const onDisk = '[ipv4]\naddress1=10.88.0.11/24,10.88.0.1\naddress2=10.88.0.13/24\n';
+const onDisk = 'IPADDR=10.88.0.11\nIPADDR1=10.88.0.13\n';
 
-function managed(changes: Partial<typeof profile> = {}, file = keyfile): Setup {
+function managed(changes: Partial<typeof profile> = {}, file = ifcfg): Setup {
   const lines = Object.entries({ ...profile, ...changes }).map(([key, value]) => `${key}:${value}\n`);
   return {
     it: 'address: 10.88.0.13',
@@ -29,7 +29,7 @@ function managed(changes: Partial<typeof profile> = {}, file = keyfile): Setup {
     files: { [file]: onDisk },
     commands: {
       [`${nmcli} UUID,DEVICE,FILENAME`]: { stdout: `${uuid}:br5:${file}\n` },
-      [`${nmcli} connection,ipv4,ipv6 connection show uuid ${uuid}`]: { stdout: lines.join('') },
+      [`${nmcli} profile connection show uuid ${uuid}`]: { stdout: lines.join('') },
     },
   };
 }
@@ -46,14 +46,59 @@ it.each<[string, string, Setup]>([
   ['an address by hand', 'network-not-saved', { it: 'address: 10.88.0.12' }],
   ['a saved route', 'starts', route('10.89.0.0/24', '10.88.0.1')],
   ['a saved gateway', 'starts', route('default', '10.88.0.1')],
+  [
+    'the host route to a gateway',
+    'starts',
+    { it: 'route: 10.88.0.1/32', routes: [{ dst: '10.88.0.1', dev: 'br5', protocol: 'static' }] },
+  ],
   ['a route by hand', 'network-not-saved', route('10.91.0.0/24', '10.88.0.1')],
   ['a connection that does not start by itself', 'network-not-saved', managed({ 'connection.autoconnect': 'no' })],
   ['a connection in memory', 'unknown', managed({}, inMemory)],
   ['an interface that another program has set up', 'unknown', managed({ 'connection.autoconnect': 'no' }, inMemory)],
   ['a file that was deleted without a reload', 'unknown', { files: {} }],
-  ['a file that was edited without a reload', 'unknown', { files: { [keyfile]: onDisk.replace('0.13', '0.14') } }],
-  ['an ifcfg file that was switched off', 'unknown', { files: { [keyfile]: `${onDisk}ONBOOT="no"\n` } }],
+  ['a file that was edited without a reload', 'unknown', { files: { [ifcfg]: onDisk.replace('0.13', '0.14') } }],
+  ['an ifcfg file that was switched off', 'unknown', { files: { [ifcfg]: `${onDisk}ONBOOT="no"\n` } }],
   ['an nmcli that fails', 'unknown', { commands: { nmcli: { exitCode: 8 } } }],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...managed(), ...setup })).toBe(answer);
+});
+
+const [own, other] = [
+  '/etc/NetworkManager/system-connections/lan.nmconnection',
+  '/etc/NetworkManager/system-connections/spare',
+];
+const keyfile = `[connection]\nuuid=${uuid}\ninterface-name=br5\n[ipv4]\nmethod=manual\naddress1=10.88.0.13/24,10.88.0.1\n`;
+const rival = (priority: number): Setup => ({
+  files: { [own]: keyfile, [other]: `[connection]\ninterface-name=br5\nautoconnect-priority=${priority}\n` },
+});
+const lost = 'network-not-saved';
+
+it.each<[string, string, Setup]>([
+  ['is sound', 'starts', {}],
+  ['has the gateway beside its address', 'starts', route('default', '10.88.0.1')],
+  ['others can read', lost, { modes: {} }],
+  ['is gone', lost, { files: {} }],
+  ['has another address', lost, { files: { [own]: keyfile.replace('0.13', '0.14') } }],
+  ['names another interface', lost, { files: { [own]: keyfile.replace('br5', 'br6') } }],
+  [
+    'names another hardware address',
+    lost,
+    { files: { [own]: `${keyfile}[ethernet]\nmac-address=52:54:00:00:00:02\n` } },
+  ],
+  ['has a rival of the same priority', 'starts', rival(0)],
+  ['has a rival of a higher priority', lost, rival(1)],
+  ['nmcli refuses', lost, { commands: { '…--offline': { exitCode: 2, stderr: 'Error: invalid' } } }],
+  [
+    'nmcli is too old to judge',
+    'starts',
+    { commands: { '…--offline': { exitCode: 2, stderr: "Error: Option '--offline' is unknown" } } },
+  ],
+  [
+    'is for an unmanaged device',
+    lost,
+    { commands: { NetworkManager: { stdout: '[keyfile]\nunmanaged-devices=interface-name:br*\n' } } },
+  ],
+])('a keyfile that %s: %s', async (_, answer, setup) => {
+  const usual = { ...managed({}, own), files: { [own]: keyfile }, modes: { [own]: 0o600, [other]: 0o600 } };
+  expect(await answerOf({ ...usual, ...setup, commands: { ...usual.commands, ...setup.commands } })).toBe(answer);
 });

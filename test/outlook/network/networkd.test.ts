@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
 import { answerOf, type Setup } from '../support/running-node.ts';
 
 const own = '/etc/systemd/network/20-lan.network';
@@ -20,6 +21,12 @@ const route = (dst: string, protocol = 'boot'): Setup => ({
   it: `route: ${dst}`,
   routes: [{ dst, dev: 'eth1', protocol }],
 });
+const earlier = '/etc/systemd/network/10-all.network';
+const generated = '/run/systemd/network/10-netplan-eth1.network';
+const ofNetplan = (answer: ScriptedAnswer): Setup => ({
+  ...managed(saved, { '/usr/libexec/netplan/generate': '' }, generated),
+  commands: { '…netplan/generate': answer },
+});
 const leased: Setup = { links: { eth1: [{ local: '10.88.0.11', dynamic: true }] } };
 
 it.each<[string, string, Setup]>([
@@ -32,7 +39,25 @@ it.each<[string, string, Setup]>([
   ['removed since the last boot', 'network-not-saved', { ...managed(''), lastBoot: 'met', changed: [own] }],
   ['saved, and deleted by hand', 'unknown', { ...managed(saved), links: { eth1: [] } }],
   ['from DHCP', 'starts', { ...managed('[Network]\nDHCP=ipv4\n'), ...leased }],
-  ['from a lease without an end', 'unknown', managed('[Network]\nDHCP=ipv4\n')],
+  ['from a lease without an end', 'unknown', managed('[Network]\nDHCP=ipv4\n', { '/run/systemd/netif/leases/3': '' })],
+  ['static now, and DHCP in the file', 'network-not-saved', managed('[Network]\nDHCP=ipv4\n')],
+  ['a file that only root can read', 'network-not-saved', { ...managed(saved), modes: { [own]: 0o600 } }],
+  [
+    'a file that its group can read',
+    'starts',
+    { ...managed(saved), modes: { [own]: 0o640 }, commands: { stat: { stdout: 'root systemd-network' } } },
+  ],
+  ['another name', 'network-not-saved', managed(`Name=\nName=eht1\n${saved}`)],
+  ['another hardware address', 'network-not-saved', managed(`MACAddress=52:54:00:00:00:02\n${saved}`)],
+  ['an earlier file that matches', 'network-not-saved', managed(saved, { [earlier]: '[Match]\nName=e*\n' })],
+  ['an earlier file for all others', 'starts', managed(saved, { [earlier]: '[Match]\nName=!eth1 lo\n' })],
+  ['an earlier file that networkd has passed over', 'starts', managed(saved, { [earlier]: '[Match]\nDriver=igb\n' })],
+  [
+    'a new earlier file that may match',
+    'unknown',
+    { ...managed(saved, { [earlier]: '[Match]\nDriver=igb\n' }), changed: [earlier] },
+  ],
+  ['a route that networkd derives', 'unknown', { ...managed(`${saved}IPv4LLRoute=yes\n`), ...route('169.254.0.0/16') }],
   [
     'a saved gateway that is another one',
     'network-not-saved',
@@ -44,8 +69,12 @@ it.each<[string, string, Setup]>([
   ],
   ['from a dhclient by hand', 'network-not-saved', { ...managed(''), ...leased }],
   ['on an interface that stays down', 'network-not-saved', managed(`${saved}[Link]\nActivationPolicy=manual\n`)],
-  ['networkd is not enabled', 'unknown', { ...managed(saved), enabled: [] }],
-  ['written by netplan', 'unknown', managed(saved, {}, '/run/systemd/network/10-netplan-eth1.network')],
+  ['networkd is not enabled', 'network-not-saved', { ...managed(saved), enabled: [] }],
+  ['written by netplan', 'starts', ofNetplan({ stdout: `\0${generated}\n[Match]\nName=eth1\n${saved}` })],
+  ['no longer written by netplan', 'network-not-saved', ofNetplan({ stdout: `\0${generated}\n[Match]\nName=eth1\n` })],
+  ['in files that netplan refuses', 'network-not-saved', ofNetplan({ exitCode: 1, stderr: 'Invalid YAML' })],
+  ['netplan cannot be asked', 'unknown', ofNetplan({ exitCode: 1, stderr: 'unshare: unshare failed' })],
+  ['written by another program', 'unknown', managed(saved, {}, '/run/systemd/network/70-eth1.network')],
   ['another manager', 'unknown', {}],
   ['another manager, and there in the last boot', 'starts', { lastBoot: 'met' }],
   ['another manager, whose file has changed', 'unknown', { lastBoot: 'met', changed: ['/etc/network/interfaces'] }],

@@ -1,6 +1,7 @@
 /** A running node that stands still, for questions about its next boot. */
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import { forecastNextBoot } from '../../../src/checks/verdict.ts';
+import { forecast } from '../../../src/checks/forecast.ts';
+import { noteGoodStart } from '../../../src/checks/boot/good-start.ts';
 import { describeSpec } from '../../../src/kinds/spec.ts';
 import type { FileType, Files, Ports } from '../../../src/ports.ts';
 import type { NextBoot } from '../../../src/outlook/next-boot.ts';
@@ -26,7 +27,7 @@ export interface Setup {
   readonly realPaths?: Readonly<Record<string, string>>;
   /** Paths that have changed since the last boot and since corosync's start. */
   readonly changed?: readonly string[];
-  /** By the beginning of the command line. Any other command prints nothing. */
+  /** By the beginning of the command line, or after `…` by a part of it. Any other command prints nothing. */
   readonly commands?: Readonly<Record<string, ScriptedAnswer>>;
   readonly links?: Readonly<Record<string, VirtualLink['addresses']>>;
   readonly routes?: readonly (VirtualRoute & { readonly protocol?: string })[];
@@ -35,21 +36,37 @@ export interface Setup {
   readonly lastBoot?: 'met' | 'late' | 'skipped';
   readonly isDown?: boolean;
   readonly isQuick?: boolean;
+  readonly modes?: Readonly<Record<string, number>>;
+  /** The address of every name. */
+  readonly resolvesTo?: string;
+  /** Takes what muster writes, so that a later question finds it. */
+  readonly written?: Map<string, string>;
+  /** True if muster notes a good start first. */
+  readonly notes?: boolean;
 }
 
 export const up: FakeUnit = { activeState: 'active', subState: 'running' };
 
+export const quorum = 'quorum {\nprovider: corosync_votequorum\n}\n';
+
+const usualAnswers = {
+  'ip -json link': { stdout: '[{ "address": "52:54:00:00:00:01" }]' },
+  stat: { stdout: 'hacluster haclient' },
+};
+
 /** Its ring is the loopback address, so that only the prerequisites of a test decide. */
 const usualFiles = {
   '/proc/sys/kernel/hostname': 'n1\n',
-  '/etc/corosync/corosync.conf': 'nodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}\n',
+  '/etc/corosync/corosync.conf': `${quorum}nodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}\n`,
 };
 
 export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly calls: readonly string[] }> {
   const { commands = {}, links = {}, silent = [], lastBoot, isQuick = false } = setup;
   const config = configOf(setup.file ?? `prerequisites: { it: { ${setup.it ?? 'path: /'} } }`);
   const answerOf = (argv: readonly string[]): ScriptedAnswer =>
-    Object.entries(commands).find(([start]) => argv.join(' ').startsWith(start))?.[1] ?? {};
+    [commands, usualAnswers]
+      .flatMap(all => Object.entries<ScriptedAnswer>(all))
+      .find(([words]) => isCalled(words, argv))?.[1] ?? {};
   const host = createVirtualHost({ otherCommands: answerOf });
   for (const [name, addresses = []] of Object.entries({ lo: ['127.0.0.1'], ...links }))
     host.links.set(name, { up: true, carrier: true, addresses });
@@ -60,7 +77,7 @@ export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly ca
     host.network.set(name, silent.includes(name) ? 'silent' : 'open');
     return host.network.connect(target, timeout, signal);
   };
-  const resolve = () => Promise.resolve({ answers: ['198.51.100.1'] });
+  const resolve = () => Promise.resolve({ answers: [setup.resolvesTo ?? '198.51.100.1'] });
   const still = fakeSystemd(unitsOf(setup));
   const systemd = { ...createVirtualSystemd(host.clock), ...still, details: still.unit as Ports['systemd']['details'] };
   const ports = { ...host, systemd, files: filesOf(setup), network: { ...host.network, connect, resolve } };
@@ -75,8 +92,22 @@ export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly ca
   const run: Report | undefined = lastBoot && { ...template, prerequisites };
   const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
   const question = { config, ports, guard, isThorough: !isQuick, lastBootRun: () => Promise.resolve(run) };
-  const nextBoot = await host.clock.run(forecastNextBoot({ ...question, signal: new AbortController().signal }));
+  if (setup.notes) await noteGoodStart(config, ports);
+  const { nextBoot } = await host.clock.run(forecast({ ...question, signal: new AbortController().signal }, 'verdict'));
   return { ...nextBoot, calls: host.commands.calls };
+}
+
+function isCalled(words: string, argv: readonly string[]): boolean {
+  return words.startsWith('…') ? argv.join(' ').includes(words.slice(1)) : argv.join(' ').startsWith(words);
+}
+
+/** Adds to the files, units and commands of a setup, and replaces its other fields. */
+export function merged(base: Setup, more: Setup): Setup {
+  const [files, units] = [
+    { ...base.files, ...more.files },
+    { ...base.units, ...more.units },
+  ];
+  return { ...base, ...more, files, units, commands: { ...base.commands, ...more.commands } };
 }
 
 /** The code of the first reason, or else the outcome. */
@@ -97,7 +128,7 @@ function unitsOf({ units = {}, enabled = [], isDown }: Setup): Record<string, Fa
   return all;
 }
 
-function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [] }: Setup): Files {
+function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [], modes = {}, written }: Setup): Files {
   const links = enabled.map(name => [`/etc/systemd/system/multi-user.target.wants/${name}`, ''] as const);
   const all = new Map(Object.entries({ ...usualFiles, ...Object.fromEntries(links), ...files }));
   for (const path of changed) if (!all.has(path)) all.set(path, '');
@@ -112,14 +143,18 @@ function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [] }: Set
   };
   return {
     ...noFiles,
-    read: path => Promise.resolve(all.get(path)),
+    read: path => Promise.resolve(all.get(path) ?? written?.get(path)),
+    write: (path, text) => Promise.resolve(void written?.set(path, text)),
+    remove: path => Promise.resolve(void written?.delete(path)),
     type: path => Promise.resolve(typeOf(path)),
     list: path => Promise.resolve(typeOf(path) === 'directory' ? below(path) : undefined),
     realPath: path => Promise.resolve(realPaths[path] ?? (typeOf(path) && path)),
     entry(path) {
       const type = typeOf(path);
       const changedAt = changed.includes(path) ? Number.MAX_SAFE_INTEGER : 0;
-      return Promise.resolve(type && { type, owner: 0, mode: 0o644, target: undefined, modifiedAt: 0, changedAt });
+      return Promise.resolve(
+        type && { type, owner: 0, mode: modes[path] ?? 0o644, target: undefined, modifiedAt: 0, changedAt },
+      );
     },
   };
 }

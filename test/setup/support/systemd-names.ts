@@ -61,7 +61,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
     -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version
   `),
-  'systemd-analyze': words('security verify'),
+  'systemd-analyze': words('security verify --generators --man'),
   'systemd-cat': words('--identifier --priority'),
   'systemd-run': words('--collect --pipe --property --unit --wait'),
   timedatectl: words('show timesync-status --property --value'),

@@ -102,6 +102,9 @@ describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('t
     await awaitBootRun(n2);
     await awaitIdle(n1);
     await sh(n2, 'systemctl stop corosync');
-    expect((await awaitObstacles(n1)).health).toBe('OK');
+    expect((await awaitObstacles(n1)).nextBoot).toMatchObject({
+      summary: 'this node would wait for n2',
+      reasons: [{ code: 'would-lack-quorum' }],
+    });
   });
 });

@@ -5,7 +5,7 @@
 import type { Dependency } from '../../../cluster/constraints.ts';
 import type { CrmNode, CrmView, FailCount, Failure } from '../../../cluster/crm-mon.ts';
 import type { LiveCib } from '../../../cluster/live-cib.ts';
-import type { FindingCode } from '../../../messages/findings.ts';
+import type { WarningCode } from '../../../messages/findings.ts';
 import { wholeResources, type WholeResource } from './resource-list.ts';
 
 export interface Scene {
@@ -69,7 +69,7 @@ export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (r
 export type Proof = 'always' | 'idle' | 'settled';
 
 export interface Reason {
-  readonly code: FindingCode;
+  readonly code: WarningCode;
   readonly message: string;
   /** The one command that repairs the problem, or else shows more about it. */
   readonly command: string;

@@ -49,7 +49,7 @@ export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits):
 }
 
 /** False if the configuration keeps the resource from this node, or one that it must run with. */
-function isMeantFor(host: CrmNode, resource: WholeResource, scene: Scene): boolean {
+export function isMeantFor(host: CrmNode, resource: WholeResource, scene: Scene): boolean {
   const tied = new Set([resource]);
   for (const one of tied) {
     if (isLasting(exclusionOf(one, host, scene))) return false;

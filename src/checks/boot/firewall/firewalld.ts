@@ -1,0 +1,102 @@
+/** Asks firewalld for its zones as they run, and as they are on the disk. */
+import { savedSettingsOf } from '../../../outlook/network/network.ts';
+import { isInPrefix } from '../../../outlook/network/saved-settings.ts';
+import { askOwner, outputOf } from '../../../outlook/owners.ts';
+import { runsAtBoot } from '../../../outlook/units.ts';
+import { isUp } from '../../../systemd/systemd.ts';
+import type { BootNode } from '../boot-node.ts';
+import type { Firewall, Packet } from './packet.ts';
+
+const unit = 'firewalld.service';
+
+/** Only the offline tool reads the files. `firewall-cmd --permanent` answers from the memory of the daemon. */
+type Tool = 'firewall-offline-cmd' | 'firewall-cmd';
+type Ask = (option: string) => Promise<string>;
+
+/** Returns undefined if the boot does not start firewalld. */
+export async function savedFirewalld(node: BootNode): Promise<Firewall | undefined> {
+  if (!(await runsAtBoot(unit, node))) return undefined;
+  const place = 'the permanent configuration of firewalld';
+  const remedy = 'open it in the zone of the ring: firewall-cmd --permanent --add-service=high-availability';
+  return { place, remedy, wouldBlock: packet => wouldBlock(packet, node) };
+}
+
+async function wouldBlock(packet: Packet, node: BootNode): Promise<boolean | undefined> {
+  const asking =
+    (tool: Tool): Ask =>
+    option =>
+      node.once(`${tool} ${option}`, () => outputOf([tool, option], node));
+  const { zone } = (await savedSettingsOf(packet.link, node)) ?? {};
+  const isOpenThen = await isOpen(packet, zone, asking('firewall-offline-cmd')).catch(async (error: unknown) => {
+    // With a mistake in its files, firewalld starts with the zones of its package.
+    if ((await askOwner(['firewall-offline-cmd', '--check-config'], node)).exitCode !== 0) return false;
+    throw error;
+  });
+  if (isOpenThen) return false;
+
+  const isOpenNow = !isUp(await node.unit(unit)) || (await isOpen(packet, undefined, asking('firewall-cmd')));
+  if (isOpenNow === isOpenThen || isOpenNow === false) return false;
+  return isOpenThen === undefined ? undefined : true;
+}
+
+/** Returns the words of a line such as `services: ssh http`. */
+function listIn(block: string, key: string): string[] {
+  return new RegExp(`^ +${key}:(.*)`, 'm').exec(block)?.[1]?.split(' ').filter(Boolean) ?? [];
+}
+
+/** A zone that names the source goes before that of the interface. */
+async function isOpen(packet: Packet, zoneOfManager: string | undefined, ask: Ask): Promise<boolean | undefined> {
+  const zones = (await ask('--list-all-zones')).split(/^(?=\S)/m);
+  const named = (name: string | undefined) => zones.find(zone => zone.split(/\s/)[0] === name);
+  const bySource = zones.find(zone => listIn(zone, 'sources').some(source => isInPrefix(packet.peer, source)));
+  const byLink = named(zoneOfManager) ?? zones.find(zone => listIn(zone, 'interfaces').includes(packet.link));
+  const zone = bySource ?? byLink ?? named((await ask('--get-default-zone')).trim()) ?? '';
+
+  if (await opens(zone, packet, ask)) return true;
+  return zones.some(one => one.includes('ipset')) ? undefined : false;
+}
+
+async function opens(zone: string, packet: Packet, ask: Ask): Promise<boolean> {
+  const actions: string[] = [];
+  for (const rule of zone.match(/^\s+rule (?!.*priority="[1-9]).*/gm) ?? []) {
+    if (await applies(rule, packet, ask)) actions.push(/ (accept|reject|drop)\b/.exec(rule)?.[1] ?? '');
+  }
+  if (actions.includes('reject') || actions.includes('drop')) return false;
+  return actions.includes('accept') || listIn(zone, 'target').includes('ACCEPT') || hasPort(zone, packet, ask);
+}
+
+/** `block` describes a zone or a service. */
+async function hasPort(block: string, packet: Packet, ask: Ask): Promise<boolean> {
+  const ports = [...listIn(block, 'ports'), ...listIn(block, 'source-ports')];
+  if (ports.some(range => covers(range, packet)) || listIn(block, 'protocols').includes('udp')) return true;
+
+  // Each question takes a third of a second, so the usual service comes first.
+  const services = [...listIn(block, 'services'), ...listIn(block, 'includes')];
+  for (const service of new Set([...services.filter(name => name === 'high-availability'), ...services])) {
+    if (await hasPort(await ask(`--info-service=${service}`), packet, ask)) return true;
+  }
+  return false;
+}
+
+function covers(range: string, { port }: Packet): boolean {
+  const [, first, last = first] = /^(\d+)(?:-(\d+))?\/udp$/.exec(range) ?? [];
+  return port >= Number(first) && port <= Number(last);
+}
+
+async function applies(richRule: string, packet: Packet, ask: Ask): Promise<boolean> {
+  const value = (key: string) => new RegExp(` ${key}="(.*?)"`).exec(richRule)?.[1];
+  const ends = [...richRule.matchAll(/(source|destination) (NOT )?\w+="(.*?)"/g)];
+  const fits = ends.every(
+    ([, end, not, prefix = '']) => isInPrefix(end === 'source' ? packet.peer : packet.own, prefix) !== Boolean(not),
+  );
+  if (!fits || / (icmp-\w+|masquerade|forward-port)/.test(richRule)) return false;
+  if (value('family') === (packet.peer.includes(':') ? 'ipv4' : 'ipv6')) return false;
+
+  const [service, port, protocol = 'udp'] = [
+    value('name'),
+    value('port'),
+    value('protocol') ?? value('protocol value'),
+  ];
+  if (service !== undefined) return hasPort(await ask(`--info-service=${service}`), packet, ask);
+  return port === undefined ? protocol === 'udp' : covers(`${port}/${protocol}`, packet);
+}

@@ -1,0 +1,139 @@
+/** Follows one packet through the rules that `nft --json` prints: libnftables-json(5). Unknown terms give no answer. */
+import { isInPrefix } from '../../../outlook/network/saved-settings.ts';
+import type { Packet } from './packet.ts';
+
+export type Flow = Packet & { readonly hook: 'input' | 'output'; readonly state: 'new' | 'established' };
+
+type Term = string | number | Term[] | Compound;
+interface Compound {
+  readonly set?: Term;
+  readonly range?: readonly [Term, Term];
+  readonly prefix?: { readonly addr: string; readonly len: number };
+  readonly payload?: { readonly protocol?: string; readonly field?: string };
+  readonly meta?: { readonly key: string };
+  readonly ct?: { readonly key: string };
+}
+
+interface Statement {
+  readonly match?: { readonly op: string; readonly left: Compound; readonly right: Term };
+  readonly vmap?: { readonly key: Compound; readonly data: { readonly set?: readonly (readonly [Term, Statement])[] } };
+  readonly jump?: { readonly target: string };
+  readonly goto?: { readonly target: string };
+}
+
+type Placed = Readonly<Record<'family' | 'table', string>>;
+type Chain = Placed & { readonly name: string; readonly hook?: string; readonly policy?: string };
+type Rule = Placed & { readonly chain: string; readonly expr: readonly Statement[] };
+type NamedSet = Placed & { readonly name: string; readonly elem?: Term[] };
+
+export interface Ruleset {
+  readonly chains: readonly Chain[];
+  readonly rules: readonly (Rule & { readonly text: string })[];
+  readonly sets: readonly NamedSet[];
+}
+
+export function readRuleset(json: string): Ruleset {
+  const { nftables } = JSON.parse(json) as { nftables: readonly { chain?: Chain; rule?: Rule; set?: NamedSet }[] };
+  const textOf = ({ chain, expr }: Rule) => JSON.stringify([chain, expr.filter(one => !('counter' in one))]);
+  return {
+    chains: nftables.flatMap(({ chain }) => chain ?? []),
+    rules: nftables.flatMap(({ rule }) => (rule ? { ...rule, text: textOf(rule) } : [])),
+    sets: nftables.flatMap(({ set }) => set ?? []),
+  };
+}
+
+/** `next` goes on with the next rule. */
+type Verdict = 'accept' | 'drop' | 'return' | 'next' | 'unknown';
+type Answer = boolean | undefined;
+
+/** The flow and the table that it is in. */
+type Walk = Flow & Omit<Ruleset, 'chains'>;
+
+const familyOf = ({ peer }: Packet): string => (peer.includes(':') ? 'ip6' : 'ip');
+
+export function passes(flow: Flow, { chains, rules, sets }: Ruleset): Answer {
+  const hooks = [flow.hook, flow.hook === 'input' ? 'prerouting' : 'postrouting'];
+  const bases = chains.filter(
+    ({ hook = '', family }) => hooks.includes(hook) && ['inet', familyOf(flow)].includes(family),
+  );
+  const verdicts = bases.map(base => {
+    const isBeside = ({ family, table }: Placed) => family === base.family && table === base.table;
+    const verdict = followChain(base.name, { ...flow, rules: rules.filter(isBeside), sets: sets.filter(isBeside) });
+    return verdict === 'return' ? base.policy : verdict;
+  });
+  if (verdicts.includes('drop')) return false;
+  return verdicts.includes('unknown') ? undefined : true;
+}
+
+function followChain(name: string, walk: Walk): Verdict {
+  for (const { expr } of walk.rules.filter(({ chain }) => chain === name)) {
+    const answers = expr.map(({ match }) => match === undefined || matches(match, walk));
+    if (answers.includes(false)) continue;
+    const verdict = expr.map(statement => verdictOf(statement, walk)).find(one => one !== 'next');
+    if (verdict !== undefined) return answers.includes(undefined) ? 'unknown' : verdict;
+  }
+  return 'return';
+}
+
+const verdicts: Readonly<Partial<Record<string, Verdict>>> = {
+  ...{ accept: 'accept', drop: 'drop', reject: 'drop', return: 'return' },
+  ...{ match: 'next', counter: 'next', log: 'next', limit: 'next', continue: 'next' },
+};
+
+function verdictOf(statement: Statement, walk: Walk): Verdict {
+  const { jump, goto, vmap } = statement;
+  if (goto) return followChain(goto.target, walk);
+  if (jump) {
+    const verdict = followChain(jump.target, walk);
+    return verdict === 'return' ? 'next' : verdict;
+  }
+  if (!vmap?.data.set) return verdicts[Object.keys(statement)[0] ?? ''] ?? 'unknown';
+
+  for (const [right, then] of vmap.data.set) {
+    const answer = matches({ op: '==', left: vmap.key, right }, walk);
+    if (answer !== false) return answer ? verdictOf(then, walk) : 'unknown';
+  }
+  return 'next';
+}
+
+function matches({ op, left, right }: NonNullable<Statement['match']>, walk: Walk): Answer {
+  // A term about another protocol never matches, even inside a mask or a concatenation.
+  const protocols = JSON.stringify(left).match(/(?<="protocol":")\w+/g) ?? [];
+  if (protocols.some(one => !['udp', 'th', 'ether', familyOf(walk)].includes(one))) return false;
+
+  const value = valueOf(left, walk);
+  if (value === undefined || !['==', '!=', 'in'].includes(op)) return undefined;
+  const answer = contains(right, value, walk);
+  return answer === undefined ? undefined : answer !== (op === '!=');
+}
+
+function valueOf({ payload, meta, ct }: Compound, walk: Walk): string | number | undefined {
+  const { hook, link, own, peer, port, state } = walk;
+  if (ct) return { state, status: 'confirmed' }[ct.key];
+  if (payload?.protocol === 'ether') return undefined;
+  const [saddr, daddr, iif, oif] = hook === 'input' ? [peer, own, link, ''] : [own, peer, '', link];
+  const values: Readonly<Record<string, string | number>> = {
+    ...{ saddr, daddr, sport: port, dport: port, protocol: 'udp', nexthdr: 'udp', l4proto: 'udp' },
+    ...{ iif, oif, iifname: iif, oifname: oif, pkttype: 'host', nfproto: peer.includes(':') ? 'ipv6' : 'ipv4' },
+  };
+  return values[payload?.field ?? meta?.key ?? ''];
+}
+
+function contains(term: Term, value: string | number, walk: Walk): Answer {
+  if (typeof term !== 'object') return equals(term, value, walk);
+  if (Array.isArray(term)) {
+    const answers = term.map(one => contains(one, value, walk));
+    return answers.includes(true) || (answers.includes(undefined) ? undefined : false);
+  }
+  if (term.prefix) return isInPrefix(String(value), `${term.prefix.addr}/${term.prefix.len}`);
+  if (term.range && typeof value === 'number') return value >= Number(term.range[0]) && value <= Number(term.range[1]);
+  return term.set === undefined ? undefined : contains(term.set, value, walk);
+}
+
+const udp = 17;
+
+function equals(term: string | number, value: string | number, walk: Walk): Answer {
+  if (typeof term === 'number') return term === (value === 'udp' ? udp : value);
+  if (term.startsWith('@')) return contains(walk.sets.find(({ name }) => `@${name}` === term)?.elem ?? [], value, walk);
+  return term.endsWith('*') ? String(value).startsWith(term.slice(0, -1)) : term === value;
+}

@@ -1,0 +1,65 @@
+/** Checks whether anything would start the services at the next boot, and whether it would be allowed to. */
+import { behindTheCluster } from '../../cluster/units.ts';
+import type { Config } from '../../config/config.ts';
+import { guardUnit } from '../../engine/guard.ts';
+import { isClusterDisabled } from '../../gate/enabled.ts';
+import { bootUnit } from '../../gate/units.ts';
+import { millisecondsOf } from '../../lib/iso-time.ts';
+import { wallTimeOf } from '../../outlook/changes.ts';
+import { startsAtBoot, whyUnusable } from '../../outlook/units.ts';
+import { isUp } from '../../systemd/systemd.ts';
+import { collect } from '../node-facts.ts';
+import { alarm, withoutMuster, type Result } from '../result.ts';
+import type { BootNode } from './boot-node.ts';
+
+export async function checkStarter(node: BootNode): Promise<Result[]> {
+  if (!(await startsAtBoot('multi-user.target', node)))
+    return nobody(
+      'the default target of systemd does not lead to multi-user.target',
+      'systemctl set-default multi-user.target',
+    );
+
+  const { unitFileState, loadState } = await node.unit(bootUnit);
+  if (unitFileState === 'enabled' && loadState === 'loaded') {
+    if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return [];
+    return nobody('the cluster is disabled on this node', 'systemctl enable pacemaker corosync');
+  }
+  if (await startsAtBoot(node.lastDaemon, node)) return [withoutMuster];
+  return nobody(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install');
+}
+
+function nobody(message: string, command: string): Result[] {
+  const remedy = `to start it at boot: ${command}`;
+  return [{ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot: { is: 'disabled' } }];
+}
+
+/** Returns the services without which the cluster stays down. */
+export function vitalServices({ services }: Config): string[] {
+  const later = behindTheCluster(services);
+  return services.filter(service => service.required && !later.includes(service)).map(({ unit }) => unit);
+}
+
+export function checkServicesLoad(node: BootNode): Promise<Result[]> {
+  return collect(vitalServices(node.config), async unit => {
+    const outlook = await whyUnusable(await node.unit(unit), node);
+    return outlook?.is === 'lost' ? [alarm(outlook.code, outlook.reason, outlook.remedy)] : [];
+  });
+}
+
+export async function checkHold(node: BootNode): Promise<Result[]> {
+  const { held, trouble } = await node.guard.look();
+  // muster-guard.service records a clean shutdown only when it stops, so a running node looks as if it had crashed.
+  // muster ignores that, unless the unit cannot use its state folder and so could not record the shutdown.
+  if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return [];
+  return [alarm('would-be-held', `the rejoin guard would hold this node: ${held.reason}`, held.advice)];
+}
+
+/** A failed start overrules all checks until the cluster has started again. */
+export async function checkLastStart(node: BootNode): Promise<Result[]> {
+  const run = await node.lastBootRun();
+  if (run?.outcome !== 'failed') return [];
+  const { inactiveExitAt } = await node.unit(node.lastDaemon);
+  const failedAt = millisecondsOf(run.startedAt) + run.durationMs;
+  if (node.isClusterUp && wallTimeOf(inactiveExitAt, node.ports.clock) > failedAt) return [];
+  return [{ doubt: `the last start has failed: ${run.reason}` }];
+}

@@ -1,0 +1,168 @@
+/** The one table of all checks of a node. A new check is one function and one row here. */
+import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import type { Running } from '../cluster/evidence.ts';
+import { askMsgwait } from '../cluster/sbd.ts';
+import type { Finding } from '../messages/findings.ts';
+import type { Ports } from '../ports.ts';
+import { checkAgents } from './boot/agents.ts';
+import type { BootNode } from './boot/boot-node.ts';
+import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState } from './boot/daemons.ts';
+import { checkFirewall } from './boot/firewall/firewall.ts';
+import { checkFstab } from './boot/fstab.ts';
+import { checkChanges } from './boot/good-start.ts';
+import { checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
+import { checkVotes, checkWayToPeers } from './boot/reach-peers.ts';
+import { checkKey, checkRingSettings } from './boot/saved-corosync.ts';
+import { checkSharedStorage } from './boot/shared-storage.ts';
+import { checkHold, checkLastStart, checkServicesLoad, checkStarter } from './boot/starter.ts';
+import { checkTransaction } from './boot/transaction.ts';
+import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
+import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
+import type { Examined } from './cluster/resources/examine.ts';
+import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
+import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './file/delays.ts';
+import { checkGuesses } from './file/guesses.ts';
+import { checkMisplacedFiles } from './file/misplaced-files.ts';
+import { checkComments, checkSavedText, checkStars } from './file/misread-text.ts';
+import { checkNeededByDaemons } from './file/needed-by-daemons.ts';
+import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './file/stop-order.ts';
+import * as units from './file/units.ts';
+import { checkUnlistedDaemons } from './file/unlisted-daemons.ts';
+import type { NodeFacts } from './node-facts.ts';
+import { checkAutostart } from './node/autostart.ts';
+import { checkClusterMounts } from './node/cluster-mounts.ts';
+import * as conf from './node/corosync-conf.ts';
+import { checkFencing, checkSbd, checkSbdQuorum } from './node/fencing.ts';
+import { checkGuard, checkGuardWatches } from './node/guard.ts';
+import { checkPeers } from './node/peers.ts';
+import { checkPrograms, checkVersions } from './node/programs.ts';
+import { checkResourcesMayStart } from './node/resources.ts';
+import { fullDisk } from './node/space.ts';
+import type { Judged, Result } from './result.ts';
+
+/** A start has no tools, because it must not wait for programs or other nodes. */
+export interface Tools {
+  readonly commands: Ports['commands'];
+  readonly signal: AbortSignal;
+}
+
+type Check<Found> = (node: NodeFacts, tools?: Tools) => Promise<readonly Found[]> | readonly Found[];
+
+/**
+ * A `light` check asks only systemd and files, so even a start runs it. A `live` one depends on the moment, and runs
+ * each time. Monitoring repeats the others, `light` and `dear`, only when something that they have read has changed.
+ */
+type Cost = 'light' | 'live' | 'dear';
+
+export type Row = {
+  /** The words after `not checked:` if the check fails. */
+  readonly subject: string;
+  readonly cost: Cost;
+  /** True if `muster check` shows the findings, because they say why a prerequisite is never met or never read. */
+  readonly explains?: true;
+} &
+  /** These findings cannot touch the verdict, so a verb that wants only the verdict may skip them. */
+  (
+    | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
+    | { readonly decides: Check<Judged> }
+    /** Only root can run these. */
+    | { readonly predicts: (node: BootNode) => Promise<readonly Result[]> }
+    /** These need a running cluster, and say what keeps it from working now. */
+    | { readonly examines: (running: Running, ports: Ports, signal: AbortSignal) => Promise<Examined> }
+  );
+
+/**
+ * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
+ * settings that are correct.
+ */
+function ifConfParses<Node extends NodeFacts, Found>(
+  check: (node: Node, tools?: Tools) => Promise<readonly Found[]>,
+): typeof check {
+  return async (node, tools) => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node, tools) : []);
+}
+
+function withTools(check: (node: NodeFacts, commands: Tools['commands'], signal: AbortSignal) => Promise<Finding[]>) {
+  return async (node: NodeFacts, tools?: Tools): Promise<Finding[]> =>
+    tools ? check(node, tools.commands, tools.signal) : [];
+}
+
+const checkSbdDelay: Check<Judged> = (node, tools) =>
+  checkSbd(node, tools && (settings => askMsgwait(settings, tools.commands, tools.signal)));
+const checkPatterns: Check<Finding> = (node, tools) => checkStars(tools ? 'error' : 'warning')(node);
+/** Only a start offers `muster skip`, which these findings rule out. */
+const checkSkips: Check<Finding> = (node, tools) => (tools ? [] : checkNeededByDaemons(node));
+
+// prettier-ignore
+export const checks: readonly Row[] = [
+  { cost: 'live', predicts: checkStarter, subject: 'whether the boot starts the cluster' },
+  { cost: 'light', decides: units.checkKernelCommandLine, subject: 'the kernel command line' },
+  { cost: 'light', advises: units.checkUnits, subject: 'whether all units exist' },
+  { cost: 'light', decides: ofPrerequisites(units.checkDeadlock, 'certain'), explains: true, subject: 'deadlocks in the start order' },
+  { cost: 'light', decides: ofPrerequisites(checkStartedWithDaemons, 'likely'), explains: true, subject: 'units that start with a daemon' },
+  { cost: 'light', decides: ofPrerequisites(checkResourceCircles, 'certain'), explains: true, subject: 'prerequisites that only the cluster provides' },
+  { cost: 'light', advises: checkOptional, subject: 'optional prerequisites without a timeout' },
+  { cost: 'light', advises: checkPrograms, subject: 'missing programs' },
+  { cost: 'light', advises: checkAutostart, subject: 'what starts the cluster at boot' },
+  { cost: 'light', advises: checkUnlistedDaemons, subject: 'enabled daemons that services: leaves out' },
+  { cost: 'light', advises: checkResourceUnits, subject: 'resources that are enabled at boot' },
+  { cost: 'light', advises: checkGap, subject: 'services between corosync and pacemaker' },
+  { cost: 'light', decides: units.checkConflicts, subject: 'units that conflict with a service' },
+  { cost: 'light', advises: checkRequires, subject: 'requires: of services' },
+  { cost: 'light', advises: checkStopAfterPacemaker, subject: 'stopAfterPacemaker:' },
+  { cost: 'light', advises: checkTimeouts, subject: 'the time limit of muster.service' },
+  { cost: 'light', advises: ifConfParses(checkFencing), subject: 'whether peers may fence this node at boot' },
+  { cost: 'light', decides: ifConfParses(conf.checkQuorumProvider), subject: 'the quorum provider' },
+  { cost: 'light', decides: ifConfParses(conf.checkRingLoopback), subject: 'the ring address' },
+  { cost: 'light', advises: ifConfParses(conf.checkRequireQuorum), subject: 'requireQuorum:' },
+  { cost: 'light', decides: ifConfParses(conf.checkQuorumDevice), subject: 'the quorum device' },
+  { cost: 'light', advises: checkIscsiLogin, subject: 'the iSCSI login' },
+  { cost: 'light', advises: ifConfParses(checkSbdQuorum), subject: 'whether sbd trusts the quorum device' },
+  { cost: 'light', advises: checkComments, subject: 'comments of the prerequisites file' },
+  { cost: 'light', advises: checkMisplacedFiles, explains: true, subject: 'files that muster does not read' },
+  { cost: 'light', advises: checkSavedText, subject: 'how the files of other programs were saved' },
+  { cost: 'light', advises: checkGuard, subject: 'the rejoin guard' },
+  { cost: 'light', advises: checkSleeps, subject: 'sleeps before the daemons' },
+  { cost: 'light', advises: checkPatterns, explains: true, subject: 'patterns' },
+  { cost: 'light', advises: checkSkips, subject: 'what the daemons require' },
+  { cost: 'dear', advises: checkClusterMounts, subject: 'mounts that need the cluster' },
+  { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
+  { cost: 'dear', advises: checkStopOrder, subject: 'the stop order' },
+  { cost: 'dear', advises: checkWrittenOrder, subject: 'the stop order that is installed' },
+  { cost: 'live', advises: ({ services, files }) => fullDisk(services, files), subject: 'free space' },
+  { cost: 'light', decides: checkSbdDelay, subject: 'the delay of sbd' },
+  { cost: 'dear', advises: checkResourcesMayStart, subject: 'whether resources may start' },
+  { cost: 'live', advises: checkGuardWatches, subject: 'whether the rejoin guard runs' },
+  { cost: 'dear', advises: withTools(checkVersions), subject: 'the versions of systemd, corosync and pacemaker' },
+  { cost: 'dear', advises: ifConfParses(withTools(checkPeers)), subject: 'whether the peers have the same corosync.conf' },
+
+  // Ask the owner.
+  { cost: 'live', predicts: checkServicesLoad, subject: 'the units of the services' },
+  { cost: 'dear', predicts: checkFstab, subject: '/etc/fstab' },
+  { cost: 'live', predicts: checkHold, subject: 'a hold' },
+  { cost: 'live', predicts: checkPrerequisites, subject: 'the prerequisites' },
+  { cost: 'dear', predicts: checkCorosyncConfig, subject: 'corosync.conf and the ring address' },
+  { cost: 'dear', predicts: checkTransaction, subject: 'the jobs of the boot' },
+  { cost: 'live', predicts: checkRequirements, subject: 'the units that the daemons require' },
+  { cost: 'dear', predicts: checkUnitSettings, subject: 'the programs and files that units name' },
+  { cost: 'dear', predicts: checkCorosyncOptions, subject: 'the options of corosync' },
+  { cost: 'dear', predicts: checkLibraries, subject: 'the libraries of the daemons' },
+  { cost: 'dear', predicts: checkCibAccess, subject: 'whether pacemaker may write its CIB' },
+  { cost: 'dear', predicts: checkAgents, subject: 'the software of the resources' },
+  { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
+
+  // Compare what runs with what is saved.
+  { cost: 'dear', predicts: ifConfParses(checkRingSettings), subject: 'the settings of the running corosync' },
+  { cost: 'dear', predicts: checkKey, subject: 'the key of corosync' },
+  { cost: 'dear', predicts: checkWayToPeers, subject: 'the routes to the peers' },
+  { cost: 'dear', predicts: checkFirewall, subject: 'the saved firewall' },
+  { cost: 'dear', predicts: checkStartState, subject: 'the state in which this node joins' },
+  { cost: 'live', predicts: checkVotes, subject: 'the votes' },
+
+  // Say what has changed.
+  { cost: 'dear', predicts: checkChanges, subject: 'what has changed since the last good start' },
+  { cost: 'live', predicts: checkLastStart, subject: 'the last start' },
+
+  { cost: 'live', examines: examineCluster, subject: 'peers and resources' },
+  { cost: 'live', examines: examineRemoteNode, subject: 'the connection of a remote node' },
+  { cost: 'live', examines: examineDisk, subject: 'the disk of the daemons' },
+];

@@ -1,0 +1,56 @@
+/** What a check returns: findings, each with its effect on the next boot, and doubts. */
+import type { Finding, WarningCode } from '../messages/findings.ts';
+
+export type Effect =
+  | { readonly is: 'disabled' | 'unknown' }
+  /** `summary` replaces the usual words if only the resources would stay down. */
+  | { readonly is: 'stays-down'; readonly summary?: string }
+  /** `waiter` is `muster` for a prerequisite of the file, and `corosync` for what the daemon itself needs. */
+  | { readonly is: 'waits'; readonly names: readonly string[]; readonly waiter: 'muster' | 'corosync' | 'quorum' };
+
+/** The field `nextBoot` appears in no output. A finding without it does nothing to the next boot. */
+export type Judged = Finding & { readonly nextBoot?: Effect };
+
+/** Something that muster cannot predict. It raises no alarm. */
+export interface Doubt {
+  readonly doubt: string;
+  readonly prerequisite?: string;
+}
+
+/** The result if the boot starts the cluster although muster is not enabled. */
+export const withoutMuster = { startedBy: 'systemd' } as const;
+
+export type Result = Judged | Doubt | typeof withoutMuster;
+
+export const down: Effect = { is: 'stays-down' };
+
+export function alarm(code: WarningCode, message: string, remedy: string, nextBoot: Effect = down): Judged {
+  return { code, severity: 'warning', message, remedy, nextBoot };
+}
+
+export function waitsForPeers(names: readonly string[]): Effect {
+  return { is: 'waits', names, waiter: 'quorum' };
+}
+
+export function waitsForPrerequisite(name: string): Effect {
+  return { is: 'waits', names: [name], waiter: 'muster' };
+}
+
+export function withoutResource(id: string): Effect {
+  return { is: 'stays-down', summary: `this node could not run ${id}` };
+}
+
+export function isFinding(result: Result): result is Judged {
+  return 'code' in result;
+}
+
+/** True if the finding is a reason why the next boot would fail. */
+export function isReason(result: Result): boolean {
+  return isFinding(result) && result.nextBoot !== undefined && result.nextBoot.is !== 'unknown';
+}
+
+export function withoutEffect(judged: Judged): Finding {
+  const finding = { ...judged };
+  delete finding.nextBoot;
+  return finding;
+}

@@ -1,0 +1,46 @@
+/** Reads the properties by which a network manager recognises an interface. */
+import { matchesGlob } from 'node:path';
+import * as z from 'zod/mini';
+import type { RunningNode } from '../outlook.ts';
+import { outputOf } from '../owners.ts';
+
+export interface Identity {
+  readonly names: readonly string[];
+  /** The current and the permanent hardware address, in lower case. */
+  readonly macs: readonly string[];
+  /** True if hardware or the host of a container provides the interface, so that no file has to create it. */
+  readonly isGiven: boolean;
+}
+
+const text = z.optional(z.string());
+const rows = z.array(
+  z.object({
+    altnames: z.optional(z.array(z.string())),
+    address: text,
+    permaddr: text,
+    link_netnsid: z.optional(z.number()),
+  }),
+);
+
+export function identityOf(link: string, node: RunningNode): Promise<Identity> {
+  return node.once(`identity of ${link}`, async () => {
+    const [row = {}] = rows.parse(JSON.parse(await outputOf(['ip', '-json', 'link', 'show', 'dev', link], node)));
+    const isHardware = (await node.ports.files.type(`/sys/class/net/${link}/device`)) !== undefined;
+    return {
+      names: [link, ...(row.altnames ?? [])],
+      macs: [row.address, row.permaddr].filter(mac => mac !== undefined),
+      isGiven: isHardware || row.link_netnsid !== undefined,
+    };
+  });
+}
+
+export function hasName({ names }: Identity, patterns: readonly string[]): boolean {
+  return patterns.some(pattern =>
+    names.some(name => name === pattern || (/[*?[]/.test(pattern) && matchesGlob(name, pattern))),
+  );
+}
+
+export function hasMac({ macs }: Identity, written: readonly string[]): boolean {
+  const digits = (mac: string) => mac.toLowerCase().replaceAll(/[^\da-f]/g, '');
+  return written.some(one => macs.map(digits).includes(digits(one)));
+}

@@ -1,0 +1,42 @@
+/** Lets netplan generate the files that it would give networkd and NetworkManager at the next boot. */
+import type { RunningNode } from '../outlook.ts';
+import { askOwner, withEmptyRun } from '../owners.ts';
+import type { NetworkObstacle } from './saved-settings.ts';
+
+export const netplanFolder = '/etc/netplan';
+
+export interface Generated {
+  /** Maps the path of each file to its text. */
+  readonly texts: ReadonlyMap<string, string>;
+  readonly refusal?: NetworkObstacle;
+}
+
+const generators = ['/usr/libexec/netplan/generate', '/lib/netplan/generate'];
+
+/** Newer versions write the network files in a second program, `configure`. */
+const script = String.raw`if [ -x "$2" ]; then "$2"; else "$1"; fi >&2
+for file in /run/systemd/network/* /run/NetworkManager/system-connections/*; do
+  if [ -f "$file" ]; then printf '\0%s\n' "$file"; cat "$file"; fi
+done`;
+
+export function askNetplan(node: RunningNode): Promise<Generated> {
+  return node.once('netplan', async () => {
+    const types = await Promise.all(generators.map(path => node.ports.files.type(path)));
+    const generator = generators[types.indexOf('file')];
+    if (generator === undefined) return { texts: new Map() };
+
+    const { exitCode, stdout, stderr } = await askOwner(
+      withEmptyRun(script, generator, generator.replace(/generate$/, 'configure')),
+      node,
+    );
+    const files = [...stdout.matchAll(/\0(.*)\n([^\0]*)/g)];
+    const texts = new Map(files.map(([, path = '', text = '']) => [path, text]));
+    if (exitCode === 0) return { texts };
+
+    const error = stderr.split('\n').find(line => line.trim() !== '' && !line.includes('WARNING')) ?? '';
+    return {
+      texts,
+      refusal: { reason: `netplan refuses its files: ${error}`, remedy: `correct that in ${netplanFolder}` },
+    };
+  });
+}

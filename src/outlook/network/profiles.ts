@@ -1,0 +1,148 @@
+/** Lists the connections that NetworkManager would load at the next boot. It notices a changed file only at a reload. */
+import { basename } from 'node:path';
+import { isUp } from '../../systemd/systemd.ts';
+import { pathsIn, sectionsOf, settingsIn } from '../../systemd/unit-text.ts';
+import type { RunningNode } from '../outlook.ts';
+import { outputOf } from '../owners.ts';
+import { askNetplan } from './netplan.ts';
+import { addressIn, routeOf, staticAddressing, type Addressing } from './saved-settings.ts';
+
+export const networkManager = 'NetworkManager.service';
+export const ifcfgFolder = '/etc/sysconfig/network-scripts';
+const keyfileFolders = ['/etc/NetworkManager/system-connections', '/usr/lib/NetworkManager/system-connections'];
+
+export interface Profile extends Addressing {
+  readonly file: string;
+  /** Returns a setting by its name in nmcli, such as `connection.id`, or an empty string. */
+  readonly value: (key: string) => string;
+  readonly isAutomatic: boolean;
+  /** True if NetworkManager ignores the file, because another user than root has access to it. */
+  readonly isRefused?: boolean;
+  /** True if the file no longer has the settings that NetworkManager has read from it. */
+  readonly isStale?: boolean;
+  readonly modifiedAt?: number;
+}
+
+export type Loaded = Readonly<Record<'uuid' | 'device' | 'file', string>>;
+
+export function loadedProfiles(node: RunningNode): Promise<Loaded[]> {
+  return node.once('loaded profiles', async () => {
+    // The D-Bus call of nmcli would start a NetworkManager that is down.
+    if (!isUp(await node.unit(networkManager))) return [];
+    const lines = await nmcli(['--fields', 'UUID,DEVICE,FILENAME', 'connection', 'show'], node);
+    return lines
+      .map(line => line.split(':'))
+      .map(([uuid = '', device = '', ...rest]) => ({ uuid, device, file: rest.join(':') }));
+  });
+}
+
+export function savedProfiles(node: RunningNode): Promise<Profile[]> {
+  return node.once('saved profiles', async () => {
+    const [paths, loaded, { texts }] = await Promise.all([
+      pathsIn(keyfileFolders, node.ports.files),
+      loadedProfiles(node),
+      askNetplan(node),
+    ]);
+    const keyfiles = [...paths.values()].filter(
+      path => !/^\.|(~|\.(swp|pem|der|nmmeta|[a-z\d]{6}))$/i.test(basename(path)),
+    );
+    const onDisk = await Promise.all([
+      ...keyfiles.map(path => readKeyfile(path, node)),
+      ...loaded.filter(({ file }) => file.startsWith(ifcfgFolder)).map(one => askIfcfg(one, node)),
+    ]);
+    const generated = [...texts]
+      .filter(([path]) => path.endsWith('.nmconnection'))
+      .map(([path, text]) => fromKeyfile(path, text));
+    return [...onDisk.flat(), ...generated];
+  });
+}
+
+async function readKeyfile(file: string, { ports: { files } }: RunningNode): Promise<Profile[]> {
+  const entry = await files.entry((await files.realPath(file)) ?? file);
+  if (entry?.type !== 'file') return [];
+  const { owner, mode, modifiedAt } = entry;
+  return [
+    {
+      ...fromKeyfile(file, (await files.read(file)) ?? ''),
+      modifiedAt,
+      isRefused: owner !== 0 || (mode & 0o077) !== 0,
+    },
+  ];
+}
+
+function fromKeyfile(file: string, text: string): Profile {
+  const sections = sectionsOf(text.replace(/^\[ethernet\]/m, '[802-3-ethernet]'));
+  const values = new Map(
+    sections.flatMap(({ name, settings }) => settings.map(([key, value]) => [`${name}.${key}`, value])),
+  );
+  const families = ['ipv4', 'ipv6'].filter(family => values.get(`${family}.method`) !== 'disabled');
+  const numbered = (name: RegExp) =>
+    families
+      .flatMap(family => settingsIn(sections, family))
+      .filter(([key]) => name.test(key))
+      .map(([, value]) => value.split(/[,;]/));
+
+  // The second field of an address is the gateway.
+  const addresses = numbered(/^address(es)?\d*$/);
+  const routes = [...numbered(/^routes?\d*$/), ...addresses.map(([, gateway = '']) => ['', gateway])];
+  return profileOf(
+    file,
+    key => values.get(key) ?? '',
+    addresses.map(([address = '']) => address),
+    routes,
+  );
+}
+
+async function askIfcfg({ uuid, file }: Loaded, node: RunningNode): Promise<Profile[]> {
+  const lines = await nmcli(['--fields', 'profile', 'connection', 'show', 'uuid', uuid], node);
+  const value = (key: string) => lines.find(line => line.startsWith(`${key}:`))?.slice(key.length + 1) ?? '';
+  const ofBoth = (key: string) =>
+    ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(',')).filter(Boolean);
+  // A route is `10.89.0.0/24 10.88.0.1 100`, with a gateway and a metric that may be missing.
+  const profile = profileOf(
+    file,
+    value,
+    ofBoth('addresses'),
+    ofBoth('routes').map(route => route.trim().split(' ')),
+  );
+  return [{ ...profile, isStale: !agrees(await node.ports.files.read(file), profile.addresses, profile.isAutomatic) }];
+}
+
+function profileOf(
+  file: string,
+  value: Profile['value'],
+  addresses: readonly string[],
+  routes: readonly string[][],
+): Profile {
+  const all = [...routes, ['', value('ipv4.gateway')], ['', value('ipv6.gateway')]];
+  // NetworkManager adds a host route to a gateway outside the networks of the interface.
+  const withHosts = all.flatMap(([destination = '', via = '']) => [
+    ...routeOf(destination, via),
+    ...addressIn(via).flatMap(host => routeOf(host, '')),
+  ]);
+  return {
+    file,
+    value,
+    isAutomatic: !/^(no|false|0)$/.test(value('connection.autoconnect')),
+    ...staticAddressing(addresses, withHosts),
+    dynamicFamilies: ([4, 6] as const).filter(family => /^(auto|dhcp|)$/.test(value(`ipv${family}.method`))),
+    hasOtherRoutes: addresses.some(address => !address.includes('/')),
+  };
+}
+
+/**
+ * True if a connection's file still has the addresses and autoconnect setting that NetworkManager
+ * reports. They can differ, because NetworkManager notices an edited or deleted file only at a reload.
+ */
+function agrees(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
+  if (text === undefined) return false;
+  if (isAutomatic && /^ONBOOT=["']?(no|false)/im.test(text)) return false;
+  const written: readonly string[] = text.replaceAll(/^\s*#.*/gm, '').match(/\d+(?:\.\d+){3}/g) ?? [];
+  // muster looks only for IPv4 addresses in the connection's file, because an IPv6 address has too many spellings for a
+  // text comparison.
+  return addresses.every(address => address.includes(':') || written.includes(address));
+}
+
+export async function nmcli(args: readonly string[], node: RunningNode): Promise<string[]> {
+  return (await outputOf(['nmcli', '--terse', '--escape', 'no', ...args], node)).split('\n').filter(Boolean);
+}

@@ -1,0 +1,42 @@
+/** Runs the programs that muster asks about the next boot. */
+import type { CommandResult } from '../ports.ts';
+import type { RunningNode } from './outlook.ts';
+
+export type Asker = Pick<RunningNode, 'ports' | 'signal'>;
+
+/** Throws if the program is missing or slow, which makes the verdict `unknown`. */
+export async function askOwner(argv: readonly string[], { ports, signal }: Asker): Promise<CommandResult> {
+  const result = await ports.commands.run(argv, { timeout: 25_000, signal, maxOutput: 32 * 1024 * 1024 });
+  const [program = ''] = argv;
+  if (result.spawnError === 'ENOENT') throw new Error(`${program} is not installed`);
+  if (result.exitCode === undefined) throw new Error(`${program} gave no answer`);
+  if (result.exitCode >= 125 || result.stderr.startsWith('unshare:')) throw new Error(firstLineOf(result));
+  return result;
+}
+
+/** Returns the output of a program. Throws unless it succeeds. */
+export async function outputOf(argv: readonly string[], asker: Asker): Promise<string> {
+  const result = await askOwner(argv, asker);
+  if (result.exitCode !== 0) throw new Error(`${argv[0] ?? ''}: ${firstLineOf(result)}`);
+  return result.stdout;
+}
+
+export function firstLineOf({ stderr, stdout }: CommandResult): string {
+  return `${stderr}\n${stdout}`.trim().split('\n')[0]?.slice(0, 200) || 'no answer';
+}
+
+/**
+ * Returns the command that runs a script with an empty /run of its own, as at a boot. Generators then overwrite nothing
+ * that is in use, and can reach neither systemd nor udev.
+ */
+export function withEmptyRun(script: string, ...args: readonly string[]): string[] {
+  return [
+    'unshare',
+    '--mount',
+    'sh',
+    '-ec',
+    `mount -n -t tmpfs -o mode=755 tmpfs /run || exit 125; ${script}`,
+    'sh',
+    ...args,
+  ];
+}

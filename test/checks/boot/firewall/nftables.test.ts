@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { ring } from '../support/ring.ts';
+import { answerOf, merged, type Setup } from '../../../outlook/support/running-node.ts';
+
+const table = { family: 'inet', table: 'filter' };
+const accept = { accept: null };
+const match = (protocol: string, field: string, right: unknown, op = '=='): object => ({
+  match: { op, left: { payload: { protocol, field } }, right },
+});
+const port = match('udp', 'dport', 5405);
+const strange = { match: { op: '==', left: { meta: { key: 'mark' } }, right: 1 } };
+
+/** The input chain has this one rule, and drops all else. */
+function rulesetOf(expr: readonly object[]): string {
+  const chain = { ...table, name: 'input', hook: 'input', policy: 'drop' };
+  const set = { ...table, name: 'nodes', elem: [{ prefix: { addr: '10.77.0.0', len: 24 } }] };
+  const rules = [
+    { ...table, chain: 'input', expr },
+    { ...table, chain: 'cluster', expr: [port, accept] },
+  ];
+  return JSON.stringify({ nftables: [{ chain }, { set }, ...rules.map(rule => ({ rule }))] });
+}
+
+const saved = (rule: readonly object[], running = [port, accept]): Setup => ({
+  enabled: ['nftables.service', 'systemd-networkd.service'],
+  files: {
+    '/lib/systemd/system/nftables.service': '[Service]\nExecStart=/usr/sbin/nft -f /etc/nftables.conf\n',
+    '/etc/nftables.conf': '',
+  },
+  commands: { 'unshare --net': { stdout: rulesetOf(rule) }, 'nft --json': { stdout: rulesetOf(running) } },
+});
+const blocks = 'firewall-not-saved';
+
+it.each<[string, string, Setup]>([
+  [
+    'a range of ports',
+    'starts',
+    saved([match('udp', 'dport', { set: [53, { range: [5404, 5412] }] }), { counter: {} }, accept]),
+  ],
+  ['another port', blocks, saved([match('udp', 'dport', 5404), accept])],
+  ['the port of TCP', blocks, saved([match('tcp', 'dport', 5405), accept])],
+  ['a set with the peer', 'starts', saved([match('ip', 'saddr', '@nodes'), accept])],
+  ['all but that set', blocks, saved([match('ip', 'saddr', '@nodes', '!='), accept])],
+  ['a jump to the port', 'starts', saved([{ jump: { target: 'cluster' } }])],
+  ['a jump to an empty chain', blocks, saved([{ jump: { target: 'empty' } }])],
+  [
+    'a map of interfaces',
+    'starts',
+    saved([
+      {
+        vmap: {
+          key: { meta: { key: 'iifname' } },
+          data: {
+            set: [
+              ['lo', { drop: null }],
+              ['eth*', accept],
+            ],
+          },
+        },
+      },
+    ]),
+  ],
+  ['a new term that muster does not know', 'unknown', saved([strange, accept])],
+  ['that term, as it runs now', 'starts', saved([strange, accept], [strange, accept])],
+  ['a mistake, so that nothing loads', 'starts', merged(saved([]), { commands: { 'nft --check': { exitCode: 1 } } })],
+])('saved rules with %s: %s', async (_, answer, setup) => {
+  expect(await answerOf(merged(ring, setup))).toBe(answer);
+});
