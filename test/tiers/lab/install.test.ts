@@ -183,7 +183,7 @@ describe('installing on a node whose daemons start by themselves', () => {
     expect(traces.stdout).toBe('/etc/muster');
   });
 
-  it('leaves a node that starts as it did before', async () => {
+  it.runIf(isFull)('leaves a node that starts as it did before', async () => {
     await node.poweroff();
     await node.boot();
     await node.waitForBoot();

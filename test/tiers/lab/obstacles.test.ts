@@ -108,7 +108,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     await works(n2);
   });
 
-  it('while the fencing of the other one does not end', async () => {
+  it.runIf(isFull)('while the fencing of the other one does not end', async () => {
     await enableFencing(n1, 'n2');
     await n2.crash();
     // The network of a node outlives it.
@@ -118,7 +118,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     await works(n1);
   });
 
-  it.each([
+  it.runIf(isFull).each([
     ['its fence device', 'stonith_admin --fence n2'],
     ['an administrator', 'stonith_admin --confirm n2'],
   ])('of which one starts alone, until %s proves that the other one is off', async (_, proof) => {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { suites } from '../../harnesses/lab/debian-tree.ts';
+import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -72,7 +72,7 @@ describe.each(suites)('two nodes of %s', suite => {
 });
 
 /** Pacemaker's exit status 100, which systemd counts as a success. */
-describe.each(suites)('a node of %s that is told it had been fenced', suite => {
+describe.runIf(isFull).each(suites)('a node of %s that is told it had been fenced', suite => {
   let lab: Lab;
 
   beforeAll(async () => {

@@ -82,7 +82,7 @@ describe.each(suites)('a node with afterUncleanShutdown: hold on %s', suite => {
     await takeConsole(node);
   });
 
-  it('stays held, by hand, in a dry run and after an orderly reboot', async () => {
+  it.runIf(isFull)('stays held, by hand, in a dry run and after an orderly reboot', async () => {
     expect((await node.muster(['up'])).exitCode, await story(node)).toBe(3);
     expect((await node.muster(['up', '--dry-run'])).exitCode).toBe(3);
     await node.poweroff();

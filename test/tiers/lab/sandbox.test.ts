@@ -1,7 +1,7 @@
 /** The boot unit as it is installed, in its sandbox: it sees and does what it has to, with few of root's rights. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Report } from '../../../src/report/report.ts';
-import { contractSuites, suites } from '../../harnesses/lab/debian-tree.ts';
+import { contractSuites, isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -131,7 +131,7 @@ prerequisites:
 services: [corosync, pacemaker]
 `;
 
-describe.each(contractSuites)('the boot unit on a damaged node of %s', suite => {
+describe.runIf(isFull).each(contractSuites)('the boot unit on a damaged node of %s', suite => {
   it('starts the cluster while /home and /root hang', async () => {
     await using lab = await Lab.create({ suite });
     const node = lab.node('n1');
@@ -194,7 +194,7 @@ prerequisites:
 services: [corosync, pacemaker]
 `;
 
-it('with the sandbox switched off, a command is a child of muster and may open devices', async () => {
+it.runIf(isFull)('with the sandbox switched off, a command is a child of muster and may open devices', async () => {
   await using lab = await Lab.create();
   const node = lab.node('n1');
   await deploy(node, { config: asChild });
