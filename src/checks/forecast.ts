@@ -42,7 +42,7 @@ export async function forecast(question: BootQuestion, wanted: 'verdict' | 'ever
 async function decide(node: BootNode): Promise<Checked[]> {
   const deciding = checks.filter(row => 'decides' in row || 'predicts' in row);
   const { live = [], light = [], dear = [] } = Object.groupBy(deciding, ({ cost }) => cost);
-  const lasting = remembered(node, watched => run([...light, ...dear], watched));
+  const lasting = remembered(node, [...light, ...dear], run);
   return (await Promise.all([run(live, node), inTime(lasting, node, 2 * grace)])).flat();
 }
 

@@ -4,7 +4,7 @@ import type { Running } from '../cluster/evidence.ts';
 import { askMsgwait } from '../cluster/sbd.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { checkAgents } from './boot/agents.ts';
+import { checkAgents, checkBans } from './boot/agents.ts';
 import type { BootNode } from './boot/boot-node.ts';
 import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState } from './boot/daemons.ts';
 import { checkFirewall } from './boot/firewall/firewall.ts';
@@ -148,6 +148,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkLibraries, subject: 'the libraries of the daemons' },
   { cost: 'dear', predicts: checkCibAccess, subject: 'whether pacemaker may write its CIB' },
   { cost: 'dear', predicts: checkAgents, subject: 'the software of the resources' },
+  { cost: 'dear', predicts: checkBans, subject: 'bans from this node' },
   { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
 
   // Compare what runs with what is saved.

@@ -8,6 +8,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 import { bootNodeOf, type BootNode } from './boot/boot-node.ts';
 import { runningSettings } from './boot/running-corosync.ts';
+import type { Row } from './list.ts';
 import { isReason } from './result.ts';
 import type { Checked } from './run.ts';
 
@@ -29,16 +30,30 @@ interface Memo {
 /** A thorough question runs the checks in any case, and so brings monitoring up to date. */
 export async function remembered(
   node: BootNode,
-  run: (node: BootNode) => Promise<Checked[]>,
+  rows: readonly Row[],
+  run: (rows: readonly Row[], node: BootNode) => Promise<Checked[]>,
 ): Promise<readonly Checked[]> {
   const { files, clock } = node.ports;
   const asking = node.isThorough ? undefined : recall(node).catch(() => undefined);
   const [situation, earlier] = await Promise.all([situationOf(node), asking]);
-  if (earlier?.situation === situation) return earlier.checked;
+  if (earlier?.situation === situation) {
+    // A check that has raised an alarm runs each time, so that any repair ends the alarm.
+    const calm = earlier.checked.filter(({ results }) => !results.some(isReason));
+    return [
+      ...calm,
+      ...(await run(
+        rows.filter(row => !calm.some(({ subject }) => subject === row.subject)),
+        node,
+      )),
+    ];
+  }
 
   const began = clock.wallTime().getTime();
   const touched = new Set<string>();
-  const checked = await run(await bootNodeOf({ ...node, ports: { ...node.ports, files: watched(files, touched) } }));
+  const checked = await run(
+    rows,
+    await bootNodeOf({ ...node, ports: { ...node.ports, files: watched(files, touched) } }),
+  );
   node.signal.throwIfAborted();
   if (node.isClusterUp) await keep({ situation, checked, paths: [...touched] }, began, node).catch(() => undefined);
   return checked;
@@ -49,8 +64,7 @@ async function keep(memo: Omit<Memo, 'until' | 'changes'>, began: Milliseconds, 
   const changes = await changesOf(memo.paths, files);
   const results = memo.checked.flatMap(one => one.results);
   const hasMoved = changes.some(at => at > began && at <= clock.wallTime().getTime());
-  // An alarm is never remembered, so that it ends with any repair.
-  if (hasMoved || results.some(isReason)) return files.remove(memoPath);
+  if (hasMoved) return files.remove(memoPath);
 
   const isDoubtful = results.some(one => 'doubt' in one) || memo.checked.some(({ failure }) => failure);
   const until = clock.now() + (isDoubtful ? lasts.doubtful : lasts.clear);

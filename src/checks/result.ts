@@ -14,6 +14,8 @@ export type Judged = Finding & { readonly nextBoot?: Effect };
 /** Something that muster cannot predict. It raises no alarm. */
 export interface Doubt {
   readonly doubt: string;
+  /** Replaces the usual words of the verdict. */
+  readonly summary?: string;
   readonly prerequisite?: string;
 }
 

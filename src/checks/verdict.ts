@@ -59,8 +59,8 @@ function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | un
 
 function startOf(doubts: readonly Doubt[], hasMuster: boolean): Verdict {
   const names = doubts.flatMap(({ prerequisite }) => prerequisite ?? []);
-  if (names.length < doubts.length)
-    return { outcome: 'unknown', summary: 'this node may start, but muster cannot tell' };
+  const { summary = 'this node may start, but muster cannot tell' } = doubts.find(one => one.summary) ?? {};
+  if (names.length < doubts.length) return { outcome: 'unknown', summary };
   if (!hasMuster) return { outcome: 'starts', summary: 'systemd starts the cluster without muster' };
   if (names.length === 0) return { outcome: 'starts', summary: 'this node starts' };
 

@@ -9,13 +9,16 @@ import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { defaults, serviceFields, topFields } from './fields.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 
+function adviceForTopField(key: string, value: Entry['value']): string {
+  if (key === 'services' && isSeq(value) && !/corosync|pacemaker|pcsd/.test(String(value)))
+    return 'to wait for units, give each a name and a line of its own, such as `store: mystore.service`';
+  return `\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`;
+}
+
 /** Returns a hint for an entry under `prerequisites` that is not a mapping. */
 export function adviceForPrerequisite({ key: { source: key }, value }: Entry, nameIsFine: boolean): string {
   const text = textOf(value);
-  if (key === 'services' && isSeq(value) && !/corosync|pacemaker|pcsd/.test(String(value)))
-    return 'to wait for units, give each a name and a line of its own, such as `store: mystore.service`';
-  if (Object.hasOwn(topFields.shape, key))
-    return `\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`;
+  if (Object.hasOwn(topFields.shape, key)) return adviceForTopField(key, value);
   if (Object.hasOwn(kinds, key) && isScalar(value))
     return `\`${key}\` is a kind; indent it under the name of a prerequisite, such as \`data: { ${key}: ${text || '…'} }\``;
   if (defaults.services.includes(completeUnitName(key)))

@@ -27,12 +27,14 @@ export function firstLineOf({ stderr, stdout }: CommandResult): string {
 
 /**
  * Returns the command that runs a script with an empty /run of its own, as at a boot. Generators then overwrite nothing
- * that is in use, and can reach neither systemd nor udev.
+ * that is in use, and can reach neither systemd nor udev. The script still follows the node's unmounts, or it would
+ * keep a disk busy that the cluster moves.
  */
 export function withEmptyRun(script: string, ...args: readonly string[]): string[] {
   return [
     'unshare',
     '--mount',
+    '--propagation=slave',
     'sh',
     '-ec',
     `mount -n -t tmpfs -o mode=755 tmpfs /run || exit 125; ${script}`,

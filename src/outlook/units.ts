@@ -51,6 +51,12 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
     );
   }
 
+  return unwantedOutlook(unit, node);
+}
+
+/** Predicts the fate of a unit that no unit of the boot pulls in. */
+async function unwantedOutlook(unit: UnitFacts, node: RunningNode): Promise<Outlook> {
+  const { name } = unit;
   const starter = unit.triggeredBy[0];
   if (starter !== undefined && (await startsAtBoot(starter, node)) && unit.unitFileState !== 'enabled-runtime')
     return byLastBoot(node, `only ${starter} starts ${name}`, [unitFolder]);

@@ -1,38 +1,42 @@
 /** Checks whether this node could run its resources after a reboot, when Pacemaker probes each of them again. */
-import type { Cib, Resource } from '../../cluster/cib.ts';
+import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { askCrmMon, askNodeName } from '../../cluster/crm-mon.ts';
 import { askLiveCib } from '../../cluster/live-cib.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { shellQuote } from '../../systemd/unit-name.ts';
+import { clusterProvides } from '../cluster-provides.ts';
 import { isInStandby } from '../cluster/resources/cluster-wide.ts';
-import { sceneOf } from '../cluster/resources/scene.ts';
+import { sceneOf, type Scene } from '../cluster/resources/scene.ts';
 import { isMeantFor } from '../cluster/resources/share.ts';
 import { alarm, withoutResource, type Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { neededUnits, type NeededUnit } from './needed-units.ts';
+import { isExecutable, neededUnits, type NeededUnit } from './needed-units.ts';
 import { providerOf } from './shared-storage.ts';
 
-/** Returns the resources that run, and that the configuration lets this node take over. */
-function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
-  return node.once('resources for this node', async () => {
+/** Returns undefined if the cluster is down here, or has no resources. */
+function clusterOf(node: BootNode): Promise<{ readonly scene: Scene; readonly name: string } | undefined> {
+  return node.once('cluster', async () => {
     const { ports, signal } = node;
-    const { resources = [] } = (await node.cib()) ?? {};
-    if (resources.length === 0 || !node.isClusterUp) return [];
+    if (!(await node.cib())?.resources.length || !node.isClusterUp) return undefined;
     const [view, cib, name] = await Promise.all([
       askCrmMon(ports, signal),
       askLiveCib(ports, signal),
       askNodeName(ports, signal, 5000),
     ]);
     if ('reason' in view || cib === undefined || name === undefined) throw new Error('pacemaker does not answer');
-
-    const scene = sceneOf(view, cib);
-    const host = scene.hosts.find(one => one.name === name);
-    // A node that only votes stays in standby, and has none of the software.
-    if (host === undefined || isInStandby(host)) return [];
-    const onHosts = scene.resources.filter(({ instances }) => instances.every(({ replica }) => replica === undefined));
-    const wanted = new Set(onHosts.filter(one => !one.runsNowhere && isMeantFor(host, one, scene)).map(({ id }) => id));
-    return resources.filter(({ id }) => wanted.has(id));
+    return { scene: sceneOf(view, cib), name };
   });
+}
+
+/** Returns the resources that run, and that the configuration lets this node take over. */
+async function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
+  const { scene, name } = (await clusterOf(node)) ?? {};
+  const host = scene?.hosts.find(one => one.name === name);
+  // A node that only votes stays in standby, and has none of the software.
+  if (scene === undefined || host === undefined || isInStandby(host)) return [];
+  const onHosts = scene.resources.filter(({ instances }) => instances.every(({ replica }) => replica === undefined));
+  const wanted = new Set(onHosts.filter(one => !one.runsNowhere && isMeantFor(host, one, scene)).map(({ id }) => id));
+  return (await node.cib())?.resources.filter(({ id }) => wanted.has(id)) ?? [];
 }
 
 /** Returns the needed units without those of resources that belong elsewhere. */
@@ -43,7 +47,7 @@ export async function unitsForThisNode(node: BootNode): Promise<NeededUnit[]> {
 
 const notInstalled = 5;
 
-/** Asks each agent once, because its resources share its software. A probe is no choice: some agents start things in it. */
+/** Asks each agent once, because its resources share its software. */
 export async function checkAgents(node: BootNode): Promise<Result[]> {
   const ofAgents = (await resourcesForThisNode(node)).filter(({ agent }) => /^ocf:(?!pacemaker:remote$)/.test(agent));
   const queue = new Map(ofAgents.toReversed().map(one => [one.agent, one])).values();
@@ -55,27 +59,50 @@ export async function checkAgents(node: BootNode): Promise<Result[]> {
   return found;
 }
 
-async function validate({ id, agent }: Resource, node: BootNode): Promise<Result[]> {
-  const file = await node.files.entry(agent.replace('ocf', '/usr/lib/ocf/resource.d').replaceAll(':', '/'));
-  const argv = ['crm_resource', '--validate', '--resource', id];
-  const { exitCode, stdout, stderr } = await askOwner(argv, node);
-  const output = stdout + stderr;
-  const isUnusable = exitCode !== 0 && ((file?.mode ?? 0) & 0o111) === 0;
-  if (!isUnusable && (exitCode !== notInstalled || (await mayLieOnClusterStorage(id, output, node)))) return [];
+/** Some agents write files even while they validate. As nobody, with the right to read, they can change nothing. */
+const readOnly = [
+  ...['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', '--no-new-privs'],
+  ...['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search', 'env', `CIB_file=${cibPath}`],
+];
 
-  const words = isUnusable
-    ? 'the agent is missing or not executable'
-    : (/ocf-exit-reason:(.*)/.exec(output)?.[1] ?? 'its agent says so');
+async function validate({ id, agent }: Resource, node: BootNode): Promise<Result[]> {
+  const argv = ['crm_resource', '--validate', '--resource', id, '-V'];
+  const isUsable = await isExecutable(agent.replace('ocf', '/usr/lib/ocf/resource.d').replaceAll(':', '/'), node);
+  const { exitCode, stdout, stderr } = await askOwner([...readOnly, ...argv], node);
+  if (exitCode === 0 || (isUsable && exitCode !== notInstalled)) return [];
+
+  const words = isUsable
+    ? (/ocf-exit-reason:(.*)/.exec(stdout + stderr)?.[1] ?? '')
+    : 'the agent is missing or not executable';
+  if (isUsable && !(await namesMissingSoftware(words, id, node))) return [];
   const remedy = `install it, and check that: ${argv.map(shellQuote).join(' ')}`;
   return [
     alarm('resource-not-installed', `${id} (${agent}) is not installed here: ${words}`, remedy, withoutResource(id)),
   ];
 }
 
-/** An agent also says "not installed" for a file on storage that the cluster has given to another node. */
-async function mayLieOnClusterStorage(id: string, output: string, node: BootNode): Promise<boolean> {
-  const program = /couldn't find command: ([^\s)]+)/.exec(output)?.[1];
-  if (program !== undefined) return (await providerOf(program, node)) !== undefined;
-  const order: Cib['startsBefore'] = (await node.cib())?.startsBefore ?? new Map();
-  return [...order.values()].some(later => later.includes(id));
+/** An agent also says "not installed" for a lack of rights, and for a file on storage that another node has. */
+async function namesMissingSoftware(words: string, id: string, node: BootNode): Promise<boolean> {
+  const path = /(?<![\w.])\/[\w./-]*\w/.exec(words)?.[0];
+  if (path !== undefined && ((await node.files.type(path)) || (await providerOf(path, node)))) return false;
+  if (words.includes(' find command: ')) return true;
+  if (!/not (found|installed|exist)|n't exist|No such file/i.test(words)) return false;
+
+  const cib = await node.cib();
+  const afterStorage = new Set(clusterProvides(cib).flatMap(({ by, paths }) => (paths.length > 0 ? by.id : [])));
+  for (const one of afterStorage) for (const later of cib?.startsBefore.get(one) ?? []) afterStorage.add(later);
+  return !afterStorage.has(id);
+}
+
+/** A ban is somebody's choice and no alarm. But it outlasts the reboot, and is often forgotten. */
+export async function checkBans(node: BootNode): Promise<Result[]> {
+  const { scene, name } = (await clusterOf(node)) ?? {};
+  const ban = scene?.view.bans.find(one => one.node === name && one.id.startsWith('cli-ban-'));
+  if (ban === undefined) return [];
+  return [
+    {
+      doubt: `whether ${ban.id} is still wanted`,
+      summary: `this node may start, but a ban keeps ${ban.resource} from it`,
+    },
+  ];
 }

@@ -8,8 +8,15 @@ import { valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { environmentFilesOf, neededUnits, readUnit, startCommandsOf, type NeededUnit } from './needed-units.ts';
-import { isExecutable, missingAccount } from './unit-settings.ts';
+import {
+  environmentFilesOf,
+  isExecutable,
+  neededUnits,
+  readUnit,
+  startCommandsOf,
+  type NeededUnit,
+} from './needed-units.ts';
+import { missingAccount } from './unit-settings.ts';
 
 /** Returns the variables that a unit would start with. Its files override `Environment=`. */
 export async function environmentOf(

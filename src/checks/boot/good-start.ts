@@ -14,7 +14,7 @@ import { isUp } from '../../systemd/systemd.ts';
 import { collect, look, type NodeFacts } from '../node-facts.ts';
 import type { Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { inputsOf, usualKey, type Input } from './inputs.ts';
+import { inputsOf, isOfTheBoot, usualKey, type Input } from './inputs.ts';
 
 /** It has digests of keys, so only root may read it. */
 export const goodStartPath = '/var/lib/muster/good-start.json';
@@ -23,6 +23,7 @@ const noteSchema = z.object({
   schema: z.literal('muster.good-start/1'),
   /** The invocation id of the corosync, or else pacemaker_remote, that has started with these files. */
   start: z.string(),
+  bootId: z.string(),
   states: z.record(z.string(), z.string()),
 });
 type Note = z.infer<typeof noteSchema>;
@@ -40,18 +41,27 @@ async function writeNote(node: Node): Promise<void> {
   const earlier = await readNote(node);
   if (earlier?.start === start) return;
 
-  const states: Note['states'] = {};
+  const bootId = (await node.files.read('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
+  const note: Note = {
+    schema: 'muster.good-start/1',
+    start,
+    bootId,
+    states: await provenStates(earlier, bootId, node),
+  };
+  await node.ports.files.write(goodStartPath, JSON.stringify(note), 0o600);
+}
+
+async function provenStates(earlier: Note | undefined, bootId: string, node: Node): Promise<Note['states']> {
+  // Only a boot proves that it can do without a file that was removed.
+  const ofThisBoot = earlier?.bootId === bootId ? Object.entries(earlier.states) : [];
+  const states = Object.fromEntries(ofThisBoot.filter(([path]) => isOfTheBoot(path)));
   for (const input of await inputsOf(node)) {
     const isRead = (await node.files.type(input.path)) === 'directory' || (await isOlderThanStart(input, node));
     const kept = input.isCompared ? undefined : earlier?.states[input.path];
     const state = isRead ? await stateOf(input, node) : kept;
     if (state) states[input.path] = state;
   }
-  await node.ports.files.write(
-    goodStartPath,
-    JSON.stringify({ schema: 'muster.good-start/1', start, states } satisfies Note),
-    0o600,
-  );
+  return states;
 }
 
 function readNote(node: Node): Promise<Note | undefined> {
@@ -108,7 +118,7 @@ export async function compareKey(
 /** Returns the owner and mode of a folder, or a digest. The state of a file without an unchecked part is empty. */
 async function stateOf({ path, unchecked }: Input, { files, saved }: Node): Promise<string> {
   const entry = await files.entry((await files.realPath(path)) ?? path);
-  if (entry?.type === 'directory') return `${entry.owner} ${entry.mode.toString(8)}`;
+  if (entry?.type === 'directory') return unchecked(`${entry.owner} ${entry.mode.toString(8)}`);
   const text = entry?.type === 'file' ? await saved.read(path, undefined, bytes => bytes.toString('latin1')) : '';
   const part = unchecked(text ?? '');
   return part === '' ? '' : hash('sha256', part);

@@ -1,7 +1,10 @@
 /** Lists the files that a start reads, each with the part of it that no check covers. */
+import { dirname } from 'node:path';
 import { confSections, corosyncConfPath, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { fstabPath, isNoauto, readFstab, type Mount } from '../../cluster/fstab.ts';
 import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
+import { awaitedUnits } from '../../config/prerequisite-units.ts';
+import { bootUnit } from '../../gate/units.ts';
 import type { Files } from '../../ports.ts';
 import { ofEveryBoot } from '../../outlook/mounts.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
@@ -44,13 +47,16 @@ const ofNetwork = (text: string): string => (beyondAddresses.test(everything(tex
 
 const stateFolders = ['/var/lib/corosync', '/var/lib/pacemaker', '/var/lib/pacemaker/cib'];
 
-function ofFstab(text: string): string {
+/** `awaited` are the units of the prerequisites. */
+function ofFstab(text: string, awaited: ReadonlySet<string>): string {
   const hidesState = ({ path }: Mount) =>
     [...stateFolders, '/var/log/corosync', '/var/log/cluster', '/etc/corosync'].some(folder =>
       `${folder}/`.startsWith(`${path}/`),
     );
   const isUnchecked = (line: Mount) =>
-    ofEveryBoot.test(line.path) || hidesState(line) || (isVital(line) && line.type !== 'tmpfs' && !isBind(line));
+    ofEveryBoot.test(line.path) ||
+    hidesState(line) ||
+    ((isVital(line) || awaited.has(line.unit ?? '')) && line.type !== 'tmpfs' && !isBind(line));
   return readFstab(text)
     .filter(line => !isNoauto(line) && isUnchecked(line))
     .map(line => JSON.stringify(line))
@@ -60,7 +66,7 @@ function ofFstab(text: string): string {
 
 /** A file that the checks cover wholly stands here too, because its change makes monitoring repeat them. */
 const ofTheBoot: readonly (readonly [Input['unchecked'], ...paths: string[]])[] = [
-  [ofFstab, fstabPath],
+  [except(/^(?!.*\bNAME=)/), '/etc/udev/rules.d'],
   [ofNetwork, '/etc/systemd/network', '/etc/netplan', '/etc/network/interfaces', '/etc/network/interfaces.d'],
   [
     ofNetwork,
@@ -103,19 +109,41 @@ const ofTheBoot: readonly (readonly [Input['unchecked'], ...paths: string[]])[] 
   ],
 ];
 
+export function isOfTheBoot(path: string): boolean {
+  return ofTheBoot.some(([, ...roots]) => roots.some(root => `${path}/`.startsWith(`${root}/`)));
+}
+
 export async function inputsOf(node: NodeFacts): Promise<Input[]> {
   const ofBoot = await collect(ofTheBoot, async ([unchecked, ...roots]) =>
-    (await filesBelow(roots, node.files)).map(path => ({ path, unchecked })),
+    (await filesBelow(roots, node.files)).map(path => ({
+      path,
+      unchecked: path.endsWith('.link') ? everything : unchecked,
+    })),
   );
   const reader = lastOfTheCluster(node.services) ?? corosync;
+  const logs = confSections((await readCorosyncConf(node.files)) ?? '').flatMap(
+    ({ values }) => values.get('logfile') ?? [],
+  );
   const keys = await filesBelow(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
   const ofDaemons = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
+  const ofLogs = logs.filter(isPlainPath).map(log => ({ path: dirname(log), unchecked: nothing }));
   return [
     ...(await inputsOfCorosync(node)),
     ...(await neededUnits(node)).flatMap(inputsOfUnit),
     ...ofDaemons,
+    ...ofLogs,
     ...ofBoot,
+    { path: fstabPath, unchecked: text => ofFstab(text, awaitedUnits(node.config)) },
+    ...(await dropInsOfMuster(node)),
   ];
+}
+
+/** Leaves out the drop-ins that `muster install` writes. */
+async function dropInsOfMuster({ files }: NodeFacts): Promise<Input[]> {
+  const paths = await filesBelow([`/etc/systemd/system/${bootUnit}.d`], files);
+  return paths
+    .filter(path => !/-(enabled|muster|sandbox)\.conf$/.test(path))
+    .map(path => ({ path, unchecked: ofUnit }));
 }
 
 async function inputsOfCorosync(node: NodeFacts): Promise<Input[]> {

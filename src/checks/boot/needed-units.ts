@@ -96,3 +96,9 @@ export function environmentFilesOf({ sections }: Pick<NeededUnit, 'sections'>): 
 
 /** False for a path with specifiers, patterns or escapes, which only systemd can resolve. */
 export const isPlainPath = (text: string): boolean => /^\/[^%$*?[\\"']*$/.test(text);
+
+export async function isExecutable(path: string, { files }: NodeFacts): Promise<boolean> {
+  if ((await files.type(path)) !== 'file') return false;
+  const { mode = 0 } = (await files.entry((await files.realPath(path)) ?? path)) ?? {};
+  return (mode & 0o111) !== 0;
+}

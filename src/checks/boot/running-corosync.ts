@@ -50,8 +50,12 @@ export async function runningRing(node: BootNode): Promise<Ring | undefined> {
   if (settings === undefined) return undefined;
   const members = joinedIds(settings).map(id => {
     const rings = [...(settings.get(`runtime.members.${id}.ip`) ?? '').matchAll(/r\((\d)\) ip\((.*?)\)/g)];
+    // corosync notes the addresses of a member only at its first join, so its list of nodes goes first.
     const addresses = new Map(
-      rings.map(([, ring, address = '']) => [Number(ring), canonicalAddress(address) ?? address]),
+      rings.map(([, ring = '', first = '']) => [
+        Number(ring),
+        canonicalAddress(nodeSetting(id, `ring${ring}_addr`, settings) ?? '') ?? canonicalAddress(first) ?? first,
+      ]),
     );
     return { id, name: nameOf(id, settings), addresses };
   });

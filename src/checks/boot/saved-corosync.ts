@@ -25,7 +25,7 @@ export async function checkRingSettings(node: BootNode): Promise<Result[]> {
   const conf = await node.files.read(path);
   if (ring === undefined || conf === undefined) return [];
 
-  const saved = asSettings(conf);
+  const saved = asSettings(conf, ring.settings);
   const fault =
     protocolFault(saved, ring) ?? (await identityFault(conf, ring, node)) ?? (await ringFault(saved, ring, node));
   const remedy = 'undo that change, or make it on all nodes and restart their corosync together';
@@ -33,18 +33,27 @@ export async function checkRingSettings(node: BootNode): Promise<Result[]> {
 
   const [now, then] = [membershipOf(ring.settings), membershipOf(saved)];
   const differing = [...new Set([...now.keys(), ...then.keys()])].filter(key => now.get(key) !== then.get(key));
+  // The running corosync has a multicast address even if the file has none.
+  for (const [key, value] of saved)
+    if (key.endsWith('.mcastaddr') && ring.settings.get(key) !== value) differing.push(key);
   return differing.length === 0
     ? []
     : [{ doubt: `${path} differs from the running corosync in ${shortList(differing)}` }];
 }
 
 /** Gives the settings of the file the keys that the running corosync has for them. */
-function asSettings(conf: string): Settings {
+function asSettings(conf: string, running: Settings): Settings {
   const entries = confSections(conf).flatMap(({ path, values }, place) => {
     let prefix = path;
     if (path === 'nodelist.node') prefix += `.${place}`;
     if (path === 'totem.interface') prefix += `.${values.get('linknumber') ?? values.get('ringnumber') ?? 0}`;
-    return [...values].map(([key, value]) => [`${prefix}.${key}`, value] as const);
+    // Without knet, corosync makes up the id of a node that has none.
+    const id =
+      path === 'nodelist.node' &&
+      listedIds(running).find(one => nodeSetting(one, 'ring0_addr', running) === values.get('ring0_addr'));
+    return [...(id ? [['nodeid', id] as const] : []), ...values].map(
+      ([key, value]) => [`${prefix}.${key}`, value] as const,
+    );
   });
   return new Map(entries);
 }
@@ -79,8 +88,8 @@ async function identityFault(
   { own, peers, settings }: Ring,
   { files }: BootNode,
 ): Promise<string | undefined> {
-  if (listedIds(settings).length === 0) return undefined;
   const nodes = clusterNodes(conf);
+  if (listedIds(settings).length === 0 || nodes.some(({ id }) => id === undefined)) return undefined;
   const lost = [own, ...peers].find(({ id }) => !nodes.some(one => one.id === id));
   if (lost) return `corosync.conf has no node with the nodeid ${lost.id}, under which ${lost.name} runs`;
 
@@ -126,25 +135,44 @@ async function addressFault(
   const first =
     'answers' in answer ? answer.answers.find(one => one.includes(':') === running.includes(':')) : undefined;
   if (first === undefined || canonicalAddress(first) === running) return undefined;
+  // The node may have been replaced under the same name since it first joined.
+  const { stdout } = await askOwner(['corosync-quorumtool', '-l', '-i', '-a'], node);
+  if (
+    new RegExp(`^ *${id} .*`, 'm')
+      .exec(stdout)?.[0]
+      .split(/[\s,]+/)
+      .includes(first)
+  )
+    return undefined;
   return `the ring name ${host} now resolves to ${first}, but the cluster runs with ${running}`;
 }
 
 /** Returns the settings with which a node still joins, but may count votes or name nodes otherwise than its peers. */
 function membershipOf(settings: Settings): Settings {
   const keys =
-    /^(totem\.cluster_name|quorum\.(expected_votes|two_node|auto_tie_breaker|last_man_standing|device\.(model|net\.(host|port|algorithm))))$/;
+    /^(totem\.(cluster_name|key|rrp_mode|ip_version)|quorum\.(expected_votes|two_node|auto_tie_breaker|last_man_standing|device\.(model|net\.(host|port|algorithm))))$/;
   const nodes = listedIds(settings).map(
     id => `${id} ${nameOf(id, settings)} ${nodeSetting(id, 'quorum_votes', settings) ?? 1}`,
   );
   return new Map([
     ...[...settings].filter(([key, value]) => keys.test(key) && value !== '0'),
     ['nodelist', nodes.sort().join()],
+    // corosync 2 needs no ids.
+    [
+      'ring addresses',
+      nodes.length > 0
+        ? ''
+        : [...settings]
+            .flatMap(([key, value]) => (/ring\d_addr$/.test(key) ? value : []))
+            .sort()
+            .join(),
+    ],
   ]);
 }
 
 export async function checkKey(node: BootNode): Promise<Result[]> {
   const ring = await runningRing(node);
-  if (ring === undefined || protocolOf(ring.settings)['crypto_hash'] === 'none') return [];
+  if (ring === undefined) return [];
   const key = await keyInput(node);
   const entry = await node.files.entry(key.path);
   // `corosync -t` reports a missing key.
@@ -152,8 +180,13 @@ export async function checkKey(node: BootNode): Promise<Result[]> {
   const verdict = await compareKey(key, ring.settings.get('totem.keyfile'), node);
   if (verdict === 'same') return [];
 
+  const version = Number(/version '(\d+\.\d)/.exec((await askOwner(['corosync', '-v'], node)).stdout)?.[1] ?? Infinity);
+  // corosync 2 uses its key by default.
+  const settings = new Map([['totem.secauth', version < 3 ? 'on' : 'off'], ...ring.settings]);
+  if (protocolOf(settings)['crypto_hash'] === 'none') return [];
+
   // Since version 3.1, corosync reads its key again at a reload.
-  const hasReloaded = ring.settings.has('config.totemconfig_reload_in_progress');
+  const hasReloaded = version >= 3.1 && ring.settings.has('config.totemconfig_reload_in_progress');
   if (hasReloaded && (await isReloadedSince(entry.changedAt, node))) return [];
   if (hasReloaded || verdict === 'unproved') return [{ doubt: `${key.path} has changed since corosync started` }];
   const remedy = 'restore the old key; or copy the new one to all nodes, and load it: corosync-cfgtool -R';

@@ -1,4 +1,5 @@
 /** Finds storage of the cluster that the boot itself would mount, activate or import. */
+import { dirname, resolve } from 'node:path';
 import type { Resource } from '../../cluster/cib.ts';
 import { deviceOf, fstabPath, isNoauto } from '../../cluster/fstab.ts';
 import { fstabOf } from '../../outlook/mounts.ts';
@@ -15,8 +16,26 @@ export async function providerOf(path: string, node: NodeFacts): Promise<Resourc
   const provided = await node.once('provided', async () =>
     clusterProvides(await node.cib(), await readDrbd(node.files)),
   );
-  const paths = [path, (path.startsWith('/dev/') && (await node.files.realPath(path))) || path];
-  return provided.find(one => paths.some(each => isBelow(each, one)))?.by;
+  if (provided.every(({ paths }) => paths.length === 0)) return undefined;
+  let target: string | undefined = path;
+  for (let links = 0; target !== undefined && links < 8; links++) {
+    const place: string = target;
+    const provider = provided.find(one => isBelow(place, one));
+    if (provider) return provider.by;
+    target = await throughFirstLink(place, node);
+  }
+  return undefined;
+}
+
+/** A link into the storage of the cluster leads nowhere while another node has that, so `realPath` would not do. */
+async function throughFirstLink(path: string, { files }: NodeFacts): Promise<string | undefined> {
+  const names = path.split('/');
+  for (let count = 2; count <= names.length; count++) {
+    const link = names.slice(0, count).join('/');
+    const { target } = (await files.entry(link)) ?? {};
+    if (target !== undefined) return resolve(dirname(link), target, ...names.slice(count));
+  }
+  return undefined;
 }
 
 type Taking = readonly [deed: string, remedy: string] | undefined;
@@ -65,11 +84,13 @@ async function byLvm({ parameters }: Resource, node: BootNode): Promise<Taking> 
     const { exitCode, stdout } = await node.once(list, () => askOwner(['lvmconfig', `activation/${list}`], node));
     if (exitCode === 0 && !stdout.includes(`"${group}"`) && !stdout.includes(`"${group}/`)) return undefined;
   }
+  const ask = (field: string) => askOwner(['vgs', '--readonly', '--foreign', '--noheadings', '-o', field, group], node);
+  const disk = /\/dev\/\S+/.exec((await ask('pv_name')).stdout)?.[0];
+  // The boot cannot activate a group whose disk comes only with the cluster, as with DRBD.
+  if (disk === undefined || (await providerOf(disk, node))) return undefined;
+
   // Before LVM 2.03.12 a group has no switch of its own, and the field is unknown.
-  const { stdout, stderr } = await askOwner(
-    ['vgs', '--readonly', '--foreign', '--noheadings', '-o', 'vg_autoactivation', group],
-    node,
-  );
+  const { stdout, stderr } = await ask('vg_autoactivation');
   if (!stdout.includes('enabled') && !stderr.includes('Unrecognised field')) return undefined;
   return [
     `activate the volume group ${group}`,

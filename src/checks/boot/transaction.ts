@@ -1,10 +1,9 @@
 /** Lets systemd build the jobs of a boot from the units on the disk. */
-import { clusterDaemons } from '../../cluster/units.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import { unitFolder } from '../../outlook/outlook.ts';
 import { askOwner, firstLineOf, withEmptyRun } from '../../outlook/owners.ts';
 import { shellQuote } from '../../systemd/unit-name.ts';
-import { alarm, type Result } from '../result.ts';
+import { alarm, isFinding, type Result } from '../result.ts';
 import { unitsForThisNode } from './agents.ts';
 import type { BootNode } from './boot-node.ts';
 import type { NeededUnit } from './needed-units.ts';
@@ -19,8 +18,9 @@ export async function checkTransaction(node: BootNode): Promise<Result[]> {
   if (/^Failed to (initialize|start up) manager/m.test(result.stderr)) throw new Error(firstLineOf(result));
 
   const lines = result.stderr.split('\n');
-  const cycles = cyclesIn(lines, units);
-  if (cycles.some(one => 'code' in one)) return cycles;
+  const cycles = result.stderr.split(/(?=Found ordering cycle)/).flatMap(text => judgeCycle(text.split('\n'), units));
+  const certain = cycles.find(isFinding);
+  if (certain) return [certain];
 
   const states = await node.states(units.map(({ name }) => name));
   // Other checks report a service or prerequisite that systemd cannot load even now.
@@ -28,7 +28,7 @@ export async function checkTransaction(node: BootNode): Promise<Result[]> {
     ({ name, resource }) => resource !== undefined || states.get(name)?.loadState === 'loaded',
   );
   const refused = unreported.flatMap(unit => refusalOf(unit, lines));
-  return [...cycles, ...refused.slice(0, 1)];
+  return [...cycles.slice(0, 1), ...refused.slice(0, 1)];
 }
 
 /** The exit status says nothing, because it also counts a missing ExecStop= program and other harmless faults. */
@@ -47,18 +47,19 @@ function refusalOf({ name, effect }: NeededUnit, lines: readonly string[]): Resu
   ];
 }
 
+/** Matches the units that the cluster may need without naming them. */
+const groundwork = /^muster|^(basic|sysinit|sockets|(local|remote)-fs.*|network.*)\.target$|\.mount$/;
+
 /** systemd breaks a cycle by dropping any one of its jobs, and its choice differs from boot to boot. */
-function cyclesIn(lines: readonly string[], units: readonly NeededUnit[]): Result[] {
+function judgeCycle(lines: readonly string[], units: readonly NeededUnit[]): Result[] {
   const jobs = lines
     .filter(line => /Found (ordering cycle|dependency on)/.test(line))
     .flatMap(line => line.match(/\S+(?=\/(start|verify-active))/g) ?? []);
   const members = [...new Set(jobs)].sort();
-  if (members.length === 0) return [];
+  const hit = units.find(({ name }) => members.includes(name));
+  if (hit === undefined && !members.some(name => groundwork.test(name))) return [];
 
   const message = `the start order has a cycle, so systemd would drop one of these jobs: ${members.join(', ')}`;
-  const hit = units.find(
-    ({ name }) => members.includes(name) && (clusterDaemons.includes(name) || members.length <= 3),
-  );
   if (hit === undefined) return [{ doubt: message }];
   return [alarm('would-not-start', message, 'remove one After= or Before= between these units', hit.effect)];
 }

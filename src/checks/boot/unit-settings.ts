@@ -1,5 +1,7 @@
 /** Checks that the programs, files, users and other units are there that the needed units name. */
+import { wallTimeOf } from '../../outlook/changes.ts';
 import { askOwner } from '../../outlook/owners.ts';
+import { pathOutlook } from '../../outlook/paths.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { shellQuote } from '../../systemd/unit-name.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
@@ -7,7 +9,7 @@ import { collect } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';
 import { unitsForThisNode } from './agents.ts';
 import type { BootNode } from './boot-node.ts';
-import { isPlainPath, startCommandsOf, type NeededUnit } from './needed-units.ts';
+import { isExecutable, isPlainPath, startCommandsOf, type NeededUnit } from './needed-units.ts';
 import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
 
@@ -38,28 +40,41 @@ async function faultOf(unit: NeededUnit, node: BootNode): Promise<string | undef
     return undefined;
   if (condition !== undefined) return `${condition} is not met`;
 
-  for (const [program = ''] of startCommandsOf(unit)) {
-    if ((await isLasting(program, node)) && !(await isExecutable(program, node)))
-      return `${program} is missing or not executable`;
-  }
-  const folders = setting('StateDirectory').length > 0 ? [] : setting('WorkingDirectory').slice(-1);
-  for (const path of [...setting('EnvironmentFile'), ...folders]) {
-    if ((await isLasting(path, node)) && (await node.files.type(path)) === undefined) return `${path} does not exist`;
-  }
-  return setting('DynamicUser').length > 0
-    ? undefined
-    : missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
+  const file = await missingFile(unit, node);
+  if (file !== undefined || setting('DynamicUser').length > 0) return file;
+  return missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
 }
+
+async function missingFile(unit: NeededUnit, node: BootNode): Promise<string | undefined> {
+  const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
+  const programs = startCommandsOf(unit).map(([program = '']) => program);
+  const folders =
+    [...setting('StateDirectory'), ...setting('RuntimeDirectory')].length > 0
+      ? []
+      : setting('WorkingDirectory').slice(-1);
+  for (const path of [...programs, ...setting('EnvironmentFile'), ...folders]) {
+    if (await isMadeByHand(path, unit, node)) return `a reboot removes ${path}`;
+    if (!(await isLasting(path, node))) continue;
+    if ((await node.files.type(path)) === undefined) return `${path} does not exist`;
+    if (programs.includes(path) && !(await isExecutable(path, node))) return `${path} is not executable`;
+  }
+  return undefined;
+}
+
+const volatile = /^(\/var)?\/(run|tmp)\//;
 
 /** False for a path that a boot or a resource provides, so that its present state says nothing. */
 async function isLasting(path: string, node: BootNode): Promise<boolean> {
-  return isPlainPath(path) && !/^(\/var)?\/(run|tmp)\//.test(path) && !(await providerOf(path, node));
+  return isPlainPath(path) && !volatile.test(path) && !(await providerOf(path, node));
 }
 
-export async function isExecutable(path: string, { files }: BootNode): Promise<boolean> {
-  if ((await files.type(path)) !== 'file') return false;
-  const { mode = 0 } = (await files.entry((await files.realPath(path)) ?? path)) ?? {};
-  return (mode & 0o111) !== 0;
+/** True for a file in /run or /tmp that the unit has named only since the boot, and that nothing would make again. */
+async function isMadeByHand(path: string, { paths }: NeededUnit, node: BootNode): Promise<boolean> {
+  if (!isPlainPath(path) || !volatile.test(path)) return false;
+  const bootEnd = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
+  const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > bootEnd;
+  const edits = await Promise.all(paths.filter(file => file.startsWith('/etc/')).map(isNew));
+  return edits.includes(true) && (await isNew(path)) && (await pathOutlook(path, node)).is === 'lost';
 }
 
 export async function missingAccount(

@@ -139,6 +139,8 @@ function matches({ sections }: NetworkFile, identity: Identity): boolean | undef
     const value = valuesOf(sections, 'Match', key).join(' ');
     const words = value.replace(/^!/, '').split(/\s+/);
     if (key === 'Name') return hasName(identity, words) !== value.startsWith('!');
+    // A VLAN or a bond takes over the address of its port, but has no permanent one.
+    if (key === 'PermanentMACAddress' && !identity.isGiven) return false;
     return key.endsWith('MACAddress') ? hasMac(identity, words) : undefined;
   });
   if (results.length === 0 || results.includes(false)) return false;

@@ -36,3 +36,24 @@ it('has no doubt about the unit of an upgraded package', async () => {
 it('does not promise a start that has never happened', async () => {
   expect((await nextBootOf({ isDown: true })).unknown).toEqual(['muster has not seen the cluster run on this node']);
 });
+
+it('remembers a removed file of the network beyond a restart of the daemons', async () => {
+  const written = new Map<string, string>();
+  await nextBootOf({ files: { '/etc/systemd/network/port.network': 'Bond=bond0' }, written, notes: true });
+  const { unknown } = await nextBootOf({
+    units: { 'corosync.service': { invocationId: 'next' } },
+    written,
+    notes: true,
+  });
+  expect(unknown.join()).toContain('port.network');
+});
+
+it.each([
+  ['/etc/systemd/network/10-lan.link', '[Link]\nName=lan0'],
+  ['/etc/udev/rules.d/70-net.rules', 'SUBSYSTEM=="net", NAME="lan0"'],
+  ['/etc/systemd/system/muster.service.d/site.conf', '[Service]\nExecStartPre=/gone'],
+  ['/etc/fstab', 'nas:/a /data nfs vers=4.9'],
+])('names a new %s', async (path, text) => {
+  const { unknown } = await nextBootOf({ it: 'mount: /data', files: { [path]: text }, changed: [path] });
+  expect(unknown).toContain(`${path} has changed since the last good start`);
+});

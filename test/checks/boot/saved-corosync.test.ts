@@ -27,6 +27,13 @@ it.each<[string, string, Setup]>([
   ['another address of the peer', alone, edit('0.12', '0.13')],
   ['a name for that address', 'starts', { ...edit('10.77.0.12', 'peer'), resolvesTo: '10.77.0.12' }],
   ['a name for another address', alone, edit('10.77.0.12', 'peer')],
+  [
+    'the name of a replaced peer',
+    'starts',
+    { ...edit('10.77.0.12', 'peer'), commands: { 'corosync-quorumtool': { stdout: ' 2 1 198.51.100.1' } } },
+  ],
+  ['an id that corosync has made up', 'starts', edit('nodeid: 2', '')],
+  ['another multicast address', 'unknown', inTotem('interface {\nmcastaddr: 239.1.1.1\n}')],
   ['the host name of the peer', alone, { files: { '/etc/hostname': 'n2\n' } }],
   ['another name of the cluster', 'unknown', edit('lab', 'prod')],
   ['a new key without a note of the old one', 'unknown', { changed: [key] }],
@@ -44,6 +51,7 @@ it.each<[string, string, Setup]>([
     'starts',
     { commands: { ...reloaded, journalctl: { stdout: 'Config reload requested by node 1' } } },
   ],
+  ['corosync 2 cannot reload', alone, { commands: { ...reloaded, 'corosync -v': { stdout: "version '2.4.6'" } } }],
   ['is newer than a reload', 'unknown', { commands: reloaded }],
 ])('a key that %s: %s', async (_, answer, setup) => {
   const written = new Map<string, string>();

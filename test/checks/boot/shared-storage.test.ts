@@ -10,7 +10,7 @@ const resources = [
 ];
 const lvm: Setup = {
   files: { '/etc/lvm/lvm.conf': '' },
-  commands: { lvmconfig: { exitCode: 5 }, vgs: { stdout: '  enabled\n' } },
+  commands: { lvmconfig: { exitCode: 5 }, '…pv_name': { stdout: '/dev/sdc' }, vgs: { stdout: '  enabled\n' } },
 };
 const cached = (name: string): Setup => ({
   enabled: ['zfs-import-cache.service', 'zfs-import-scan.service'],
@@ -32,6 +32,11 @@ it.each<[string, string | undefined, Setup]>([
     merged(lvm, { commands: { lvmconfig: { stdout: 'auto_activation_volume_list=["root"]' } } }),
   ],
   ['a group without autoactivation', undefined, merged(lvm, { commands: { vgs: {} } })],
+  [
+    'a group on a disk of the cluster',
+    undefined,
+    merged(lvm, { commands: { '…pv_name': { stdout: '/dev/zvol/tank/a' } } }),
+  ],
   ['the scan of ZFS', 'import the pool tank', { enabled: ['zfs-import-scan.service'] }],
   ['the pool in the cache', 'import the pool tank', cached('tank')],
   ['another pool in the cache', undefined, cached('root')],

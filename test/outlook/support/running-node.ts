@@ -36,6 +36,7 @@ export interface Setup {
   readonly lastBoot?: 'met' | 'late' | 'skipped';
   readonly isDown?: boolean;
   readonly isQuick?: boolean;
+  readonly symlinks?: Readonly<Record<string, string>>;
   readonly modes?: Readonly<Record<string, number>>;
   /** The address of every name. */
   readonly resolvesTo?: string;
@@ -128,7 +129,15 @@ function unitsOf({ units = {}, enabled = [], isDown }: Setup): Record<string, Fa
   return all;
 }
 
-function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [], modes = {}, written }: Setup): Files {
+function filesOf({
+  files = {},
+  realPaths = {},
+  changed = [],
+  enabled = [],
+  modes = {},
+  symlinks = {},
+  written,
+}: Setup): Files {
   const links = enabled.map(name => [`/etc/systemd/system/multi-user.target.wants/${name}`, ''] as const);
   const all = new Map(Object.entries({ ...usualFiles, ...Object.fromEntries(links), ...files }));
   for (const path of changed) if (!all.has(path)) all.set(path, '');
@@ -150,10 +159,10 @@ function filesOf({ files = {}, realPaths = {}, changed = [], enabled = [], modes
     list: path => Promise.resolve(typeOf(path) === 'directory' ? below(path) : undefined),
     realPath: path => Promise.resolve(realPaths[path] ?? (typeOf(path) && path)),
     entry(path) {
-      const type = typeOf(path);
+      const type = path in symlinks ? 'symlink' : typeOf(path);
       const changedAt = changed.includes(path) ? Number.MAX_SAFE_INTEGER : 0;
       return Promise.resolve(
-        type && { type, owner: 0, mode: modes[path] ?? 0o644, target: undefined, modifiedAt: 0, changedAt },
+        type && { type, owner: 0, mode: modes[path] ?? 0o644, target: symlinks[path], modifiedAt: 0, changedAt },
       );
     },
   };

@@ -11,6 +11,7 @@ export const conf = `totem {\ncluster_name: lab\nsecauth: on\n}\nnodelist {\n${n
 
 const member = (id: number): string => `nodelist.node.${id - 1}.name (str) = n${id}
 nodelist.node.${id - 1}.nodeid (u32) = ${id}
+nodelist.node.${id - 1}.ring0_addr (str) = 10.77.0.1${id}
 runtime.members.${id}.config_version (u64) = 5
 runtime.members.${id}.ip (str) = r(0) ip(10.77.0.1${id})
 runtime.members.${id}.status (str) = joined
