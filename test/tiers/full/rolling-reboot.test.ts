@@ -38,7 +38,7 @@ const faults: readonly Fault[] = [
   { title: 'standby', onDisk: 'echo PCMK_node_start_state=standby >/etc/default/pacemaker', repair: ': >/etc/default/pacemaker', says: /has come back in standby/ },
   { title: 'maintenance', onPeer: 'crm_attribute --node n1 --name maintenance --update on', says: /has come back in maintenance/ },
   { title: 'red health', onPeer: "crm_attribute --node n1 --name '#health-disk' --update red", says: /health of n1 is red/ },
-  { title: 'a prerequisite that stays away', onDisk: 'rmdir /mnt', repair: 'mkdir /mnt; systemctl start muster', says: /wait.*\/mnt/ },
+  { title: 'a prerequisite that stays away', onDisk: 'rmdir /mnt', repair: 'mkdir /mnt; systemctl start muster', says: /\/mnt does not exist/ },
 ];
 
 const slow = { timeout: 900_000 };

@@ -15,13 +15,14 @@ export interface Change {
   readonly says?: string;
 }
 
-export interface Played {
+interface Played {
   readonly ofPlan: NextBoot;
   readonly ofStatus: NextBoot | null;
+  readonly findings: NextBoot['reasons'];
   readonly cameBack: boolean;
 }
 
-export async function play({ manager, script, onPeer = '' }: Change): Promise<Played> {
+async function play({ manager, script, onPeer = '' }: Change): Promise<Played> {
   await using lab = await runningSite(manager);
   const [n1, n2] = [lab.node('n1'), lab.node('n2')];
   // Monitoring has run before, so it has to notice the change by itself.
@@ -29,13 +30,12 @@ export async function play({ manager, script, onPeer = '' }: Change): Promise<Pl
   await sh(n1, script);
   await sh(n2, onPeer);
   const ofStatus = (await statusOf(n1)).nextBoot;
-  const { nextBoot: ofPlan } = JSON.parse((await n1.muster(['plan', '--format', 'json'])).stdout) as {
-    nextBoot: NextBoot;
-  };
+  const { stdout } = await n1.muster(['plan', '--format', 'json']);
+  const { nextBoot: ofPlan, findings } = JSON.parse(stdout) as { nextBoot: NextBoot; findings: NextBoot['reasons'] };
 
   await reboot(n1);
   await poll('the boot is decided', patience, () => isDecided(n1), 1000);
-  return { ofPlan, ofStatus, cameBack: await takesOver(n1, n2) };
+  return { ofPlan, ofStatus, findings, cameBack: await takesOver(n1, n2) };
 }
 
 /** True once muster has ended its first attempt, or the boot has ended without muster. */
@@ -62,8 +62,11 @@ async function takesOver(node: LabNode, peer: LabNode): Promise<boolean> {
 export function testChanges(manager: Manager, harmful: readonly Change[], harmless: readonly Change[]): void {
   const own = [...harmful, ...harmless].filter(change => change.manager === manager);
   test.each(own.map(change => [change.title, change] as const))('%s', async (_, change) => {
-    const { ofPlan, ofStatus, cameBack } = await play(change);
-    const said = [ofPlan.outcome, ...ofPlan.reasons.map(({ code }) => code)];
+    const { ofPlan, ofStatus, findings, cameBack } = await play(change);
+    const said = [
+      ofPlan.outcome,
+      ...(ofPlan.outcome === 'unknown' ? findings : ofPlan.reasons).map(({ code }) => code),
+    ];
     expect(said, JSON.stringify(ofPlan)).toContain(change.says ?? 'starts');
     // On a busy machine, monitoring may not get all its answers in time.
     if (!ofStatus?.unknown.join().includes('no answer within')) expect(ofStatus?.outcome).toBe(ofPlan.outcome);
