@@ -194,6 +194,7 @@ async function giveConsole(node: LabNode): Promise<void> {
 async function takeConsole(node: LabNode): Promise<void> {
   await node.execChecked(['rm', '-r', '/etc/systemd/system/muster.service.d/console.conf', '/dev/console']);
   await node.systemctl('stop', 'fake-console.service');
+  await node.systemctl('daemon-reload');
 }
 
 /** Under the same kernel, hence the same boot id; systemd 252 does not have it. */

@@ -1,6 +1,7 @@
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { cibPath } from '../../../src/cluster/cib.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import type { Site } from '../lab/support/finding-site.ts';
@@ -44,6 +45,7 @@ describe('muster plan on a real node finds what is wrong with it, and nothing el
     const moved = await Promise.all(without.map(onHost));
     for (const path of moved) await rename(path, `${path}.gone`);
     for (const [path, text] of written) await node.write(path, text, text.startsWith('#!') ? 0o755 : 0o644);
+    if (cibPath in files) await node.execChecked(['chown', 'hacluster:haclient', cibPath]);
     for (const [path, target] of linked) {
       await mkdir(await node.path(dirname(path)), { recursive: true });
       await symlink(target, await onHost(path));

@@ -1,6 +1,6 @@
 /** LVM-activate, and the recipes for disks of a SAN. qemu has no Fibre Channel, so iSCSI paths bear the names of one. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readReport } from '../lab/support/site.ts';
+import { findingsOf, readReport } from '../lab/support/site.ts';
 import { IscsiArray, type Lun } from '../../harnesses/vm/iscsi-array.ts';
 import { VmLab } from '../../harnesses/vm/vm-lab.ts';
 import type { VmNode } from '../../harnesses/vm/vm-node.ts';
@@ -159,4 +159,15 @@ it('the recipe for many LUNs waits for the last of 60 maps', async () => {
     mount -t tmpfs tmpfs /sys/class/fc_host
     for host in host8 host9; do mkdir /sys/class/fc_host/$host; echo Online >/sys/class/fc_host/$host/port_state; done`);
   await expectStartSoonAfter(node, () => array.map(others.slice(0, 1)));
+});
+
+it('plan warns once the boot would activate the volume group of the cluster', async () => {
+  await begin();
+  await array.start([dataLun]);
+  await node.boot();
+  await untilMounted(node, '/srv/data');
+  const codes = async (): Promise<string[]> => (await findingsOf(node)).map(({ code }) => code);
+  expect(await codes()).not.toContain('boot-takes-storage');
+  await node.sh('vgchange --setautoactivation y shared');
+  expect(await codes()).toContain('boot-takes-storage');
 });
