@@ -17,7 +17,8 @@ import { serviceStartingAt } from './units.ts';
 const ownTmpfiles = '/etc/tmpfiles.d';
 const makers = [unitFolder, ownTmpfiles];
 
-export async function pathOutlook(given: string, node: RunningNode): Promise<Outlook> {
+/** `neededBy` is a unit that cannot start without the path, and so cannot be what makes it. */
+export async function pathOutlook(given: string, node: RunningNode, neededBy?: string): Promise<Outlook> {
   const { files } = node.ports;
   const path = (await files.realPath(given)) ?? given;
   if (/^\/dev\//.test(path) && (await files.type(path)) === 'block') return deviceOutlook(given, node);
@@ -27,21 +28,28 @@ export async function pathOutlook(given: string, node: RunningNode): Promise<Out
   const holders = (await mountTable(node)).filter(mount => `${path}/`.startsWith(`${mount.path}/`));
   const holder = holders.sort((one, other) => one.path.length - other.path.length).at(-1);
   if (holder && path !== holder.path && /^(tmpfs|ramfs)$/.test(holder.type))
-    return volatileOutlook(path, holder.path, node);
+    return volatileOutlook({ path, folder: holder.path, neededBy }, node);
   if (path.startsWith('/tmp/') && (await tmpfilesLines(node)).some(line => line.type === 'D' && line.path === '/tmp'))
-    return volatileOutlook(path, '/tmp', node);
+    return volatileOutlook({ path, folder: '/tmp', neededBy }, node);
   return holder ? mountOutlook({ mount: holder.path }, node) : returns;
 }
 
+interface Volatile {
+  readonly path: string;
+  readonly folder: string;
+  readonly neededBy: string | undefined;
+}
+
 /** Predicts whether something makes the path again after a boot has emptied `folder`. */
-async function volatileOutlook(path: string, folder: string, node: RunningNode): Promise<Outlook> {
+async function volatileOutlook(volatile: Volatile, node: RunningNode): Promise<Outlook> {
+  const { path, folder } = volatile;
   const { files, clock } = node.ports;
   const made = (await tmpfilesLines(node)).filter(({ type }) => /^[fFdDvqQpLcbC]$/.test(type)).map(line => line.path);
   if (made.includes(path)) return returns;
 
   const entry = await files.entry(path);
   const doubt = `a reboot empties ${folder}, and muster cannot tell what makes ${path} again`;
-  if (entry === undefined || (await hasOwner(path, folder, made, node))) return byLastBoot(node, doubt, makers);
+  if (entry === undefined || (await hasOwner(volatile, made, node))) return byLastBoot(node, doubt, makers);
 
   // Convert the file's change time to the monotonic clock, to compare it with the start times of services. The extra 20
   // ms allow for file timestamps, which lag by up to one kernel tick.
@@ -57,10 +65,15 @@ async function volatileOutlook(path: string, folder: string, node: RunningNode):
  * True if the path lies in a daemon's folder, so that the daemon may create it again after a reboot. muster recognises
  * such a folder because systemd-tmpfiles creates it, or because it is named after an enabled service.
  */
-async function hasOwner(path: string, folder: string, made: readonly string[], node: RunningNode): Promise<boolean> {
+async function hasOwner(
+  { path, folder, neededBy }: Volatile,
+  made: readonly string[],
+  node: RunningNode,
+): Promise<boolean> {
   if (dirname(path) !== folder && made.includes(dirname(path))) return true;
   const name = /^[\w-]+/.exec(path.slice(folder.length + 1))?.[0];
-  return name !== undefined && (await node.unit(`${name}.service`)).unitFileState === 'enabled';
+  if (name === undefined || `${name}.service` === neededBy) return false;
+  return (await node.unit(`${name}.service`)).unitFileState === 'enabled';
 }
 
 interface TmpfilesLine {

@@ -69,12 +69,12 @@ async function isLasting(path: string, node: BootNode): Promise<boolean> {
 }
 
 /** True for a file in /run or /tmp that the unit has named only since the boot, and that nothing would make again. */
-async function isMadeByHand(path: string, { paths }: NeededUnit, node: BootNode): Promise<boolean> {
+async function isMadeByHand(path: string, { name, paths }: NeededUnit, node: BootNode): Promise<boolean> {
   if (!isPlainPath(path) || !volatile.test(path)) return false;
   const bootEnd = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
   const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > bootEnd;
   const edits = await Promise.all(paths.filter(file => file.startsWith('/etc/')).map(isNew));
-  return edits.includes(true) && (await isNew(path)) && (await pathOutlook(path, node)).is === 'lost';
+  return edits.includes(true) && (await isNew(path)) && (await pathOutlook(path, node, name)).is === 'lost';
 }
 
 export async function missingAccount(
