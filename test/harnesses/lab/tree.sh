@@ -14,7 +14,7 @@ unused_days=14
 
 tree_path() { # SUITE
   local hash
-  hash=$(cat "$here"/{tree.sh,customize-tree.sh,packages.txt,server-packages.txt} | sha256sum | cut -c1-12)
+  hash=$(cat "$here"/{tree.sh,customize-tree.sh,*packages.txt} | sha256sum | cut -c1-12)
   echo "$cache/$1-$hash"
 }
 

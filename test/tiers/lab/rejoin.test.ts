@@ -29,9 +29,11 @@ async function bootRun(node: LabNode): Promise<Report> {
   return await readReport(node);
 }
 
-/** Leaves out the copy of an earlier crash's mark, which matters only to a stop by muster itself. */
+/** Leaves out what the guard notes of earlier crashes, which decides no hold. */
 async function marks(node: LabNode): Promise<string> {
-  return (await node.exec(['ls', '--ignore=running.earlier', folder])).stdout.trim().replaceAll('\n', ' ');
+  return (await node.exec(['ls', '--ignore=running.earlier', '--ignore=crashes', folder])).stdout
+    .trim()
+    .replaceAll('\n', ' ');
 }
 
 async function waitForOutcome(node: LabNode, outcome: string): Promise<void> {

@@ -55,6 +55,8 @@ describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('t
     else await follow(n1, { remedy }, command);
     await sh(n1, repair);
     await awaitRunning(n1, 'app');
+    // Without its peer, the node warns of its next boot.
+    await sh(lab.node('n2'), 'systemctl start pacemaker');
     await eventually(async () => expect((await statusOf(n1)).health).toBe('OK'));
   });
 
