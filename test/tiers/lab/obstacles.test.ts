@@ -34,14 +34,15 @@ async function follow(node: LabNode, code: string, ...commands: string[]): Promi
   }
 }
 
-async function works(node: LabNode): Promise<void> {
+/** `warning` is the code of the obstacle that remains. */
+async function works(node: LabNode, warning = ''): Promise<void> {
   await poll(
     'the resource runs',
     90_000,
     async () => (await node.exec(['crm_resource', '-r', 'work', '--locate'])).stdout.includes('running on'),
     500,
   );
-  expect(await has(node, '')).toBe('');
+  expect((await has(node, warning)) === '').toBe(warning === '');
 }
 
 describe.each(contractSuites)('two nodes of %s that are READY', suite => {
@@ -115,7 +116,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
     await n2.cut();
     await has(n1, 'peer-unclean');
     await endFencing(n1);
-    await works(n1);
+    await works(n1, 'peer-out');
   });
 
   it.runIf(isFull).each([
@@ -131,7 +132,7 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
       await sh(n1, `cibadmin --delete -X '<primitive id="fencing"/>'; crm_attribute -n stonith-enabled -v false`);
     await sh(n1, proof);
     await follow(n1, 'peer-fenced', 'pcs quorum unblock');
-    await works(n1);
+    await works(n1, 'peer-out');
   });
 });
 
