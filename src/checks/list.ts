@@ -10,7 +10,7 @@ import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState }
 import { checkFirewall } from './boot/firewall/firewall.ts';
 import { checkFstab } from './boot/fstab.ts';
 import { checkChanges } from './boot/good-start.ts';
-import { checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
+import { checkCommands, checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
 import { checkVotes, checkWayToPeers } from './boot/reach-peers.ts';
 import { checkKey, checkRingSettings } from './boot/saved-corosync.ts';
 import { checkSharedStorage } from './boot/shared-storage.ts';
@@ -97,13 +97,13 @@ export const checks: readonly Row[] = [
   { cost: 'live', predicts: checkStarter, subject: 'whether the boot starts the cluster' },
   { cost: 'light', decides: units.checkKernelCommandLine, subject: 'the kernel command line' },
   { cost: 'light', advises: units.checkUnits, subject: 'whether all units exist' },
-  { cost: 'light', decides: ofPrerequisites(units.checkDeadlock, 'certain'), explains: true, subject: 'deadlocks in the start order' },
-  { cost: 'light', decides: ofPrerequisites(checkStartedWithDaemons, 'likely'), explains: true, subject: 'units that start with a daemon' },
-  { cost: 'light', decides: ofPrerequisites(checkResourceCircles, 'certain'), explains: true, subject: 'prerequisites that only the cluster provides' },
+  { cost: 'light', decides: ofPrerequisites(units.checkDeadlock), explains: true, subject: 'deadlocks in the start order' },
+  { cost: 'light', decides: ofPrerequisites(checkStartedWithDaemons), explains: true, subject: 'units that start with a daemon' },
+  { cost: 'light', decides: ofPrerequisites(checkResourceCircles), explains: true, subject: 'prerequisites that only the cluster provides' },
   { cost: 'light', advises: checkOptional, subject: 'optional prerequisites without a timeout' },
   { cost: 'light', advises: checkPrograms, subject: 'missing programs' },
   { cost: 'light', advises: checkAutostart, subject: 'what starts the cluster at boot' },
-  { cost: 'light', advises: checkUnlistedDaemons, subject: 'enabled daemons that services: leaves out' },
+  { cost: 'light', decides: checkUnlistedDaemons, subject: 'enabled daemons that services: leaves out' },
   { cost: 'light', advises: checkResourceUnits, subject: 'resources that are enabled at boot' },
   { cost: 'light', advises: checkGap, subject: 'services between corosync and pacemaker' },
   { cost: 'light', decides: units.checkConflicts, subject: 'units that conflict with a service' },
@@ -140,6 +140,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkFstab, subject: '/etc/fstab' },
   { cost: 'live', predicts: checkHold, subject: 'a hold' },
   { cost: 'live', predicts: checkPrerequisites, subject: 'the prerequisites' },
+  { cost: 'dear', predicts: checkCommands, subject: 'the prerequisites with a command' },
   { cost: 'dear', predicts: checkCorosyncConfig, subject: 'corosync.conf and the ring address' },
   { cost: 'dear', predicts: checkTransaction, subject: 'the jobs of the boot' },
   { cost: 'live', predicts: checkRequirements, subject: 'the units that the daemons require' },

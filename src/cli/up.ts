@@ -20,7 +20,7 @@ import { findEvidence } from '../checks/cluster/node-evidence.ts';
 import { noteGoodStart } from '../checks/boot/good-start.ts';
 import type { Orders } from '../engine/context.ts';
 import { endsWell, exitCodeOf } from '../engine/ending.ts';
-import type { Finding } from '../engine/event.ts';
+import type { Finding } from '../messages/findings.ts';
 import { run, type RunResult } from '../engine/run.ts';
 import { unitTimeouts } from '../checks/file/delays.ts';
 import { findings, findObstacles } from '../checks/run.ts';

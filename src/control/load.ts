@@ -5,7 +5,7 @@ import { lastValidPath, readLastValid } from '../config/last-valid.ts';
 import type { LoadResult } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import type { SourceText } from '../config/source-text.ts';
-import type { Finding } from '../engine/event.ts';
+import type { Finding } from '../messages/findings.ts';
 import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';

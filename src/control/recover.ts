@@ -1,7 +1,7 @@
 /** The first step of `muster up --recover`: resumes or stops hanging services, so that the normal start can follow. */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
-import type { Finding } from '../engine/event.ts';
+import type { Finding } from '../messages/findings.ts';
 import * as recovery from '../engine/recover.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { labelled, UserError } from '../messages/catalogue.ts';

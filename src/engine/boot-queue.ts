@@ -21,7 +21,16 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
 import { noteParked, type KeptBoot } from './boot-notes.ts';
 import { BootWait } from './boot-wait.ts';
-import { daemonsOf, isBoot, isGateShut, stackOf, unitsOf, Wakeup, type RunContext } from './context.ts';
+import {
+  daemonsOf,
+  isBoot,
+  isGateShut,
+  leavesDaemonsOut,
+  stackOf,
+  unitsOf,
+  Wakeup,
+  type RunContext,
+} from './context.ts';
 import type { Doom } from './doomed-start.ts';
 import { EndedBoot } from './ended-boot.ts';
 import {
@@ -200,9 +209,12 @@ export class BootQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async finish(): Promise<void> {
-    const { unitStates, usesBootFile = false } = this.#context;
+    const { unitStates } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
-    const hasCluster = isBoot(this.#context) || usesBootFile || clusterDaemons.some(unit => isUp(unitStates.get(unit)));
+    const hasCluster =
+      isBoot(this.#context) ||
+      leavesDaemonsOut(this.#context) ||
+      clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (this.#isInUse && hasCluster)
       await this.#inTurn(() =>
         this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, this.#context.stop.signal),

@@ -12,7 +12,7 @@ import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
 import { warnIfGivenUpTooSoon, warnIfMetAfterBoot } from './boot-notes.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
+import { isBoot, leavesDaemonsOut, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
 import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
 import { heldAsDisabled, watchJobsAhead } from './gate.ts';
 import { heldByGuard } from './rejoin.ts';
@@ -117,7 +117,7 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
   const [read] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
   for (const facts of read) progress.facts.set(facts.name, facts);
 
-  if (stackOf(context) === 'running') return undefined;
+  if (stackOf(context) === 'running' || leavesDaemonsOut(context)) return undefined;
   const unusable = unusableService(config, progress.facts);
   if (unusable) return unusable;
 

@@ -8,11 +8,11 @@ import { clusterDaemons, corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { FindingCode, Obstacle } from '../messages/findings.ts';
+import type { Finding, Obstacle, WarningCode } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
 import { isSameState } from '../systemd/properties.ts';
 import { isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
-import type { EventSink, Finding, Identity, RunEventBody, StopCause } from './event.ts';
+import type { EventSink, Identity, RunEventBody, StopCause } from './event.ts';
 import type { RejoinGuard } from './guard.ts';
 import type { Probes } from './probes.ts';
 
@@ -137,6 +137,16 @@ export const daemonsOf = (config: Config): string[] => unitsOf(config).filter(un
 export const isBoot = ({ identity, dryRun }: RunSettings): boolean => identity.trigger === 'boot' && !dryRun;
 
 /**
+ * True if the file of the boot lists no daemon, although the gate stands in front of them. They then wait for the
+ * prerequisites, but nobody has asked that they depend on the listed services.
+ */
+export function leavesDaemonsOut(context: RunContext): boolean {
+  const { config, unitStates, usesBootFile = false, dryRun } = context;
+  if (dryRun || daemonsOf(config).length > 0) return false;
+  return (isBoot(context) || usesBootFile) && unitStates.get(gateUnit)?.loadState === 'loaded';
+}
+
+/**
  * True if systemd has restarted muster.service in this boot. The boot has continued by then, so this run may wait
  * longer than the first one.
  */
@@ -163,7 +173,7 @@ export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
   };
 }
 
-export function warn({ emit }: RunContext, code: FindingCode, message: string, remedy: string): void {
+export function warn({ emit }: RunContext, code: WarningCode, message: string, remedy: string): void {
   emit({ type: 'finding', finding: { code, severity: 'warning', message, remedy } });
 }
 

@@ -10,11 +10,11 @@ import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing, mostNamed } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { Finding, Obstacle } from '../messages/findings.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { isBoot, unitsOf, type RunContext } from './context.ts';
-import type { Finding, Outcome } from './event.ts';
+import type { Outcome, SavedFinding } from './event.ts';
 
 /**
  * The result of one `muster up`. `reason` says in one sentence what happened. `advice` says what to do next, or is
@@ -101,13 +101,13 @@ export const seeMissing = (names: readonly string[]): string =>
 export type Blocker = Readonly<Record<'name' | 'kind', string>>;
 
 /** True if a daemon itself cannot start without this prerequisite. */
-export function isIndispensable({ name, kind }: Blocker, findings: readonly Finding<string>[]): boolean {
+export function isIndispensable({ name, kind }: Blocker, findings: readonly SavedFinding[]): boolean {
   if (kind === 'corosync-config' || kind === 'sbd') return true;
   return findings.some(({ code, prerequisite }) => code === 'needed-by-daemon' && prerequisite === name);
 }
 
 /** Offers `muster skip` for the unmet prerequisites, unless the cluster would stay down for one of them anyway. */
-export function toSkip(unmet: readonly Blocker[], findings: readonly Finding<string>[]): string {
+export function toSkip(unmet: readonly Blocker[], findings: readonly SavedFinding[]): string {
   if (unmet.some(one => isIndispensable(one, findings))) return '';
   const names = unmet.slice(0, mostNamed).map(({ name }) => name);
   return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names, ' ');

@@ -5,18 +5,15 @@
 import type { Diagnosis } from '../cluster/evidence.ts';
 import type { ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { FindingCode } from '../messages/findings.ts';
+import type { Finding } from '../messages/findings.ts';
 
 export type Trigger = 'boot' | 'manual' | 'rehearsal';
 
 export type Outcome = 'ready' | 'degraded' | 'held' | 'failed' | 'broken' | 'late' | 'interrupted';
 
-/**
- * A problem of the node or of muster.yaml. Use `Finding<string>` for saved reports, because another version of muster
- * may have written other codes.
- */
-export interface Finding<Code extends string = FindingCode> {
-  readonly code: Code;
+/** A finding of a saved report. Another version of muster may have written other codes. */
+export interface SavedFinding {
+  readonly code: string;
   readonly severity: 'error' | 'warning' | 'note';
   readonly message: string;
   readonly remedy: string;
@@ -96,7 +93,7 @@ type Verdict = { reason: string; advice: string; step?: string | undefined };
 interface Events {
   /** The run has begun. `startedAt` is the time in ISO 8601, with the offset from UTC. */
   'run-started': Identity & RunPlan & { dryRun: boolean; startedAt: string; services: readonly string[] };
-  finding: { finding: Finding };
+  finding: { finding: Finding & Pick<SavedFinding, 'effect'> };
   /** The first check of a prerequisite begins. Its timeout runs from here. */
   'prerequisite-watched': { name: string };
   /** A check of a prerequisite has given a different status or reason than the check before. */
@@ -194,8 +191,8 @@ export type EventSink = (event: RunEvent) => void;
  * Returns the remedy if a mistake in the set-up means that the named prerequisite can never be met. The prerequisite's
  * usual hint would not fix that mistake.
  */
-export function wayOut(findings: readonly Finding<string>[], name: string | undefined): string | undefined {
-  const isCertain = ({ code, severity }: Finding<string>) => severity === 'error' || code === 'not-a-pattern';
+export function wayOut(findings: readonly SavedFinding[], name: string | undefined): string | undefined {
+  const isCertain = ({ code, severity }: SavedFinding) => severity === 'error' || code === 'not-a-pattern';
   const found = findings.find(one => name !== undefined && one.prerequisite === name && isCertain(one));
   return found && `${found.message}; ${found.remedy}; then: muster up`;
 }

@@ -12,7 +12,7 @@ import type { Ports } from '../ports.ts';
 import { isStalled } from '../services/pacemaker-remote.ts';
 import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { Finding } from './event.ts';
+import type { Finding } from '../messages/findings.ts';
 import { probesOf, readinessFor, unmetOf } from './probes.ts';
 
 /**

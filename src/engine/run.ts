@@ -14,7 +14,6 @@ import {
   Stopped,
   unitsOf,
   Wakeup,
-  daemonsOf,
   type RunContext,
   type RunSettings,
 } from './context.ts';
@@ -28,7 +27,8 @@ import {
   toSkip,
   type Ending,
 } from './ending.ts';
-import { wayOut, type EventSink, type Finding, type SkipCause } from './event.ts';
+import { wayOut, type EventSink, type SkipCause } from './event.ts';
+import type { Finding } from '../messages/findings.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
 import { BootQueue } from './boot-queue.ts';
@@ -151,8 +151,6 @@ async function cleanUp(context: RunContext, inquiry: Inquiry, queue: BootQueue, 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
   if (!ending.lostSystemd) await queue.leave({ willRestart: willRestart(context, ending) }).catch(expected);
-  // A file that lists no daemon has not asked that the enabled ones depend on its services.
-  if (outcome === 'failed' && daemonsOf(context.config).length === 0) await queue.finish().catch(expected);
   await startEvenIfHeld(context).catch(expected);
 
   const advised = { ...ending, ...(await advising) };

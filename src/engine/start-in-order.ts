@@ -6,7 +6,7 @@ import { clauses, listing } from '../lib/text.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
-import { unitsOf, type RunContext } from './context.ts';
+import { leavesDaemonsOut, unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
 import { JointStart } from './joint-start.ts';
 import { unmetOf } from './probes.ts';
@@ -48,11 +48,24 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
 
     if (failure && leavesCorosyncAlone(context)) return failure;
     verifyPrevious();
-    if (!failure) await waits.queue.finish();
+    if (leavesDaemonsOut(context)) failure = (await startUnlistedDaemons(waits)) ?? failure;
+    else if (!failure) await waits.queue.finish();
     return results.ending(failure, await verification.finish(config.stack.settle));
   } finally {
     joint?.leave();
   }
+}
+
+/**
+ * Starts the daemons that the file leaves out, whatever has become of its services. Returns the run's result if somebody
+ * has stopped the cluster meanwhile.
+ */
+async function startUnlistedDaemons({ queue, stopOrders }: Waits): Promise<Ending | undefined> {
+  const held = await stopOrders.heldNow();
+  if (held) return held;
+  await queue.letThrough(pacemaker);
+  await queue.finish();
+  return undefined;
 }
 
 /** Collects the results of the starts, and decides which of them end the run. */

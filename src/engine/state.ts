@@ -7,7 +7,7 @@ import type { Diagnosis } from '../cluster/evidence.ts';
 import { corosync } from '../cluster/units.ts';
 import { withHint, type Observation, type ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { ClusterView, EventOf, Finding, AnnouncedPrerequisite, RunEvent } from './event.ts';
+import type { ClusterView, EventOf, SavedFinding, AnnouncedPrerequisite, RunEvent } from './event.ts';
 
 /**
  * An immutable, ordered map from the names of prerequisites or services to their states. Replacing one of n rows copies
@@ -73,7 +73,7 @@ export interface RunState {
   /** The time at which the run stopped waiting for prerequisites, whatever the reason. */
   readonly waitEndedAt?: Milliseconds | undefined;
   readonly cluster?: ClusterView | undefined;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SavedFinding[];
   readonly diagnosis?: Diagnosis;
   readonly loneCorosync?: EventOf<'lone-corosync'>;
   readonly held?: EventOf<'run-held'>;

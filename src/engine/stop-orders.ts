@@ -2,12 +2,21 @@
  * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
+import { enabledButUnlisted } from '../gate/enabled.ts';
 import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
-import { daemonsOf, isBoot, isGateShut, isInactive, isRestarted, type RunContext } from './context.ts';
+import {
+  daemonsOf,
+  isBoot,
+  isGateShut,
+  isInactive,
+  isRestarted,
+  leavesDaemonsOut,
+  type RunContext,
+} from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
 import { StopSources } from './stop-sources.ts';
@@ -55,12 +64,14 @@ export class StopOrders implements Disposable {
   /** Begins to watch for a stop of the waiting cluster. Resolves once it has also checked for one before this run. */
   async heed(): Promise<void> {
     const { config, ports, unitStates, progress } = this.#context;
-    if (!isBoot(this.#context) || daemonsOf(config).length === 0) return;
+    if (!isBoot(this.#context)) return;
+    const daemons = leavesDaemonsOut(this.#context) ? await enabledButUnlisted([], ports.systemd) : daemonsOf(config);
+    if (daemons.length === 0) return;
     await unitStates.follow([waitingTarget]);
     if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return;
 
     const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
-    this.#judging = this.#sources.follow().catch(() => undefined);
+    this.#judging = this.#sources.follow(daemons).catch(() => undefined);
     this.#watchTarget(wasUpAtFirst);
     if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) {
       await this.#judging;

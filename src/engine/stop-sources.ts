@@ -7,7 +7,7 @@ import { askOnce, reach } from '../gate/behind-the-gate.ts';
 import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
-import { daemonsOf, isGateShut, isInactive, type RunContext } from './context.ts';
+import { isGateShut, isInactive, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const together: Milliseconds = 1000;
@@ -29,7 +29,9 @@ interface SeenJob {
 export class StopSources {
   readonly #context: RunContext;
   readonly #signal: AbortSignal;
-  /** For each daemon of muster.yaml, the units whose stop systemd passes on to it. */
+  /** The daemons that this node uses. */
+  #daemons: readonly string[] = [];
+  /** For each of those daemons, the units whose stop systemd passes on to it. */
   readonly #below = new Map<string, ReadonlySet<string>>();
   /** The latest jobs, except those that have turned out to be starts. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
@@ -41,12 +43,13 @@ export class StopSources {
   }
 
   /** Begins to note the jobs of the units whose stop can reach the target. */
-  async follow(): Promise<void> {
-    const { config, unitStates, ports, progress } = this.#context;
+  async follow(daemons: readonly string[]): Promise<void> {
+    const { unitStates, ports, progress } = this.#context;
+    this.#daemons = daemons;
     const ask = askOnce(ports.systemd);
     const factsOf = async (unit: string) => progress.facts.get(unit) ?? (await ask(unit));
     // systemd passes a stop on only through a daemon that has a job.
-    for (const daemon of isGateShut(this.#context) ? daemonsOf(config) : [])
+    for (const daemon of isGateShut(this.#context) ? daemons : [])
       this.#below.set(daemon, await reach([daemon], factsOf, stoppedBy));
 
     const units = [...clusterDaemons, ...this.#required];
@@ -55,10 +58,10 @@ export class StopSources {
     this.#followsSince = ports.clock.now();
   }
 
-  /** True if a person has given the stop at this time to a daemon of muster.yaml. */
+  /** True if a person has given the stop at this time to a daemon that this node uses. */
   async wasOrder(stoppedAt: Milliseconds): Promise<boolean> {
     if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
-    const { config, ports } = this.#context;
+    const { ports } = this.#context;
     const recent = () => this.#jobs.filter(({ at }) => at >= stoppedAt - together);
 
     // systemd numbers the job of the unit that somebody has named before the jobs that follow from it.
@@ -66,12 +69,12 @@ export class StopSources {
       .sort((one, other) => one.id - other.id)
       .map(({ unit }) => unit);
     if (named === undefined) return true;
-    if (daemonsOf(config).includes(named) && !(await this.#isBeingUpgraded(named))) return true;
+    if (this.#daemons.includes(named) && !(await this.#isBeingUpgraded(named))) return true;
 
     await ports.clock.sleep(restOfCommand, this.#signal);
     const jobs = recent();
     this.#jobs = [];
-    return daemonsOf(config).some(daemon => {
+    return this.#daemons.some(daemon => {
       const explained = daemon === named || this.#below.get(daemon)?.has(named) ? 1 : 0;
       return jobs.filter(({ unit }) => unit === daemon).length > explained;
     });

@@ -12,7 +12,7 @@ import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { stackOf, type RunContext, type StackState } from './context.ts';
+import { leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
 import { doomOf } from './doomed-start.ts';
 import { failedBy, type Blocker, type Ending } from './ending.ts';
 import { PeerFollower } from './follow-peers.ts';
@@ -173,7 +173,8 @@ export class Waits {
     const stack = this.queue.bootWait.isRequested ? 'starting' : stackOf(this.#context);
     if (stack !== 'down') return { is: 'started-elsewhere', stack };
 
-    const hopeless = unusableService(config, unitStates) ?? this.stopOrders.held;
+    const unusable = leavesDaemonsOut(this.#context) ? undefined : unusableService(config, unitStates);
+    const hopeless = unusable ?? this.stopOrders.held;
     if (hopeless) return { is: 'ended', ending: hopeless };
     return undefined;
   }

@@ -1,5 +1,5 @@
 /** Finds out whether the administrator wants the cluster to start at boot. */
-import { lastOfTheCluster, type Services } from '../cluster/units.ts';
+import { clusterDaemons, lastOfTheCluster, type Services } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { bootUnit } from './units.ts';
 
@@ -41,4 +41,14 @@ export async function isClusterDisabled(
   const [mark, link] = entries;
   if (mark === undefined || link !== undefined) return false;
   return (await systemd.unit(last)).unitFileState === 'disabled';
+}
+
+export async function enabledButUnlisted(
+  listed: readonly string[],
+  systemd: EnabledPorts['systemd'],
+): Promise<string[]> {
+  const others = await Promise.all(
+    clusterDaemons.filter(unit => !listed.includes(unit)).map(unit => systemd.unit(unit)),
+  );
+  return others.filter(({ unitFileState }) => unitFileState === 'enabled').map(({ name }) => name);
 }

@@ -81,7 +81,7 @@ export const findings = {
     'Run `muster install`, which also disables a timer that only starts a daemon. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   circular: finding(
-    { error: '', warning: 'if the prerequisite is optional or may be met without this node' },
+    { error: '', warning: 'if the prerequisite is optional, or may be met at boot all the same' },
     'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
     'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
   ),

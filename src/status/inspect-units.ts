@@ -6,7 +6,7 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
 import { examineRunningNode } from '../checks/run.ts';
-import { enabledButUnlisted } from '../checks/file/unlisted-daemons.ts';
+import { enabledButUnlisted } from '../gate/enabled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';

@@ -93,13 +93,8 @@ it.each([
 describe('a command', () => {
   const failing: Setup = { it: 'any: [{ command: [probe] }]', commands: { probe: { exitCode: 1 } }, lastBoot: 'met' };
 
-  it('is run for a thorough answer', async () => {
-    expect(await answerOf(failing)).toBe('unmet-now');
-  });
-
-  it('is never run for a quick one, which does not call it safe', async () => {
-    const { outcome, calls } = await nextBootOf({ ...failing, isQuick: true });
-    expect([outcome, calls]).toEqual(['unknown', expect.not.arrayContaining(['probe'])]);
+  it.each([false, true])('gives the same answer if the question is quick: %s', async isQuick => {
+    expect(await answerOf({ ...failing, isQuick })).toBe('unmet-now');
   });
 
   it('that hangs costs only the time limit', async () => {

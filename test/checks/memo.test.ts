@@ -22,3 +22,20 @@ it.each<[string, boolean, Setup, Setup]>([
   const { calls } = await nextBootOf({ written, isQuick: true, ...second });
   expect(calls.includes('corosync -t')).toBe(isRepeated);
 });
+
+it.each<[string, boolean, Setup, Setup]>([
+  ['nothing has changed', false, {}, {}],
+  ['its program has changed', true, {}, { changed: ['/opt/probe'] }],
+  ['it has failed', true, { commands: { '/opt/probe': { exitCode: 1 } } }, {}],
+])('if %s, monitoring runs the command of a prerequisite again: %s', async (_, isRepeated, first, second) => {
+  const always: Setup = {
+    it: 'command: [/opt/probe]',
+    commands: { '/opt/probe': {} },
+    files: { '/opt/probe': '' },
+    lastBoot: 'met',
+    written: new Map(),
+  };
+  await nextBootOf({ ...always, ...first });
+  const { calls } = await nextBootOf({ ...always, isQuick: true, ...second });
+  expect(calls.includes('/opt/probe')).toBe(isRepeated);
+});

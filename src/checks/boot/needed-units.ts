@@ -4,9 +4,9 @@ import { isUnitName } from '../../systemd/unit-name.ts';
 import { dropInsIn, foldersOf, pathsIn, readSections, valuesOf, type Section } from '../../systemd/unit-text.ts';
 import { clusterProvides } from '../cluster-provides.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { down, waitsForPrerequisite, withoutResource, type Effect } from '../result.ts';
+import { waitsForPrerequisite, withoutResource, type Effect } from '../result.ts';
 import { vitalPrerequisites } from './prerequisites.ts';
-import { vitalServices } from './starter.ts';
+import { vitalServices, withoutService } from './starter.ts';
 
 export interface NeededUnit extends Need {
   readonly name: string;
@@ -47,7 +47,7 @@ async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])
     by.agent.startsWith('systemd:'),
   );
   return [
-    ...vitalServices(node.config).map(unit => [unit, { effect: down }] as const),
+    ...vitalServices(node.config).map(unit => [unit, { effect: withoutService(unit, node) }] as const),
     ...awaited.map(({ unit, prerequisite }) => [unit, { effect: waitsForPrerequisite(prerequisite.name) }] as const),
     ...provided.map(
       ({ by: { id }, units: [unit = ''] }) => [unit, { effect: withoutResource(id), resource: id }] as const,

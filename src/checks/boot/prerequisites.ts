@@ -24,11 +24,29 @@ export function isOfCorosync({ spec }: Prerequisite): boolean {
   return spec.kind === 'corosync-config';
 }
 
+function programsOf({ spec }: Prerequisite): string[] {
+  return leavesOf(spec).flatMap(({ kind, settings }) => (kind === 'command' ? settings.command[0] : []));
+}
+
+function hasCommand(prerequisite: Prerequisite): boolean {
+  return programsOf(prerequisite).length > 0;
+}
+
 export function checkPrerequisites(node: BootNode): Promise<Result[]> {
   return collect(
-    vitalPrerequisites(node.config).filter(one => !isOfCorosync(one)),
+    vitalPrerequisites(node.config).filter(one => !isOfCorosync(one) && !hasCommand(one)),
     one => predict(one, node),
   );
+}
+
+/** These are a check of their own, so that monitoring does not run an administrator's programs each time. */
+export function checkCommands(node: BootNode): Promise<Result[]> {
+  return collect(vitalPrerequisites(node.config).filter(hasCommand), async one => {
+    // This makes each program an input of the check.
+    const paths = programsOf(one).filter(program => program.startsWith('/'));
+    await Promise.allSettled(paths.map(path => node.files.entry(path)));
+    return predict(one, node);
+  });
 }
 
 export function checkCorosyncConfig(node: BootNode): Promise<Result[]> {
@@ -37,18 +55,14 @@ export function checkCorosyncConfig(node: BootNode): Promise<Result[]> {
   );
 }
 
-/** Gives the findings of a check about prerequisites their effect. Only an error of a `certain` check is an alarm. */
-export function ofPrerequisites(
-  check: FindingCheck,
-  proof: 'certain' | 'likely',
-): (node: NodeFacts) => Promise<Judged[]> {
+/** Gives the findings of a check about prerequisites their effect. Only an error is an alarm. */
+export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promise<Judged[]> {
   return async node => {
     const vital = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
     return (await check(node)).map(finding => {
       const { prerequisite = '', severity } = finding;
       if (!vital.has(prerequisite)) return finding;
-      const isAlarm = severity === 'error' && proof === 'certain';
-      return { ...finding, nextBoot: isAlarm ? waitsForPrerequisite(prerequisite) : { is: 'unknown' } };
+      return { ...finding, nextBoot: severity === 'error' ? waitsForPrerequisite(prerequisite) : { is: 'unknown' } };
     });
   };
 }
@@ -71,9 +85,6 @@ async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Pr
   async function ofPart(part: PartSpec): Promise<Outlook> {
     const own = part as ConditionSpec;
     const isCombined = partsOf(own).length > 0 && own.kind !== 'not';
-    if (!node.isThorough && !isCombined && leavesOf(own).some(({ kind }) => kind === 'command'))
-      return notKnown('only muster plan and muster check run its command');
-
     const outlook = await kindOf(part).afterReboot(part.settings, node, ofPart);
     if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined) return outlook;
 

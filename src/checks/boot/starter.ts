@@ -1,5 +1,5 @@
 /** Checks whether anything would start the services at the next boot, and whether it would be allowed to. */
-import { behindTheCluster } from '../../cluster/units.ts';
+import { behindTheCluster, lastOfTheCluster } from '../../cluster/units.ts';
 import type { Config } from '../../config/config.ts';
 import { guardUnit } from '../../engine/guard.ts';
 import { isClusterDisabled } from '../../gate/enabled.ts';
@@ -8,8 +8,8 @@ import { millisecondsOf } from '../../lib/iso-time.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
 import { startsAtBoot, whyUnusable } from '../../outlook/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { collect } from '../node-facts.ts';
-import { alarm, withoutMuster, type Result } from '../result.ts';
+import { collect, type NodeFacts } from '../node-facts.ts';
+import { alarm, down, withoutMuster, withoutResource, type Effect, type Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 
 export async function checkStarter(node: BootNode): Promise<Result[]> {
@@ -39,10 +39,17 @@ export function vitalServices({ services }: Config): string[] {
   return services.filter(service => service.required && !later.includes(service)).map(({ unit }) => unit);
 }
 
+/** A file that lists no daemon does not keep the cluster down for one of its services. */
+export function withoutService(unit: string, { services }: NodeFacts): Effect {
+  return lastOfTheCluster(services) === undefined ? withoutResource(unit) : down;
+}
+
 export function checkServicesLoad(node: BootNode): Promise<Result[]> {
   return collect(vitalServices(node.config), async unit => {
     const outlook = await whyUnusable(await node.unit(unit), node);
-    return outlook?.is === 'lost' ? [alarm(outlook.code, outlook.reason, outlook.remedy)] : [];
+    return outlook?.is === 'lost'
+      ? [alarm(outlook.code, outlook.reason, outlook.remedy, withoutService(unit, node))]
+      : [];
   });
 }
 

@@ -4,9 +4,10 @@
  */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { fstabPath, readFstab, serversOf } from '../../cluster/fstab.ts';
-import { corosync, pacemaker, pcsd } from '../../cluster/units.ts';
+import { clusterDaemons, corosync, pacemaker, pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { gateUnit } from '../../gate/units.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
@@ -160,14 +161,32 @@ export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[
   const pulledIn = new Set(pulling.flatMap(({ wants, requires, bindsTo }) => [...wants, ...requires, ...bindsTo]));
   const asked = prerequisites.filter(({ unit }) => down.has(unit) || pulledIn.has(unit));
 
-  return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative }) => {
+  return collect(asked, async ({ prerequisite: { name, required }, unit, state, alternative, started }) => {
     if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
-    const starters = [...new Set(startersOf(await node.unit(unit)))];
+    const facts = await node.unit(unit);
+    const starters = [...new Set(startersOf(facts))];
     if (starters[0] === undefined || !starters.every(each => daemons.includes(each))) return [];
+
+    const isHeldBack =
+      [...sbds, qdevice].includes(unit) || [gateUnit, ...daemons].some(one => facts.after.includes(one));
+    if (!isHeldBack && started) return [];
+    if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [onlyAtBoot(name, unit, starters)];
+
     const what = `${unit}, which starts only together with ${starters.join(' and ')}. ${neverMet}`;
     const advice = `because systemd starts ${unit} when muster starts ${starters[0]}`;
     return circle(name, required && !alternative, what, advice);
   });
+}
+
+/** The job of a daemon pulls units in while it waits behind the gate. */
+async function hasJobAtBoot(units: readonly string[], node: NodeFacts): Promise<boolean> {
+  const all = await Promise.all(units.map(node.unit));
+  return all.some(({ name, unitFileState }) => clusterDaemons.includes(name) || unitFileState === 'enabled');
+}
+
+function onlyAtBoot(name: string, unit: string, starters: readonly string[]): Finding {
+  const message = `prerequisite ${name} waits for ${unit}, which only ${starters.join(' and ')} would start. A boot starts it in time, but a later muster up does not`;
+  return { code: 'circular', severity: 'warning', message, remedy: `add \`start: true\` to ${name}` };
 }
 
 /** Finds units that are resources of the cluster, and that systemd starts at boot as well. */

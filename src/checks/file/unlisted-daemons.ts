@@ -1,18 +1,12 @@
 /** Finds enabled cluster daemons that `services` leaves out. */
-import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { enabledButUnlisted } from '../../gate/enabled.ts';
 import { joinNames } from '../../lib/text.ts';
-import type { Finding } from '../../messages/findings.ts';
-import type { Systemd } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
+import type { Judged } from '../result.ts';
 
-export async function enabledButUnlisted(listed: readonly string[], systemd: Pick<Systemd, 'unit'>): Promise<string[]> {
-  const others = await Promise.all(
-    clusterDaemons.filter(unit => !listed.includes(unit)).map(unit => systemd.unit(unit)),
-  );
-  return others.filter(({ unitFileState }) => unitFileState === 'enabled').map(({ name }) => name);
-}
-
-export async function checkUnlistedDaemons(node: NodeFacts): Promise<Finding[]> {
+/** The next boot is then in doubt, because the other checks look only at the listed services. */
+export async function checkUnlistedDaemons(node: NodeFacts): Promise<Judged[]> {
   const unlisted = await enabledButUnlisted(node.services, node);
   if (unlisted.length === 0) return [];
 
@@ -24,7 +18,7 @@ export async function checkUnlistedDaemons(node: NodeFacts): Promise<Finding[]> 
   const remedy = mixesRoles([...node.services, ...unlisted])
     ? `a node is either a cluster node or a remote node; ${disable}`
     : `${add}; ${disable}`;
-  return [{ code: 'daemon-unlisted', severity: 'error', message, remedy }];
+  return [{ code: 'daemon-unlisted', severity: 'error', message, remedy, nextBoot: { is: 'unknown' } }];
 }
 
 function mixesRoles(units: readonly string[]): boolean {

@@ -96,14 +96,6 @@ it('does not call a prerequisite lost that is unmet while the cluster is down', 
   expect(await answerOf({ it: 'path: /gone', isDown: true })).toBe('unknown');
 });
 
-it('runs no command below `not` for a quick answer', async () => {
-  const { outcome, calls } = await nextBootOf({
-    it: 'not: { all: [{ path: / }, { command: [probe] }] }',
-    isQuick: true,
-  });
-  expect([outcome, calls]).toEqual(['unknown', expect.not.arrayContaining(['probe'])]);
-});
-
-it('needs no command for a quick answer if an alternative is certain', async () => {
+it('has no doubt about a command if an alternative is certain', async () => {
   expect(await answerOf({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
 });

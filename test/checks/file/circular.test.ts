@@ -73,12 +73,18 @@ describe('a wait for the pcsd of this node', () => {
 describe('a wait for a unit that corosync pulls in', () => {
   const withCorosync = { 'corosync.service': { wants: ['helper.service'] }, 'helper.service': {} };
 
-  it('is an error even while the unit runs', async () => {
+  it('is a warning even while the unit runs, because only a boot starts it in time', async () => {
     const units = { ...withCorosync, 'helper.service': { activeState: 'active' } } as const;
+    expect(await severitiesOf('unit: helper', { units })).toEqual(['warning']);
+  });
+
+  it.each(['muster-gate.service', 'corosync.service'])('is an error if the unit starts after %s', async first => {
+    const units = { ...withCorosync, 'helper.service': { after: [first] } };
     expect(await severitiesOf('unit: helper', { units })).toEqual(['error']);
   });
 
   it.each<[string, string, Changes]>([
+    ['muster starts it', 'unit: helper, start: true', {}],
     ['the unit is to be inactive', 'unit: helper, state: inactive', {}],
     [
       'only a later service requires it',

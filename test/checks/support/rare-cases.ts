@@ -159,6 +159,6 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [${Array.from({ length: 
     units: {
       'helper.service': { unitFileState: 'static', requiredBy: ['pacemaker.service'], before: ['pacemaker.service'] },
     },
-    found: ['circular warning: sbd waits for helper.service … only together with'],
+    found: ['circular warning: sbd waits for helper.service … A boot starts it in time'],
   },
 ];

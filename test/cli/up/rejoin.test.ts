@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Finding } from '../../../src/engine/event.ts';
+import type { SavedFinding } from '../../../src/engine/event.ts';
 import { bootId, node, type NodeOptions } from '../support/node.ts';
 
 const folder = '/var/lib/muster/guard';
@@ -206,7 +206,7 @@ describe('a corosync that runs without its guard', () => {
     const one = node({ file, units: [{ ...guard, starts: [{ ends: { exitStatus: 1 } }] }, boot], daemons: running });
     const { code, out } = await one.run('up', '--format', 'json');
     expect(code).toBe(0);
-    const { findings } = JSON.parse(out) as { findings: readonly Finding[] };
+    const { findings } = JSON.parse(out) as { findings: readonly SavedFinding[] };
     expect(findings).toContainEqual(expect.objectContaining({ code: 'guard-failed', severity }));
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createEmitter } from '../../../src/engine/context.ts';
-import type { Finding, RunEvent } from '../../../src/engine/event.ts';
+import type { RunEvent } from '../../../src/engine/event.ts';
+import type { Finding } from '../../../src/messages/findings.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';

@@ -210,8 +210,8 @@ describe('the live view', () => {
 it('leaves a note to the report, and tells a warning at once', () => {
   const lines = createProgressLines({ utf8: true });
   const told = (severity: 'note' | 'warning') =>
-    lines({ at: 0, type: 'finding', finding: { ...runs.stopOrder, severity } });
+    lines({ at: 0, type: 'finding', finding: { ...runs.stopOrder, code: 'gap', severity } });
   runs.loneNodeOfTwo().slice(0, 1).forEach(lines);
   expect(told('note')).toEqual([]);
-  expect(told('warning').join('\n')).toMatch(/^finding stop-order: [^]*\n +muster plan --fix$/);
+  expect(told('warning').join('\n')).toMatch(/^finding gap: [^]*\n +muster plan --fix$/);
 });

@@ -61,13 +61,6 @@ test('is not OK without an enabled pacemaker that the file leaves out', async ()
   );
 });
 
-test('starts the enabled daemons although the file lists only a unit that fails', async () => {
-  await node.write(file, 'version: 1\nservices: [store]\n');
-  await node.poweroff();
-  await node.boot();
-  expect(await node.waitForUnit('pacemaker.service', 'active', 150_000)).toMatchObject({ activeState: 'active' });
-});
-
 test('leaves a waiting boot alone if down --strict refuses', async () => {
   await node.write(file, `${config}prerequisites: [ssh.service]\n`);
   await node.poweroff();

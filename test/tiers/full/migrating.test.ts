@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Finding } from '../../../src/engine/event.ts';
+import type { SavedFinding } from '../../../src/engine/event.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
@@ -118,7 +118,7 @@ describe('a node that was started by', () => {
   const starts = async (node: LabNode, units: readonly string[]) =>
     (await node.units(...units)).map(({ unitFileState }) => unitFileState);
   const findings = async (node: LabNode) =>
-    (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { findings: Finding[] }).findings;
+    (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { findings: SavedFinding[] }).findings;
 
   it.each(oldWays)('$title: the plan tells of it', async ({ name, findings: expected }) => {
     const found = await findings(lab.node(name));

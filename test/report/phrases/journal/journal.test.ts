@@ -201,8 +201,8 @@ describe('the journal lines', () => {
     ],
     [
       'an error found',
-      { type: 'finding', finding: { code: 'gap', severity: 'error', message: 'm', remedy: 'r' } },
-      ['<3>finding gap: m', '<3>to do: r'],
+      { type: 'finding', finding: { code: 'deadlock', severity: 'error', message: 'm', remedy: 'r' } },
+      ['<3>finding deadlock: m', '<3>to do: r'],
     ],
   ])('tell %s', (_, body, lines) => {
     expect(last(body)).toEqual(lines);

@@ -19,6 +19,10 @@ export interface HarmfulChange extends Change {
 const require = (fields: string, name = 'added'): string => `echo '  ${name}: { ${fields} }' >>${file}`;
 const mountByHand = 'mkdir /srv/more; mount -t tmpfs tmpfs /srv/more';
 const conf = '/etc/corosync/corosync.conf';
+const dropIn = (unit: string, lines: string): string =>
+  `mkdir -p /etc/systemd/system/${unit}.d; printf '${lines}\\n' >/etc/systemd/system/${unit}.d/site.conf; systemctl daemon-reload`;
+const needs = (unit: string): string => dropIn('corosync.service', `[Unit]\\nRequires=${unit}\\nAfter=${unit}`);
+const onlyCorosyncWants = `systemctl disable store; ${dropIn('corosync.service', '[Unit]\\nWants=store.service')}`;
 
 export const harmless: readonly Change[] = [
   { title: 'nothing', script: 'true', isOfDaemons: true },
@@ -64,6 +68,7 @@ export const harmless: readonly Change[] = [
     title: 'the service behind a port is restarted',
     script: 'systemctl restart port; until nc -z 127.0.0.1 5000; do sleep 0.1; done',
   },
+  { title: 'a unit is disabled, but corosync wants it', script: onlyCorosyncWants },
   { title: 'pcsd is masked', script: 'systemctl mask pcsd' },
   { title: 'a file in /run is written again', script: 'touch /run/ready-flag' },
   { title: 'a file in /run that must be absent is there', script: 'touch /run/cluster.lock' },
@@ -126,6 +131,26 @@ export const harmful: readonly HarmfulChange[] = [
     isOfDaemons: true,
   },
   { title: 'the unit that makes a file in /run is disabled', script: 'systemctl disable maker', code: undefined },
+  {
+    title: 'a unit that only corosync wants starts behind the gate',
+    script: `${onlyCorosyncWants}; ${dropIn('store.service', '[Unit]\\nAfter=muster-gate.service')}`,
+    code: 'circular',
+  },
+  {
+    title: 'corosync requires a unit that comes after pacemaker',
+    script: `${dropIn('extra.service', '[Unit]\\nAfter=pacemaker.service')}; ${needs('extra.service')}`,
+    code: 'would-not-start',
+  },
+  {
+    title: 'corosync requires a unit that has failed',
+    script: `${dropIn('prepare.service', '[Service]\\nExecStart=/bin/false')}; ${needs('prepare.service')}; ! systemctl start prepare`,
+    code: 'would-not-start',
+  },
+  {
+    title: 'a new command fails',
+    script: require('command: [test, -e, /srv/data/lost]'),
+    code: 'unmet-now',
+  },
   { title: 'a required file is deleted', script: 'rm /srv/data/marker', code: 'unmet-now' },
   { title: 'no iSCSI login is automatic', script: require('iscsi: any'), code: 'login-not-at-boot' },
   {
